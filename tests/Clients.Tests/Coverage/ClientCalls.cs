@@ -69,11 +69,11 @@ internal static class ClientCalls
         Route = "r",
         States = [JobState.Dead],
         IdPrefix = "a",
-        LaneId = "a",
     };
 
     private static readonly JobSearch Filter = EventFilter with
     {
+        LaneId = "a",
         Reason = "timeout",
         DueFrom = Time,
         DueTo = Time,

@@ -40,6 +40,7 @@ public sealed class CoverageTests
         ("No request accepts a log index.", ["JobChange.offset", "BatchResult.offset"]),
         ("A cancel returns an enum. The cancelled job has both.", ["JobDeletion.version", "JobDeletion.attempts"]),
         ("A worker has nothing left to do for a settled job.", ["LeaseResult.state"]),
+        ("It reports a malformed header, which this client never sends.", ["PulledJobs.warning"]),
     ];
 
     private static readonly (string Reason, string[] Names)[] ParametersLeftOut =

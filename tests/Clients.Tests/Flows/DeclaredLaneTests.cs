@@ -105,6 +105,20 @@ public sealed class DeclaredLaneTests
     }
 
     [Fact]
+    public async Task A_search_finds_a_job_without_its_key_and_events_refuse_that_filter()
+    {
+        await using var app = await TestApplication.StartAsync(builder => AddInvoices(builder));
+        await app.Jobs.ScheduleAsync(new Invoice("ada"), Hour, "march");
+        await app.Jobs.ScheduleAsync(new Invoice("ada"), Hour, "april");
+        var filter = new JobSearch { LaneId = "march" };
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+
+        Assert.Equal("{ada}march", (await app.Jobs.SearchAsync<Invoice>(filter).SingleAsync()).Details.Id);
+        await Assert.ThrowsAsync<TimeMachineException>(
+            () => app.Cluster.Client.EventsAsync(filter, cancellationToken: patience.Token).FirstAsync().AsTask());
+    }
+
+    [Fact]
     public void A_lane_needs_a_registered_type_that_has_none_yet()
     {
         var builder = AddInvoices(new ServiceCollection().AddTimeMachine(_ => { }));

@@ -16,7 +16,8 @@ public sealed record JobSearch
     /// <summary>Selects jobs whose ids begin with this text.</summary>
     public string? IdPrefix { get; init; }
 
-    /// <summary>Selects jobs with this id after any key in braces: <c>42</c> selects <c>{ada}42</c>.</summary>
+    /// <summary>Selects jobs with this id after any key in braces: <c>42</c> selects <c>{ada}42</c>. Events
+    /// refuse it.</summary>
     public string? LaneId { get; init; }
 
     /// <summary>Selects jobs with all of these tags. At least one is required.</summary>
