@@ -11,6 +11,7 @@ internal sealed class JobCommands(Session session)
 
     private readonly Symbols _shared = new(session);
     private readonly LaneOptions _lane = new(session);
+    private readonly NodeWarnings _warnings = new(session);
     private readonly Argument<string> _collection = new("collection") { Description = "A collection, such as orders" };
     private readonly Argument<string> _id = new("id") { Description = "The job's id" };
     private readonly Field[] _when =
@@ -30,7 +31,7 @@ internal sealed class JobCommands(Session session)
 
     private string CollectionPath => RestPath.Of("job", session.Get(_shared.Database), session.Get(_collection));
 
-    private string JobPath => CollectionPath + RestPath.Of(session.Get(_id));
+    private string JobPath => CollectionPath + RestPath.Of(_lane.StoredIdOf(session.Get(_id)));
 
     private JobSelection Selection => field ??= new JobSelection(session, _shared);
 
@@ -70,7 +71,7 @@ internal sealed class JobCommands(Session session)
                 }
 
                 var request = new RestRequest(HttpMethod.Post, CollectionPath, Field.ObjectOf(body));
-                return session.ShowAsync(request with { Options = _shared.Change });
+                return _warnings.ShowAsync(request with { Options = _shared.Change });
             });
     }
 
@@ -103,20 +104,20 @@ internal sealed class JobCommands(Session session)
                     ("debounce", session.Get(debounce) ? "true" : null),
                     ("wait_max_ms", waitMax.JsonIn(session)));
                 var body = Field.ObjectOf(ReadJob());
-                return session.ShowAsync(new(HttpMethod.Put, path, body) { Options = _shared.Change });
+                return _warnings.ShowAsync(new(HttpMethod.Put, path, body) { Options = _shared.Change });
             });
     }
 
     private Command GiveUp() => session.Command(
         "give-up",
         "Make a job dead that waits for another attempt. That frees its place in a lane, and it can be redriven",
-        [_shared.Database, _collection, _id, _shared.IfVersion, _shared.IdempotencyKey],
-        () => session.ShowAsync(new(HttpMethod.Post, JobPath + "/give-up") { Options = _shared.Change }));
+        [_shared.Database, _collection, _id, _lane.OfExistingJob, _shared.IfVersion, _shared.IdempotencyKey],
+        () => _warnings.ShowAsync(new(HttpMethod.Post, JobPath + "/give-up") { Options = _shared.Change }));
 
     private Command Get() => session.Command(
         "get",
         "Show a job with its state, its progress and worker, and why its attempts have failed",
-        [_shared.Database, _collection, _id],
+        [_shared.Database, _collection, _id, _lane.OfExistingJob],
         async () =>
         {
             var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
@@ -211,7 +212,7 @@ internal sealed class JobCommands(Session session)
     }
 
     private Task<int> MoveAsync(string path, string body, ChangeOptions options) =>
-        session.ShowAsync(new(HttpMethod.Post, path + "/move", body) { Options = options });
+        _warnings.ShowAsync(new(HttpMethod.Post, path + "/move", body) { Options = options });
 
     private Dictionary<string, string> ReadTime() => Field.Read(session, _when) is { Count: 1 } time
         ? time
