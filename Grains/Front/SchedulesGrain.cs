@@ -197,7 +197,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
         var name = OccurrenceId.NameOfRun(answer.Version);
         var job = answer with { State = JobState.Scheduled, Body = null };
-        return Replies.JobReplyOf(OccurrenceId.Of(id, name), job);
+        var warning = !run.IfIdle && answer.Body is ScheduleView view ? ScheduleWarnings.OfRun(view.Row, name) : null;
+        return Replies.JobReplyOf(OccurrenceId.Of(id, name), job) with { Warning = warning };
     }
 
     private async Task<SchedulePage> ReadPageAsync(

@@ -10,10 +10,18 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
 {
     public Option<string[]> Reset { get; } = Symbols.Reset(optional, ParentsOf(fields));
 
+    /// <summary>Parts of a nested object that a key without the scope <c>read</c> may leave out, because earlier
+    /// releases lack them. They are then reset.</summary>
+    public string[] KeptIfReadable { get; init; } = [];
+
+    /// <summary>Options that add items to the list in their field, instead of replacing it.</summary>
+    public Field[] Additions { get; init; } = [];
+
     /// <summary>Returns the request; null if no setting was given.</summary>
     public async Task<RestRequest?> RequestAsync(string path, ChangeOptions options)
     {
         var body = Field.Read(session, fields);
+        var added = Field.Read(session, Additions);
         var resets = session.Get(Reset)!;
         foreach (var one in optional.Where(one => resets.Contains(one.Name[2..])))
         {
@@ -21,14 +29,23 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
         }
 
         // A PATCH replaces a nested object as a whole, so the parts that stay must be sent again.
-        foreach (var parent in ParentsOf(fields).Except(resets).Where(parent => IsPartlyGiven(parent, body)))
+        foreach (var parent in ParentsOf(fields).Except(resets).Where(parent => IsPartlyGiven(parent, body, added)))
         {
-            var current = await session.SendAsync(new(HttpMethod.Get, path));
+            if (await ReadAsync(path, parent, body) is not { } current)
+            {
+                continue;
+            }
+
             options = options with { IfVersion = options.IfVersion ?? current.GetProperty("version").GetInt64() };
             foreach (var (name, json) in JsonText.FieldsOf(Cells.Find(current, parent)?.GetRawText() ?? "{}"))
             {
                 body.TryAdd($"{parent}.{name}", json);
             }
+        }
+
+        foreach (var (name, items) in added)
+        {
+            body[name] = body.GetValueOrDefault(name) is ['[', _, .., ']'] list ? $"{list[..^1]},{items[1..]}" : items;
         }
 
         body = Field.Nest(body);
@@ -43,10 +60,29 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
     private static IEnumerable<string> ParentsOf(Field[] all) =>
         all.Select(static one => Field.ParentOf(one.JsonName)).OfType<string>().Distinct();
 
-    private bool IsPartlyGiven(string parent, Dictionary<string, string> body)
+    private List<string> PartsOf(string parent) =>
+        [.. fields.Select(static one => one.JsonName).Where(name => Field.ParentOf(name) == parent)];
+
+    private bool IsPartlyGiven(string parent, Dictionary<string, string> body, Dictionary<string, string> added)
     {
-        var parts = Array.FindAll(fields, one => Field.ParentOf(one.JsonName) == parent);
-        var givenCount = parts.Count(part => body.ContainsKey(part.JsonName));
-        return givenCount > 0 && givenCount < parts.Length;
+        var parts = PartsOf(parent);
+        return parts.Exists(part => body.ContainsKey(part) || added.ContainsKey(part))
+            && !parts.TrueForAll(body.ContainsKey);
+    }
+
+    /// <returns>Null if the key may not read, and the request can do without.</returns>
+    private async Task<JsonElement?> ReadAsync(string path, string parent, Dictionary<string, string> body)
+    {
+        var missing = PartsOf(parent).Except(body.Keys).ToList();
+        try
+        {
+            return await session.SendAsync(new(HttpMethod.Get, path));
+        }
+        catch (TimeMachineException failure)
+            when (failure.Error.Code == "E025" && missing.TrueForAll(KeptIfReadable.Contains))
+        {
+            session.Note($"Warning: the key may not read, so {string.Join(" and ", missing)} gets its default.");
+            return null;
+        }
     }
 }

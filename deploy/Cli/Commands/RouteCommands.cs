@@ -12,6 +12,7 @@ internal sealed class RouteCommands(Session session)
     private static readonly TimeSpan TestTime = TimeSpan.FromSeconds(70);
 
     private readonly Symbols _shared = new(session);
+    private readonly NodeWarnings _warnings = new(session);
     private readonly Argument<string> _id = new("route") { Description = "The route's id, such as hook" };
     private readonly Option<bool> _pull = new("--pull")
     {
@@ -88,7 +89,8 @@ internal sealed class RouteCommands(Session session)
               tm route set shop reports --pull --timeout 6h
               tm route set shop calls --pull --open 'mon-fri 09:00-17:00' --zone Europe/Berlin --closed 2030-12-25
 
-            Settings that you leave out get their defaults. Secrets, headers, certificates and a pause are kept.
+            Settings that you leave out get their defaults, so opening hours are removed. 'update' keeps them.
+            Secrets, headers, certificates and a pause are always kept.
             """,
             [_shared.Database, _id, _pull, .. fields, _shared.IfVersion],
             () => ChangeAsync(HttpMethod.Put, Path, Field.ObjectOf(ReadRoute(fields))));
@@ -124,20 +126,25 @@ internal sealed class RouteCommands(Session session)
     private Command Update()
     {
         Field[] fields = [Address(), .. _settings, .. _hours.Fields];
-        var patch = new Patch(session, fields, optional: [.. _settings, .. _hours.Optional]);
+        var patch = new Patch(session, fields, optional: [.. _settings, .. _hours.Optional])
+        {
+            Additions = [_hours.AddClosed],
+        };
         return session.Command(
             "update",
             """
             Change some settings of a route, and keep the others
 
+              tm route update shop calls --add-closed 2030-12-26
+
             --open and --closed replace the whole list. '--reset hours' removes the opening hours.
             """,
-            [_shared.Database, _id, .. fields, patch.Reset, _shared.IfVersion],
+            [_shared.Database, _id, .. fields, _hours.AddClosed, patch.Reset, _shared.IfVersion],
             async () =>
             {
                 var request = await patch.RequestAsync(Path, _shared.Change)
                     ?? throw new FormatException("Give a setting to change. See 'tm route update --help'.");
-                return await session.ShowAsync(request with { ExtraTime = ExtraTime });
+                return await _warnings.ShowAsync(request with { ExtraTime = ExtraTime });
             });
     }
 
@@ -198,7 +205,7 @@ internal sealed class RouteCommands(Session session)
     });
 
     private Task<int> ChangeAsync(HttpMethod method, string path, string? body) =>
-        session.ShowAsync(new(method, path, body) { Options = _shared.Change, ExtraTime = ExtraTime });
+        _warnings.ShowAsync(new(method, path, body) { Options = _shared.Change, ExtraTime = ExtraTime });
 
     /// <summary>A shell fills in no variable between single quotes. The content of a file is sent as it is.</summary>
     private static string CredentialOf(string text, Session session) =>

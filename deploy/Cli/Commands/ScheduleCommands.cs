@@ -8,6 +8,7 @@ internal sealed class ScheduleCommands(Session session)
         """;
 
     private readonly Symbols _shared = new(session);
+    private readonly NodeWarnings _warnings = new(session);
     private readonly Argument<string> _collection = new("collection") { Description = "A collection, such as reports" };
     private readonly Argument<string> _id = new("id") { Description = "The schedule's id" };
     private readonly Field[] _timing =
@@ -67,8 +68,7 @@ internal sealed class ScheduleCommands(Session session)
             ScheduleList.Create(session),
             all.Change("pause", "Stop a schedule until it is resumed. Jobs that are already due go on"),
             all.Change("resume", "End a pause. By default, the latest time that was missed runs now"),
-            session.Command("run", "Create an extra job now", [.. all.Target, all._shared.IdempotencyKey],
-                () => session.ShowAsync(all.Post("run") with { Options = all._shared.Change })),
+            all.Run(),
             all.Backfill(),
             all.Change("delete", "Delete a schedule. Jobs that are already due go on"));
     }
@@ -85,7 +85,7 @@ internal sealed class ScheduleCommands(Session session)
         {{Timing}}
         """,
         [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IdempotencyKey],
-        () => WriteAsync(new(HttpMethod.Post, CollectionPath, Body()) { Options = _shared.Change }));
+        () => _warnings.ShowAsync(new(HttpMethod.Post, CollectionPath, Body()) { Options = _shared.Change }));
 
     private Command Set() => session.Command(
         "set",
@@ -96,13 +96,13 @@ internal sealed class ScheduleCommands(Session session)
         {Timing}
         """,
         [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IfVersion, _shared.IdempotencyKey],
-        () => WriteAsync(new(HttpMethod.Put, SchedulePath, Body()) { Options = _shared.Change }));
+        () => _warnings.ShowAsync(new(HttpMethod.Put, SchedulePath, Body()) { Options = _shared.Change }));
 
     private Command Update()
     {
         Field[] optional = [.. _timing, .. _content];
         Field[] fields = [.. optional, .. _alert, Route()];
-        var patch = new Patch(session, fields, optional);
+        var patch = new Patch(session, fields, optional) { KeptIfReadable = [AlertOptions.RecoveryField] };
         return session.Command(
             "update",
             """
@@ -114,7 +114,7 @@ internal sealed class ScheduleCommands(Session session)
             '--reset alert' removes the alert.
             """,
             [.. Target, .. fields, patch.Reset, _shared.IfVersion, _shared.IdempotencyKey],
-            async () => await WriteAsync(await patch.RequestAsync(SchedulePath, _shared.Change)
+            async () => await _warnings.ShowAsync(await patch.RequestAsync(SchedulePath, _shared.Change)
                 ?? throw new FormatException("Give a setting to change. See 'tm schedule update --help'.")));
     }
 
@@ -144,8 +144,8 @@ internal sealed class ScheduleCommands(Session session)
                 var path = RestPath.Of("schedule", name, "any", "preview");
                 var preview = await session.SendAsync(new(HttpMethod.Post, path, Field.BodyOf(session, fields)));
                 await session.Output.WriteListAsync(preview.GetProperty("times"), "local", "utc");
-                Note(preview, "description", "");
-                Note(preview, "warning", "Warning: ");
+                session.Note(Cells.Find(preview, "description")?.GetString());
+                _warnings.Note(preview);
                 return ExitStatus.Done;
             });
     }
@@ -154,8 +154,22 @@ internal sealed class ScheduleCommands(Session session)
         name,
         description,
         [.. Target, _shared.IfVersion, _shared.IdempotencyKey],
-        () => session.ShowAsync(
+        () => _warnings.ShowAsync(
             (name == "delete" ? new(HttpMethod.Delete, SchedulePath) : Post(name)) with { Options = _shared.Change }));
+
+    private Command Run()
+    {
+        var ifIdle = new Option<bool>("--if-idle")
+        {
+            Description = "Fails if a job of the schedule is unfinished. Without it, a run ignores --overlap",
+        };
+        return session.Command(
+            "run",
+            "Create an extra job now",
+            [.. Target, ifIdle, _shared.IdempotencyKey],
+            () => _warnings.ShowAsync(
+                Post(session.Get(ifIdle) ? "run?if_idle=true" : "run") with { Options = _shared.Change }));
+    }
 
     private Command Backfill()
     {
@@ -171,17 +185,6 @@ internal sealed class ScheduleCommands(Session session)
             () => session.ShowAsync(
                 Post("backfill") with { Json = Field.BodyOf(session, range), ExtraTime = TimeSpan.FromMinutes(2) }));
     }
-
-    private async Task<int> WriteAsync(RestRequest request)
-    {
-        var schedule = await session.SendAsync(request);
-        session.Output.WriteObject(schedule);
-        Note(schedule, "warning", "Warning: ");
-        return ExitStatus.Done;
-    }
-
-    private void Note(JsonElement response, string field, string prefix) =>
-        session.Note(response.TryGetProperty(field, out var text) ? prefix + text.GetString() : null);
 
     private RestRequest Post(string action) => new(HttpMethod.Post, $"{SchedulePath}/{action}");
 

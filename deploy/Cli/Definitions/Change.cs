@@ -11,6 +11,9 @@ internal sealed record Change(Definition? Current, Definition? Wanted, List<Diff
     /// <summary>A change of a route waits for all nodes.</summary>
     private static readonly TimeSpan ExtraTime = TimeSpan.FromSeconds(20);
 
+    /// <summary>The warning about a schedule's timing that was printed when the change was planned.</summary>
+    public string? TimingWarning { get; set; }
+
     public Definition Subject => Wanted ?? Current!;
 
     public string Action => Current is null ? "create" : Wanted is null ? "delete" : "update";
@@ -42,11 +45,10 @@ internal sealed record Change(Definition? Current, Definition? Wanted, List<Diff
             Options = Current is { Version: > 0 } ? new() { IfVersion = Current.Version } : new() { IfAbsent = true },
             ExtraTime = ExtraTime,
         });
-        if (Subject.Scope.Kind != Kind.Schedule)
-        {
-            session.Note(response.TryGetProperty("warning", out var warning) ? $"{Subject.Name}: {warning}" : null);
-        }
-        else if (Affects("paused"))
+        var warning = Cells.Find(response, "warning")?.GetString() ?? "";
+        warning = TimingWarning is null ? warning : warning.Replace(TimingWarning, "", StringComparison.Ordinal);
+        session.Note(string.IsNullOrWhiteSpace(warning) ? null : $"{Subject.Name}: {warning.Trim()}");
+        if (Subject.Scope.Kind == Kind.Schedule && Affects("paused"))
         {
             var action = Subject.IsPaused == true ? "/pause" : "/resume";
             await session.SendAsync(new(HttpMethod.Post, Subject.Path + action)

@@ -133,7 +133,8 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
         try
         {
             var preview = await session.SendAsync(new(HttpMethod.Post, wanted.Scope.Path + "/preview", timing));
-            session.Note(preview.TryGetProperty("warning", out var warning) ? $"{wanted.Name}: {warning}" : null);
+            change.TimingWarning = Cells.Find(preview, "warning")?.GetString();
+            session.Note(change.TimingWarning is { } warning ? $"{wanted.Name}: {warning}" : null);
             if (change.Current is not null || preview.GetProperty("times").GetArrayLength() > 0)
             {
                 return true;

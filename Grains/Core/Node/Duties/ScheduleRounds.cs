@@ -64,7 +64,9 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
 
     private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition)
-        || ((vnode.Schedules.HasHeld || vnode.Schedules.FollowingHoursCount > 0) && _checkedRevision != routes.Revision);
+        || (DependsOnRoutes && _checkedRevision != routes.Revision);
+
+    private bool DependsOnRoutes => vnode.Schedules.HasHeld || vnode.Schedules.FollowingHoursCount > 0;
 
     /// <summary>Returns whether a route table proves that a schedule's route was deleted. A newer route with the same
     /// name is a different route.</summary>

@@ -65,6 +65,21 @@ internal sealed class ForecastText(JsonElement forecast)
         }
 
         yield return $"Estimate: {BacklogOf(estimate)}.";
+        yield return $"Jobs may wait longer, because the estimate leaves out {LeftOutOf(estimate)}.";
+    }
+
+    /// <summary>Nodes of earlier releases do not send the list.</summary>
+    private static string LeftOutOf(JsonElement estimate)
+    {
+        var causes = Cells.Find(estimate, "left_out")?.EnumerateArray().Select(static cause => $"{cause}")
+            ?? ["lanes", "retries", "concurrency"];
+        return string.Join(", ", causes.Select(static cause => cause switch
+        {
+            "lanes" => "the limits of lanes",
+            "recipient" or "workers" => $"the speed of the {cause}",
+            "concurrency" => "the route's concurrency",
+            _ => cause,
+        }));
     }
 
     private static string BacklogOf(JsonElement estimate)
@@ -76,7 +91,7 @@ internal sealed class ForecastText(JsonElement forecast)
 
         if (TimeOf(estimate, "backlog_ends_at") is not { } end)
         {
-            return "no job waits more than a second for its rate or hours";
+            return "the route's rate and hours delay no job by more than a second";
         }
 
         var wait = Values.TextOfDuration(Rounded(waitMs));

@@ -19,6 +19,9 @@ internal sealed partial class HoursOptions
         Field.List("--closed", "hours.closed_dates", "date", "A closed day, such as 2030-12-25. May be repeated"),
     ];
 
+    public Field AddClosed { get; } = Field.List(
+        "--add-closed", "hours.closed_dates", "date", "One more closed day. The others stay. May be repeated");
+
     public Field[] Fields => [Open, .. Optional];
 
     /// <summary>Converts a text such as <c>mon-wed,sat 9:00-17:00</c> to JSON. The node checks the times.</summary>
