@@ -83,6 +83,12 @@ class FlowTests(unittest.TestCase):
         self.assertEqual(self.lines, [f"{method} /lane/default/c/k" for method in ("PUT", "GET", "DELETE")])
         self.assertEqual(self.bodies, [{"gap_ms": 5}])
 
+    def test_a_schedule_runs_only_if_it_is_idle_on_request(self):
+        self.client.schedules("c").run("s")
+        self.client.schedules("c").run("s", if_idle=True)
+
+        self.assertEqual(self.lines, ["POST /schedule/default/c/s/run", "POST /schedule/default/c/s/run?if_idle=true"])
+
     def test_the_other_operations_of_flow_control_send_their_parameters(self):
         self.client.debounce("c", 1, route="hook", id="a", after=SOON, wait_max=timedelta())
         self.client.give_up("c", "a")

@@ -86,6 +86,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, "schedule preview --date 2090-01-01T09:00 --db shop"),
         (0, "schedule get shop c a"), (0, "schedule list shop c"), (0, "schedule pause shop c a"),
         (0, "schedule resume shop c a"), (0, "schedule run shop c a"), (0, "schedule list shop"),
+        (1, "schedule run shop c a --if-idle"),
         (0, "schedule list shop c --id-prefix a"), (0, "schedule list shop --id-prefix a --overdue"),
         (0, "schedule backfill shop c a --from -1d --to -1h"), (0, "schedule delete shop c a"),
         (0, """

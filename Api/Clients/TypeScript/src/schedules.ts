@@ -45,9 +45,10 @@ export class Schedules {
     return dataOf(this.api.POST(`${one}/resume`, this.#schedule(id)));
   }
 
-  /** Creates an extra job that is due now, even during a pause. */
-  run(id: string): Promise<Schemas['JobChange']> {
-    return dataOf(this.api.POST(`${one}/run`, this.#schedule(id)));
+  /** Creates an extra job that is due now, even during a pause. With `ifIdle`, an unfinished job causes E005. */
+  run(id: string, { ifIdle }: { ifIdle?: boolean } = {}): Promise<Schemas['JobChange']> {
+    const params = { ...this.#schedule(id).params, query: ifIdle ? { if_idle: true } : {} };
+    return dataOf(this.api.POST(`${one}/run`, { params }));
   }
 
   /** Creates the missing jobs of a past range. The range includes both ends, and may have up to 1,000 times. */

@@ -102,6 +102,14 @@ test('the limits of a lane are set, read and removed', async () => {
   assert.deepEqual(seen[0].body, { gap_ms: 1 });
 });
 
+test('a schedule runs only if it is idle on request', async () => {
+  const [client, seen] = connect();
+  await client.schedules('c').run('s');
+  await client.schedules('c').run('s', { ifIdle: true });
+
+  assert.deepEqual(seen.map(({ line }) => line.split('/').at(-1)), ['run', 'run?if_idle=true']);
+});
+
 test('the other operations of flow control send their parameters in whole milliseconds', async () => {
   const [client, seen] = connect();
   await client.debounce('c', { ...job, id: 'a' }, 0);
