@@ -15,6 +15,12 @@ internal static class JobWarnings
     private const string LimitsWereReset = "The job names no limits, so its lane now has one place and no gap. "
         + "To keep a lane's limits, set them with PUT /lane, or send the header Time-Machine-Keep-Limits: true.";
 
+    private const string LimitsWereNotKept = "The job names no limits, so its lane now has one place and no gap. "
+        + "The cluster can keep a lane's limits only from feature level 5 on.";
+
+    private const string TimeWasRaised = "The cluster's clock has stepped back, so the job got the later trigger time "
+        + "of the job before it in its lane. To send the lane's jobs earlier, move them with a bulk operation.";
+
     private const string LimitsAreFixed = "The job's concurrency and gap_ms do not apply, because its lane has fixed "
         + "limits. Change these with PUT /lane.";
 
@@ -30,9 +36,11 @@ internal static class JobWarnings
         var namesLimits = job.Lane is { } lane && (lane.NamesLimits || LaneForms.TermsOf(lane) != LaneTerms.Default);
         var text = warning switch
         {
+            JobWarning.LimitsWereReset when job.Lane is { KeepsLimits: true } => LimitsWereNotKept,
             JobWarning.LimitsWereReset when !namesLimits => LimitsWereReset,
             JobWarning.LimitsAreFixed when namesLimits => LimitsAreFixed,
             JobWarning.LeftLane => LeftLane,
+            JobWarning.TimeWasRaised => TimeWasRaised,
             _ => null,
         };
         var isKeyInside = job is { Lane: not null, Id: [not '{', ..] };

@@ -52,7 +52,7 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
         new("jobs_expired_total", "Jobs that expired.", loop => loop.Core.Trigger.Counters.JobsExpired),
         new("lane_waiting_jobs", "Jobs that wait for a place in a lane, in the vnodes that the node leads.",
             loop => LedVNodes(loop).Sum(vnode => vnode.ParkedCount)),
-        new("lane_oldest_due_seconds", "How long the oldest due job has waited for a place in its lane.",
+        new("lane_oldest_due_seconds", "How far the oldest job that waits in a lane is past its trigger time.",
             loop => loop.Core.LaneWaitMs / 1_000.0),
         new("schedules", "Schedules in the vnodes that the node leads.",
             loop => LedVNodes(loop).Sum(vnode => vnode.ScheduleCount)),

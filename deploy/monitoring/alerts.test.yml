@@ -114,7 +114,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: blocked }
             exp_annotations:
-              summary: "A due job has waited 20m 0s for a place in its lane"
+              summary: "A job that waits for a place in its lane is 20m 0s overdue"
               description: "The console and 'tm lane list' name the lane and the job that blocks it."
   - name: a route that fails is named, whichever node sends its jobs
     interval: 1m

@@ -120,7 +120,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A due job has waited {{ $value | humanizeDuration }} for a place in its lane"
+          summary: "A job that waits for a place in its lane is {{ $value | humanizeDuration }} overdue"
           description: "The console and 'tm lane list' name the lane and the job that blocks it."
       - alert: TimeMachineStorageFull
         expr: timemachine_storage_full > 0

@@ -56,6 +56,20 @@ public sealed class LaneClockTests
         Assert.Equal(_vnode.Now, _vnode.EnterDelayed(B).TriggerTime);
     }
 
+    [Theory]
+    [InlineData(1, HourMs, JobWarning.TimeWasRaised)]
+    [InlineData(2, 0, JobWarning.None)]
+    public void A_job_waits_for_one_from_before_a_step_only_for_the_order_and_says_so(
+        int places, long waitMs, JobWarning warning)
+    {
+        _vnode.Apply(_vnode.EntryOf(A, places: places) with { HasDelay = true });
+        _vnode.Now -= HourMs;
+
+        var answer = _vnode.Apply(_vnode.EntryOf(B, places: places) with { HasDelay = true });
+
+        Assert.Equal((_vnode.Now + waitMs, warning), (answer.TriggerTime, answer.Warning));
+    }
+
     [Fact]
     public void A_job_that_is_written_again_counts_from_the_new_time()
     {

@@ -94,6 +94,59 @@ public sealed class LaneLimitTests
     }
 
     [Fact]
+    public void A_shorter_gap_does_not_end_the_backoff_that_it_has_hidden()
+    {
+        _vnode.Enter(A, gapMs: HourMs);
+        _vnode.Run(A, OutcomeKind.Retry);
+        _vnode.Restart();
+
+        _vnode.Fix(new LaneTerms(1, GapMs: 10));
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
+    [Fact]
+    public void Lower_fixed_limits_also_hold_back_the_jobs_that_wait_for_a_retry()
+    {
+        Array.ForEach([A, B, C], id => _vnode.Enter(id, places: 3));
+        Array.ForEach([A, B], id => _vnode.Run(id, OutcomeKind.Retry));
+        var claim = _vnode.Claim(C);
+
+        _vnode.Fix(new LaneTerms(1));
+        _vnode.Resolve(C, claim, OutcomeKind.Complete);
+        var withOnePlace = _vnode.Due();
+        _vnode.Now += 5_000;
+
+        Assert.Equal([A], withOnePlace);
+        Assert.Equal([A, B], _vnode.RunDue());
+    }
+
+    [Fact]
+    public void A_run_sends_the_successor_of_a_due_job_that_has_not_begun()
+    {
+        _vnode.Enter(A);
+        var claim = _vnode.Claim(A);
+        var debounce = _vnode.DebounceOf("next", HourMs);
+        _vnode.Apply(debounce with { Key = AVnode.Key(A), Content = debounce.Content with { Lane = new(1) } });
+        _vnode.Resolve(A, claim, OutcomeKind.Release);
+
+        Assert.True(_vnode.Ask(JobCommandKind.RunNow, A).IsOk);
+
+        Assert.Equal(("next", _vnode.Now), (_vnode.MetaOf(A), _vnode.Get(A)!.Due));
+    }
+
+    [Fact]
+    public void A_run_that_retries_an_earlier_version_returns_the_version_that_a_change_must_name()
+    {
+        _vnode.Create("a");
+        var claim = _vnode.Claim("a");
+        var successor = _vnode.Debounce("next", HourMs).Version;
+        _vnode.Resolve("a", claim, OutcomeKind.Retry);
+
+        Assert.Equal(successor, _vnode.Ask(JobCommandKind.RunNow, "a").Version);
+    }
+
+    [Fact]
     public void Fixed_limits_apply_at_once_and_no_job_changes_them()
     {
         _vnode.Enter(A);

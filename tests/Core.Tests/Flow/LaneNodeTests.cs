@@ -3,6 +3,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Tests.Node;
+using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Tests.Flow;
 
@@ -71,6 +72,28 @@ public sealed class LaneNodeTests
         Assert.Single(_world.Nodes.SelectMany(static node => node.Sends));
     }
 
+    [Fact]
+    public void The_gap_counts_from_the_end_of_an_attempt_that_outlasts_its_leader()
+    {
+        const int GapMs = 4_000;
+        PutRoute(NodeWorld.ARoute());
+        Enter("{k}a", gapMs: GapMs);
+        Enter("{k}b", gapMs: GapMs);
+        _world.RunUntil(() => _leader.Sends.Count > 0);
+        var send = _leader.Sends[0];
+        _world.RunUntil(() =>
+            _leader.Core.BeginSend(send.Group, send.Claim, _world.Now).Decision == SendDecision.Write);
+        var next = _world.Nodes.First(node => node != _leader);
+        Assert.True(_leader.Core.BeginHandover(send.Group, new ReplicaId((ulong)next.Id.Value), _world.Now));
+        _world.Run(6_000);
+
+        _leader.Core.Trigger.OnAttemptEnded(send.Group, send.Claim, AttemptResult.Done(200, 6_000), _world.Now);
+        var endedAt = _world.Now;
+        _world.RunUntil(() => next.Sends.Count > 0);
+
+        Assert.InRange(_world.Now - endedAt, GapMs - 500, GapMs + 500);
+    }
+
     private static JobKey KeyOf(string id) => JobKey.Of("shop", "carts", id);
 
     private void StepClocks(long stepMs)
@@ -91,12 +114,12 @@ public sealed class LaneNodeTests
         _world.Run(500);
     }
 
-    private void Enter(string id, long delayMs = 0) => Ask(new JobRequest
+    private void Enter(string id, long delayMs = 0, long gapMs = 0) => Ask(new JobRequest
     {
         Kind = JobRequestKind.Create,
         Key = KeyOf(id),
         DelayMs = delayMs,
-        Content = new JobContent { Route = NodeWorld.Mail, Lane = LaneTerms.Default },
+        Content = new JobContent { Route = NodeWorld.Mail, Lane = new LaneTerms(1, gapMs) },
     });
 
     private void Ask(JobRequest request)

@@ -12,7 +12,8 @@ internal static class FlowMutants
             "!Frontier.Precedes(position)", "position.Precedes(Frontier)", "Each refill then lists only that job."),
         new("lane-never-refilled", "LaneRounds.cs", "if (applied.IsArmed)", "if (now == MonoMs.Never)"),
         new("lane-without-displacement", "LanePlaces.cs", " || TryDisplace(lane))", ")"),
-        new("lane-retry-loses-its-place", "LanePlaces.cs", "if (!hasBegun && !vnode", "if (!vnode")
+        new("lane-retry-loses-its-place", "LanePlaces.cs", "if ((mayHaveBegun || !hasBegun) && !vnode",
+            "if (!vnode")
         {
             Rule = "lane-place",
         },

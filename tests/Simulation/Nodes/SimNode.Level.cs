@@ -139,7 +139,8 @@ public sealed partial class SimNode
             0 => NodeMessageKind.DatabaseUsage,
             1 => NodeMessageKind.OpenAttempts,
             2 => NodeMessageKind.UsageCheck,
-            _ => NodeMessageKind.PullSupply,
+            3 => NodeMessageKind.PullSupply,
+            _ => NodeMessageKind.Contacts,
         };
         if (decoded.Kind > lastKind)
         {

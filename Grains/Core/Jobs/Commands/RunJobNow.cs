@@ -32,7 +32,8 @@ public sealed record RunJobNow : RescheduleJob
 
     /// <summary>A later trigger time would put a due job behind the others of its lane.</summary>
     private bool KeepsVersion(ApplyContext vnode, JobRow row) =>
-        row.State == JobState.Retrying || (row.IsInLane && row.TriggerTime <= Time && !vnode.IsExpired(row));
+        row.State == JobState.Retrying
+        || (row is { IsInLane: true, Successor: null } && row.TriggerTime <= Time && !vnode.IsExpired(row));
 
     private JobAnswer RetryNow(ApplyContext vnode, JobRow row)
     {
@@ -41,7 +42,7 @@ public sealed record RunJobNow : RescheduleJob
             return vnode.Refused(ErrorCode.Finished, Key, row) with { State = JobState.Expired };
         }
 
-        var answer = SameVersion(vnode, row, row.State);
+        var answer = SameVersion(vnode, row, row.State) with { Version = row.NewestVersion };
         vnode.EmitDisarmed(Key, row);
         vnode.Wait(Key, row, row with
         {

@@ -19,9 +19,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
                 TryBeginGap(job, next);
             }
 
-            return old.IsParked && KeepsOrder
-                ? Parked(lane, next)
-                : next with { IsParked = old.IsParked, Due = Later(next.Due, lane.GapEnd) };
+            return old.IsParked && KeepsOrder ? Parked(lane, next) : AfterGap(lane, job, next, old.IsParked);
         }
 
         var terms = lane.TermsWith(next);
@@ -73,6 +71,17 @@ internal sealed class LanePlaces(ApplyContext vnode)
 
     private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 
+    private JobRow AfterGap(LaneRow lane, JobKey job, JobRow row, bool isParked)
+    {
+        if (KeepsOrder)
+        {
+            var index = lane.IndexOfHolder(job);
+            lane.Holders[index] = lane.Holders[index] with { OwnWaitEnd = row.Due };
+        }
+
+        return row with { IsParked = isParked, Due = Later(row.Due, lane.GapEnd) };
+    }
+
     /// <summary>A job that gets its place waits for the clock and the gap of that moment. So it does not keep a due
     /// time that came from either.</summary>
     private JobRow Parked(LaneRow lane, JobRow row)
@@ -103,11 +112,13 @@ internal sealed class LanePlaces(ApplyContext vnode)
     }
 
     /// <summary>Parks a holder that has not begun, if an earlier job needs its place or the limit has fallen. So a job
-    /// for next year blocks nothing.</summary>
+    /// for next year blocks nothing. Lower limits of an operator also park the holders that wait for a retry.</summary>
     private bool TryDisplace(LaneRow lane)
     {
         var surplus = lane.Holders.Count - lane.Terms.Concurrency;
-        if (surplus < 0 || FindLastIdle(lane) is not { } idle || (surplus == 0 && lane.IsFirst(idle)))
+        var last = surplus < 0 ? null : FindLastIdle(lane, mayHaveBegun: false);
+        last ??= surplus > 0 && lane.FixedTerms.IsSet ? FindLastIdle(lane, mayHaveBegun: true) : null;
+        if (last is not { } idle || (surplus == 0 && lane.IsFirst(idle)))
         {
             return false;
         }
@@ -119,12 +130,12 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return true;
     }
 
-    private LanePosition? FindLastIdle(LaneRow lane)
+    private LanePosition? FindLastIdle(LaneRow lane, bool mayHaveBegun)
     {
         LanePosition? last = null;
         foreach (var (position, hasBegun, _) in lane.Holders)
         {
-            if (!hasBegun && !vnode.Jobs.IsClaimed(position.Job) && last?.Precedes(position) != false)
+            if ((mayHaveBegun || !hasBegun) && !vnode.Jobs.IsClaimed(position.Job) && last?.Precedes(position) != false)
             {
                 last = position;
             }

@@ -6,7 +6,11 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// <param name="Position">Its position.</param>
 /// <param name="HasBegun">Whether an attempt has counted.</param>
 /// <param name="ArmedAt">The time from which its wait was computed; 0 in a row of version 1.</param>
-internal readonly record struct LaneHolder(LanePosition Position, bool HasBegun, UnixMs ArmedAt);
+internal readonly record struct LaneHolder(LanePosition Position, bool HasBegun, UnixMs ArmedAt)
+{
+    /// <summary>The end of its backoff or postponement, which a longer gap hides; 0 for none.</summary>
+    public UnixMs OwnWaitEnd { get; init; }
+}
 
 /// <summary>A job whose trigger time was computed from a delay.</summary>
 internal readonly record struct DelayedWrite(CommandNumber Version, UnixMs TriggerTime, long DelayMs);
@@ -203,7 +207,12 @@ internal sealed class LaneRow(JobKey key)
 
     private void WriteUpgrade(ByteWriter writer)
     {
-        Holders.ForEach(holder => writer.VarI64(holder.ArmedAt.Value));
+        foreach (var holder in Holders)
+        {
+            writer.VarI64(holder.ArmedAt.Value);
+            writer.VarI64(holder.OwnWaitEnd.Value);
+        }
+
         FixedTerms.WriteOptional(writer);
         writer.Bool(LastDelayed is not null);
         if (LastDelayed is { } last)
@@ -218,7 +227,7 @@ internal sealed class LaneRow(JobKey key)
     {
         for (var i = 0; i < Holders.Count; i++)
         {
-            Holders[i] = Holders[i] with { ArmedAt = reader.Time() };
+            Holders[i] = Holders[i] with { ArmedAt = reader.Time(), OwnWaitEnd = reader.Time() };
         }
 
         FixedTerms = LaneTerms.ReadOptional(ref reader);

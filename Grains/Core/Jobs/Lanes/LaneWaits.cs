@@ -19,24 +19,27 @@ internal static class LaneWaits
             var isTakenBack = ClockSteps.IsTakenBack(holder.ArmedAt, vnode.Time);
             if ((isTakenBack || lane.GapEnd < latestGapEnd) && !vnode.Jobs.IsClaimed(holder.Position.Job))
             {
-                lane.Holders[i] = holder with { ArmedAt = isTakenBack ? vnode.Time : holder.ArmedAt };
-                Rearm(vnode, lane, holder.Position.Job, latestGapEnd, isTakenBack ? holder.ArmedAt - vnode.Time : 0);
+                Rearm(vnode, lane, i, latestGapEnd, stepMs: isTakenBack ? holder.ArmedAt - vnode.Time : 0);
             }
         }
     }
 
     private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 
-    private static void Rearm(ApplyContext vnode, LaneRow lane, JobKey job, UnixMs oldGapEnd, long stepMs)
+    private static void Rearm(ApplyContext vnode, LaneRow lane, int index, UnixMs oldGapEnd, long stepMs)
     {
-        var row = vnode.Jobs.Find(job);
+        var holder = lane.Holders[index];
+        var row = vnode.Jobs.Find(holder.Position.Job);
         Invariant.Require(row is { IsParked: false });
-        var ownWaitEnd = row.Due == oldGapEnd ? vnode.Time : row.Due - stepMs;
-        var due = row.NotBeforeTrigger(Later(Later(ownWaitEnd, vnode.Time), lane.GapEnd));
+        var hidden = Later(holder.OwnWaitEnd, row.Debounce?.NotBefore ?? default);
+        var ownWaitEnd = Later((row.Due == oldGapEnd ? hidden : row.Due) - stepMs, vnode.Time);
+        lane.Holders[index] = holder with { ArmedAt = holder.ArmedAt - stepMs, OwnWaitEnd = ownWaitEnd };
+
+        var due = row.NotBeforeTrigger(Later(ownWaitEnd, lane.GapEnd));
         if (due < row.Due)
         {
-            vnode.EmitDisarmed(job, row);
-            vnode.Arm(job, row, row with { Due = due, InBacklog = false });
+            vnode.EmitDisarmed(holder.Position.Job, row);
+            vnode.Arm(holder.Position.Job, row, row with { Due = due, InBacklog = false });
         }
     }
 }

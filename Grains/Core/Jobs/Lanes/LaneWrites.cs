@@ -20,13 +20,15 @@ internal sealed class LaneWrites(ApplyContext vnode)
         }
 
         var lane = Lanes.Find(LaneRow.KeyOf(write.Key));
-        var answer = Fit(write, lane).Apply(vnode);
+        var fitted = Fit(write, lane);
+        var answer = fitted.Apply(vnode);
         if (KeepsOrder && answer.IsOk && answer.Version == vnode.Number)
         {
             NoteWrite(write, answer);
         }
 
-        return WithWarning(answer, WarningOf(write.Content, lane));
+        var isRaised = ClockSteps.IsTakenBack(fitted.TriggerTime, write.TriggerTime);
+        return WithWarning(answer, isRaised ? JobWarning.TimeWasRaised : WarningOf(write.Content, lane));
     }
 
     /// <summary>Returns the content of a version that no request has given limits, as after a move.</summary>
@@ -41,7 +43,7 @@ internal sealed class LaneWrites(ApplyContext vnode)
     {
         // The log's clock does not follow a fall of up to two minutes.
         var fallMs = vnode.Clock.Last - vnode.Time;
-        return fallMs > 0 && Lanes.Find(LaneRow.KeyOf(job)) is { } lane
+        return fallMs > 0 && Lanes.Find(LaneRow.KeyOf(job)) is { Terms.Concurrency: 1 } lane
             ? LastWaitBetween(lane, job, triggerTime, triggerTime + fallMs)
             : triggerTime;
     }
@@ -92,7 +94,9 @@ internal sealed class LaneWrites(ApplyContext vnode)
     private UnixMs TriggerTimeOf(WriteJob write, LaneRow? lane)
     {
         var time = AfterFall(write.Key, write.TriggerTime);
-        return lane?.LastDelayed is { } last && last.TriggerTime > time && last.DelayMs <= DelayMsOf(write)
+        return lane is { Terms.Concurrency: 1, LastDelayed: { } last }
+            && last.TriggerTime > time
+            && last.DelayMs <= DelayMsOf(write)
             && vnode.Jobs.Find(write.Key)?.Version != last.Version
             ? last.TriggerTime
             : time;

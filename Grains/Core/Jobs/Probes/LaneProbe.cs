@@ -25,7 +25,8 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
         VisitFirst(lane.Listed, freeCount + 1);
         foreach (var holder in lane.Holders)
         {
-            if ((!holder.HasBegun || lane.Terms.GapMs > 0) && !jobs.IsClaimed(holder.Position.Job))
+            var mayChange = !holder.HasBegun || lane.Terms.GapMs > 0 || lane.Holders.Count > lane.Terms.Concurrency;
+            if (mayChange && !jobs.IsClaimed(holder.Position.Job))
             {
                 VisitJob(holder.Position.Job);
             }

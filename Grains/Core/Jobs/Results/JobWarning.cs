@@ -13,4 +13,8 @@ public enum JobWarning
 
     /// <summary>The job was in a lane, and its new version has none.</summary>
     LeftLane = 3,
+
+    /// <summary>The job waits for an earlier one, whose delay counted from a time that the clock has taken back.
+    /// </summary>
+    TimeWasRaised = 4,
 }

@@ -155,7 +155,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         _heldUntil = code is ErrorCode.None or ErrorCode.VersionMismatch ? _heldUntil : now + StepMs;
     }
 
-    private static bool NeedsHours(ScheduleRow row, UnixMs time) => row.Watch.FollowsHours || row.Deadline <= time;
+    private bool NeedsHours(ScheduleRow row, UnixMs time) =>
+        planner.Level >= FeatureLevel.OpenAlerts && (row.Watch.FollowsHours || row.Deadline <= time);
 
     /// <summary>A table that is older than the schedule says nothing about its route.</summary>
     private bool IsRoutePaused(ScheduleRow row) => routes.Revision < row.RouteRevision

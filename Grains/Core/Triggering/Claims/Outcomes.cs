@@ -33,6 +33,7 @@ internal sealed class Outcomes(
             && (kind != OutcomeKind.Complete || policy.KeepsDelivered(claim.Route!.Key));
         var outcome = claim.OutcomeOf(kind) with
         {
+            Time = claim.Group.IsOver ? DueNowOf(claim) : claim.Group.Clock.Now,
             HttpStatus = result.HttpStatus,
             Error = result.Error,
             DurationMs = Math.Max(0, result.DurationMs),
