@@ -175,6 +175,8 @@ public sealed class FlowTests(TutorialNode node) : FileTests(node)
                 "  Estimate: from 1970-01-01T00:00:00Z, 2 jobs are due outside its hours.",
                 "  Estimate: the last delayed job is sent at 1970-01-01T01:00:02Z. Jobs are up to 1h2s late, or 2s "
                     + "counted from the opening.",
+                "  Jobs may wait longer, because the estimate leaves out the limits of lanes, retries, the route's "
+                    + "concurrency.",
                 "1 more route is not shown. Use --route.",
             ],
             new ForecastText(forecast).Lines().Where(static line => line.Length > 0));
