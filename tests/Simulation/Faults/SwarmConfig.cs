@@ -85,6 +85,9 @@ public sealed record SwarmConfig
     /// checkers that follow each job through the logs are off in such a run.</summary>
     public bool UsesFront { get; init; }
 
+    /// <summary>Whether the retention of finished jobs outlasts the run.</summary>
+    public bool KeepsFinishedJobs { get; init; }
+
     /// <summary>The most open claims of a vnode. Half of them may be leases.</summary>
     public int VNodeClaimsMax { get; init; } = new Core.Jobs.JobOptions().ClaimsMax;
 

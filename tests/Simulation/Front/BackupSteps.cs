@@ -37,7 +37,7 @@ internal sealed class BackupSteps(Tenant tenant)
         }
     }
 
-    private async Task<List<BackupReply>> ReadBackupAsync()
+    public async Task<List<BackupReply>> ReadBackupAsync()
     {
         var pages = new List<BackupReply>();
         do

@@ -48,11 +48,14 @@ internal sealed class BulkSteps(Tenant tenant)
     }
 
     /// <returns>The finished operation; null if both starts were refused.</returns>
-    public async Task<BulkOperation?> RunAsync(BulkSpec spec)
+    public Task<BulkOperation?> RunAsync(BulkSpec spec) => RunAsync(spec, tenant.Cluster.Doors);
+
+    /// <returns>The finished operation; null if the start was refused at each of the doors.</returns>
+    public async Task<BulkOperation?> RunAsync(BulkSpec spec, IEnumerable<FrontDoor> doors)
     {
         spec = spec with { StartedBy = "operator" };
         var options = tenant.NewOptions();
-        var firsts = await Task.WhenAll(tenant.Cluster.Doors.Select(door => StartAsync(door.Grains)));
+        var firsts = await Task.WhenAll(doors.Select(door => StartAsync(door.Grains)));
         tenant.Trace($"starts {spec.Action}: {string.Join(", ", firsts.Select(static reply => reply.Error?.Code))}");
         if (firsts.All(static reply => Tenant.IsPassing(reply) && !Tenant.IsUnknown(reply)))
         {

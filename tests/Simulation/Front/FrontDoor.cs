@@ -3,39 +3,48 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Routing;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Routing;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Nodes;
+using TimeMachine.Simulation.Workers;
 
 namespace TimeMachine.Simulation.Front;
 
 /// <summary>Carries the calls of one node's grains. It has its own machine, so a crash of the node loses no call.
 /// Checks the rule <c>level-call</c>: the grains send no call that the cluster's feature level forbids.</summary>
-internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
+internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup, IPolls
 {
     /// <summary>With such limits, a few dozen requests wait and are refused.</summary>
-    private static readonly IntakeOptions Narrow = new()
+    public static readonly IntakeOptions Narrow = new()
     {
         Window = new RequestWindowOptions { SizeMin = 2, SizeFirst = 4, SizeMax = 8 },
         WaitingMax = 40,
     };
 
     private const long ProofPollUs = 10_000;
+
+    /// <summary>A poll that is open for this much longer than it may wait has been lost with its node.</summary>
+    private const long PollGraceMs = 500;
+
     private readonly FrontCluster _cluster;
     private readonly SimNode _home;
     private readonly SimHost _host;
     private readonly SimRouter _router;
     private readonly Dictionary<ulong, TaskCompletionSource<JobAnswer>> _open = [];
+    private readonly Dictionary<long, TaskCompletionSource<PollResult>> _polls = [];
+    private long _lastPoll;
     private ulong _lastToken;
     private FeatureLevel _level;
 
-    public FrontDoor(FrontCluster cluster, SimNode home)
+    public FrontDoor(FrontCluster cluster, SimNode home, IntakeOptions limits)
     {
         _cluster = cluster;
         _home = home;
-        _router = new SimRouter(cluster.Run, cluster.Plan, cluster.Draws.Next(), Narrow);
+        _router = new SimRouter(cluster.Run, cluster.Plan, cluster.Draws.Next(), limits);
         _host = cluster.Run.AddOutsider(NodeSetup.FirstClient + home.Host.Address, this);
         Grains = new FrontGrains(cluster, this, home);
     }
@@ -106,11 +115,29 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
         return Task.FromResult(new DatabaseUse(uses.Sum(static use => use.Jobs), uses.Sum(static use => use.Bytes)));
     }
 
+    public bool IsPullRoute(RouteKey key) => KnownRoutes is { } routes && routes.TryGet(key, out var route)
+        && route.IsPull;
+
+    public Task<PollResult> PullAsync(PollRequest poll, CancellationToken cancellation)
+    {
+        _cluster.Run.Tasks.RequireOwnThread();
+        var result = new TaskCompletionSource<PollResult>();
+        var call = new PollCall(_host.Address, ++_lastPoll, poll);
+        _polls.Add(call.Number, result);
+        _cluster.Run.Network.Send(_host, _home.Host.Address, SimNode.CallLane, [], call);
+        _ = GiveUpAsync(call);
+        return result.Task;
+    }
+
     public void Start(in ProcessStart start) => OnTimer();
 
     public void OnMessage(in SimMessage message)
     {
-        if (!LosesResponses)
+        if (message.Attachment is PollAnswer polled)
+        {
+            EndPoll(polled.Call, polled.Answer);
+        }
+        else if (!LosesResponses)
         {
             _router.OnMessage(_host, message);
             OnTimer();
@@ -126,6 +153,25 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup
         }
 
         _router.SetTimer(_host, long.MaxValue);
+    }
+
+    private async Task GiveUpAsync(PollCall call)
+    {
+        await _cluster.Run.Tasks.DelayAsync(1_000 * (call.Request.WaitMs + PollGraceMs));
+        EndPoll(call, new JobAnswer(ErrorCode.Unavailable));
+    }
+
+    private void EndPoll(PollCall call, JobAnswer answer)
+    {
+        foreach (var job in (answer.Body as PulledJobs)?.Jobs ?? [])
+        {
+            _router.OnLeader(job.Group, job.From);
+        }
+
+        if (_polls.Remove(call.Number, out var result))
+        {
+            result.SetResult(new PollResult(answer));
+        }
     }
 
     private Task<JobAnswer> AskAsync(GroupId group, GroupCall call) =>

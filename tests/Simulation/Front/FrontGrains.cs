@@ -1,4 +1,5 @@
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
@@ -15,12 +16,13 @@ namespace TimeMachine.Simulation.Front;
 internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode home) : INode, IRouteSender
 {
     private readonly Searches _searches = new(door, cluster.Run.Tasks.Time);
+    private readonly NodeServiceOptions _options = new() { Node = new NodeSettings() };
     private readonly ulong _process = cluster.Draws.Next();
     private ulong _requestCount;
 
     public BackupGrain Backups => new(this, door, door, Time) { NewRequestId = NewRequestId };
 
-    public DatabasesGrain Databases => new(door, new NodeServiceOptions { Node = new NodeSettings() });
+    public DatabasesGrain Databases => new(door, _options);
 
     public KeysGrain Keys => new(door, this, Time) { NewRequestId = NewRequestId, NewBytes = NewBytes };
 
@@ -36,6 +38,8 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
 
     public CollectionJobs Jobs(CollectionName name) => new(name, door, "simulated", Time);
 
+    public CollectionLanes Lanes(CollectionName name) => new(name, door, Time);
+
     public SchedulesGrain Schedules(CollectionName name) =>
         new(door, door, TimeZoneData.BuiltIn, Time) { Name = name, NewRequestId = NewRequestId };
 
@@ -45,6 +49,9 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
     public SearchGrain BusySearch(string database) => new(new(door, new StallingTime(Time))) { Database = database };
 
     public BulkGrain Bulk(string database) => new(_searches, door, Time) { Database = database };
+
+    public WorkersGrain Workers(string database) =>
+        new(door, door, new WorkerRoster(Time), _options, new TimeWithoutTimers(Time)) { Database = database };
 
     public RoutesGrain Routes(string database) =>
         new(door, door, this, new RouteTests(Time), new RouteSeal([new byte[32]]), TimeZoneData.BuiltIn, Time)

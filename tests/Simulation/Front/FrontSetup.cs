@@ -51,7 +51,7 @@ public sealed class FrontSetup : ISimulationSetup
         var plan = new ClusterPlan(run);
         var (nodes, _) = PlainNodes.Start(run, () => plan);
         var cluster = new FrontCluster(run, plan, nodes);
-        cluster.Doors.AddRange(nodes.Take(2).Select(node => new FrontDoor(cluster, node)));
+        cluster.Doors.AddRange(nodes.Take(2).Select(node => new FrontDoor(cluster, node, FrontDoor.Narrow)));
         run.World.AddChecker(new FrontScript(cluster));
         return new ClusterDriver(run, plan, nodes);
     }

@@ -14,6 +14,9 @@ public enum CounterKind
 
     /// <summary>A kind of command or call that a node has executed; must be above zero over a smaller run.</summary>
     Executed = 4,
+
+    /// <summary>An option of a job and an operation that have met. These have their own table.</summary>
+    Pair = 5,
 }
 
 /// <summary>A named counter of all runs. Declare each as a static readonly field: the report lists also untouched
@@ -47,6 +50,9 @@ public sealed class Counter
 
     /// <summary>Declares a kind of command or call.</summary>
     public static Counter Executed(string name) => Declare(name, CounterKind.Executed);
+
+    /// <summary>Declares a pair of an option and an operation.</summary>
+    public static Counter Pair(string name) => Declare(name, CounterKind.Pair);
 
     private static Counter Declare(string name, CounterKind kind) =>
         CounterCatalog.Declare(name, kind, index => new Counter(name, kind, index));

@@ -7,7 +7,7 @@ namespace TimeMachine.Simulation.Kernel;
 public static class CounterCatalog
 {
     /// <summary>The most counters a process may declare.</summary>
-    public const int CountersMax = 512;
+    public const int CountersMax = 1_024;
 
     private static readonly Lock Gate = new();
     private static readonly List<Counter> Declared = [];

@@ -31,5 +31,6 @@ public static class MutantTable
         .. HoursMutants.All,
         .. LatenessMutants.All,
         .. FrontMutants.All,
+        .. TogetherMutants.All,
     ];
 }

@@ -41,6 +41,7 @@ public sealed class NodeSetup(
         "" when seed % DisasterSetup.Every == 0 => new DisasterSetup(),
         "" when seed % Lateness.LatenessSetup.Every == 0 => new Lateness.LatenessSetup(),
         "" when Front.FrontSetup.IsFor(seed) => new Front.FrontSetup(),
+        "" when Together.TogetherSetup.IsFor(seed) => new Together.TogetherSetup(),
         _ => this,
     };
 

@@ -148,6 +148,11 @@ public sealed partial class SimNode
 
     private void CheckHandedOut(PollRequest poll, PulledJobs response)
     {
+        if (_run.Swarm.UsesFront)
+        {
+            return;
+        }
+
         if (poll.Route == Flow.FlowPlan.Pull.Key)
         {
             _observer.Jobs.Flow.HandedOut(response);

@@ -145,6 +145,7 @@ public sealed partial class SimNode
             Version = send.Version,
             Claim = send.Claim,
             Salt = send.Salt,
+            Meta = send.Content.Meta,
             Route = send.Route.Key.ToString(),
             RouteRevision = send.Route.Revision,
             Attempt = send.Attempt,

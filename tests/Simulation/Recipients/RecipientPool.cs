@@ -34,6 +34,12 @@ public sealed class RecipientPool
     /// <summary>All requests so far, in the order of their socket writes.</summary>
     public IReadOnlyList<SendRecord> Sends => _sends;
 
+    /// <summary>Responds to all requests and checks them, in place of the scripts and the observer; null for none.
+    /// </summary>
+    public Func<SendInfo, RecipientPlan>? Application { get; set; }
+
+    private ISendObserver? Observer => Application is null ? _observer : null;
+
     /// <summary>Gives a route's recipient its script; without one it is good.</summary>
     public void SetScript(string route, in RecipientScript script) => _scripts[route] = script;
 
@@ -58,10 +64,10 @@ public sealed class RecipientPool
     /// <summary>A sender writes a request to its socket.</summary>
     public SendRecord BeginRequest(SendInfo info)
     {
-        var record = new SendRecord(info, _clock.NowUs, Draw(info));
+        var record = new SendRecord(info, _clock.NowUs, Application?.Invoke(info) ?? Draw(info));
         _sends.Add(record);
         _open.Add(record);
-        _observer.SendBegan(record);
+        Observer?.SendBegan(record);
         return record;
     }
 
@@ -74,7 +80,7 @@ public sealed class RecipientPool
         if (_open.Contains(record))
         {
             (record.Saw, record.SawStatus) = (saw, status);
-            _observer.SendAnswered(record);
+            Observer?.SendAnswered(record);
         }
     }
 
@@ -84,7 +90,7 @@ public sealed class RecipientPool
         if (_open.Remove(record))
         {
             record.EndUs = _clock.NowUs;
-            _observer.SendEnded(record);
+            Observer?.SendEnded(record);
         }
     }
 

@@ -24,6 +24,9 @@ public sealed record SendInfo
     /// <summary>The revision of the route that it is sent by.</summary>
     public CommandNumber RouteRevision { get; init; }
 
+    /// <summary>The body.</summary>
+    public ReadOnlyMemory<byte> Meta { get; init; }
+
     /// <summary>The attempt.</summary>
     public int Attempt { get; init; }
 

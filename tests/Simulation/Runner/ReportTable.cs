@@ -1,5 +1,6 @@
 using System.Globalization;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Together;
 
 namespace TimeMachine.Simulation.Runner;
 
@@ -18,11 +19,15 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
     /// <summary>The faults, interesting states, commands and calls that never came.</summary>
     public IReadOnlyList<Counter> NeverReached { get; } =
     [
-        .. CounterCatalog.All.Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
+        .. Rows.Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
     ];
 
-    /// <summary>Whether nothing was violated, and a large run of ordinary seeds reached everything.</summary>
-    public bool IsGood => totals.Violations.Count == 0 && !(isOrdinary && NeverReached.Any(IsExpected));
+    /// <summary>Whether nothing was violated, and a large run reached everything that its seeds can.</summary>
+    public bool IsGood => totals.Violations.Count == 0 && !(isOrdinary && NeverReached.Any(IsExpected))
+        && Meetings.IsGood(totals.Counters);
+
+    private static IEnumerable<Counter> Rows =>
+        CounterCatalog.All.Where(static counter => counter.Kind != CounterKind.Pair);
 
     /// <summary>A violation, and how to repeat it, in one line.</summary>
     public static string Line(Violation violation)
@@ -43,10 +48,15 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
         yield return Row("events/s per core", (long)totals.EventsPerCoreSecond);
         yield return Text($"{"virtual hours",-48} {totals.VirtualUs / 3.6e9,14:F1}");
         yield return Text($"{"seconds",-48} {wallSeconds,14:F1}");
-        foreach (var counter in CounterCatalog.All)
+        foreach (var counter in Rows)
         {
             var row = Row($"{Title(counter.Kind)}{counter.Name}", totals.Counters[counter]);
             yield return row + (NeverReached.Contains(counter) ? "  <-- never" : "");
+        }
+
+        foreach (var line in Meetings.Lines(totals.Counters))
+        {
+            yield return line;
         }
 
         yield return Row("violations", totals.Violations.Count);

@@ -20,6 +20,7 @@ public sealed record RunnerOptions
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
           --front                      send every run's requests through the product's grains; else one run in 19 does
+          --together                   use all features at once in every run; else one run in 17 does
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
           --files                      keep job stores in the product's own files, on disks in memory: slow
@@ -73,9 +74,12 @@ public sealed record RunnerOptions
     /// <summary>Whether every run sends its requests through the product's grains.</summary>
     public bool UsesFront { get; init; }
 
+    /// <summary>Whether every run uses all features at once.</summary>
+    public bool IsTogether { get; init; }
+
     /// <summary>Whether no option selects a special kind of run.</summary>
     public bool IsOrdinary => !(IsKernelOnly || HasFiles || IsMixed || HasSmallLogs || IsRoutine || HasDisasters
-        || JudgesLateness || UsesFront || HasWorkers);
+        || JudgesLateness || UsesFront || IsTogether || HasWorkers);
 
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
@@ -96,7 +100,7 @@ public sealed record RunnerOptions
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
-                or "--workers" or "--disasters" or "--sizes" or "--lateness" or "--front")
+                or "--workers" or "--disasters" or "--sizes" or "--lateness" or "--front" or "--together")
             {
                 options = name switch
                 {
@@ -109,6 +113,7 @@ public sealed record RunnerOptions
                     "--disasters" => options with { HasDisasters = true },
                     "--lateness" => options with { JudgesLateness = true },
                     "--front" => options with { UsesFront = true },
+                    "--together" => options with { IsTogether = true },
                     "--routines" => options with { IsRoutine = true },
                     _ => options with { RunsMutants = true },
                 };

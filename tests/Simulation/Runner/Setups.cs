@@ -21,6 +21,7 @@ public static class Setups
             { HasDisasters: true } => new Nodes.DisasterSetup(),
             { JudgesLateness: true } => new Lateness.LatenessSetup(),
             { UsesFront: true } => new Front.FrontSetup(),
+            { IsTogether: true } => new Together.TogetherSetup(),
             _ => new Nodes.NodeSetup(
                 options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers),
         };

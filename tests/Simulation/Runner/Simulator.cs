@@ -93,6 +93,7 @@ public static class Simulator
         {
             { JudgesLateness: true } => typeof(Lateness.LatenessSetup),
             { UsesFront: true } => typeof(Front.FrontSetup),
+            { IsTogether: true } => typeof(Together.TogetherSetup),
             _ => typeof(Setups),
         };
         var runner = new MutantRunner(setups, print);

@@ -1,0 +1,36 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs that appear only where lanes meet another feature.</summary>
+internal static class TogetherMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("bulk-redrive-gives-places-in-steps", "LaneHolds.cs", "=> WasRedriven(operation, row),", "=> false,")
+        {
+            Rule = "together-order",
+        },
+        new("bulk-replay-has-a-time-for-each-step", "AdvanceOperation.cs",
+            "var isOrdered = row.Content.Lane.IsSet && KeepsOrder(vnode);", "var isOrdered = false;")
+        {
+            Rule = "together-order",
+        },
+        new("move-brings-old-limits-back", "LaneWrites.cs", "? content with { Lane = lane.JobTerms }", "? content")
+        {
+            Rule = "together-places",
+        },
+        new("bulk-cancel-gives-places-in-steps", "LaneHolds.cs",
+            "BulkAction.Delete => IsOwed(operation, job, row),", "BulkAction.Delete => false,")
+        {
+            Rule = "together-covered",
+        },
+        new("retry-ignores-the-gap", "LanePlaces.cs", "lane.BeginGap(vnode.Time);", "")
+        {
+            Rule = "together-gap",
+        },
+        new("batch-enters-its-lane-unsorted", "BatchOrder.cs", "items[turn] = item;", "")
+        {
+            Project = MutatedProject.Grains,
+            Rule = "together-order",
+        },
+    ];
+}

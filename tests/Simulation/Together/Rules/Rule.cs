@@ -1,0 +1,51 @@
+using TimeMachine.Simulation.Kernel;
+
+namespace TimeMachine.Simulation.Together;
+
+/// <summary>A rule of these runs, with the counts of its verdicts and excuses. docs/develop/together.md explains each.
+/// </summary>
+internal sealed class Rule(string name)
+{
+    public static readonly Rule Invented = new("together-invented");
+    public static readonly Rule Lost = new("together-lost");
+    public static readonly Rule Doubled = new("together-doubled");
+    public static readonly Rule Stale = new("together-stale");
+    public static readonly Rule Notice = new("together-notice");
+    public static readonly Rule Alert = new("together-alert");
+    public static readonly Rule Order = new("together-order");
+    public static readonly Rule Places = new("together-places");
+    public static readonly Rule Gap = new("together-gap");
+    public static readonly Rule Covered = new("together-covered");
+    public static readonly Rule Hidden = new("together-hidden");
+    public static readonly Rule Early = new("together-early");
+    public static readonly Rule Late = new("together-late");
+
+    /// <summary>Its type makes the report list the counters above, even if no run has touched them.</summary>
+    public static readonly Counter Verdicts = Counter.Total("verdicts of the together rules");
+
+    private readonly Counter _judged = Counter.Reach($"judged: {name}");
+
+    public Counter Excuse(string excuse) => Counter.Total($"excused: {name}, {excuse}");
+
+    public void Require(Shop shop, bool holds, Func<string> otherwise)
+    {
+        shop.World.Count(_judged);
+        shop.World.Count(Verdicts);
+        if (!holds)
+        {
+            shop.Tenant.Require(false, name, otherwise());
+        }
+    }
+
+    /// <summary>Like <see cref="Require"/>, but a fault in the given period excuses a breach.</summary>
+    public void RequireInCalm(Shop shop, Period period, bool holds, Func<string> otherwise)
+    {
+        if (!holds && shop.Timeline.HasFault(period))
+        {
+            shop.World.Count(Excuse("fault"));
+            return;
+        }
+
+        Require(shop, holds, otherwise);
+    }
+}

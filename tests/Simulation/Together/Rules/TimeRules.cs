@@ -1,0 +1,180 @@
+using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Simulation.Clocks;
+using TimeMachine.Simulation.Kernel;
+
+namespace TimeMachine.Simulation.Together;
+
+/// <summary>No attempt is early, and none waits without a reason that its user can see. So the failure of one job is
+/// its own.</summary>
+internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes)
+{
+    /// <summary>The longest wait without a reason. It includes a wrong clock, a lane's gap and a change of leaders.
+    /// </summary>
+    public const long SlackUs = 1_500_000;
+
+    /// <summary>How long the free slots of a pull route can stay unused. See docs/develop/leases.md.</summary>
+    private const long SlotsUs = 7_000_000;
+
+    private const long ClockErrorMs = 15;
+    private static readonly long HoldUs = 1_000L * new TriggerOptions().HoldMaxMs;
+    private static readonly Counter Stopped = Rule.Late.Excuse("paused-or-closed");
+    private static readonly Counter InLane = Rule.Late.Excuse("lane");
+    private static readonly Counter Limited = Rule.Late.Excuse("route-limit");
+    private static readonly Counter Faulty = Rule.Late.Excuse("fault");
+    private static readonly Counter Unused = Rule.Late.Excuse("unused-slots");
+    private static readonly Counter Held = Rule.Late.Excuse("held-route");
+
+    private readonly ILookup<string, Arrival> _arrivalsById = shop.Ledger.Arrivals.ToLookup(static each => each.Id);
+
+    private Timeline Timeline => shop.Timeline;
+
+    public void Check()
+    {
+        foreach (var promise in shop.Ledger.Promises)
+        {
+            var sinceUs = promise.Request.ToUs;
+            foreach (var arrival in promise.Arrivals)
+            {
+                CheckAllowed(promise, arrival);
+                CheckWait(promise, new Period(sinceUs, arrival.During.FromUs));
+                sinceUs = Math.Max(sinceUs, arrival.During.ToUs);
+            }
+
+            CheckWait(promise, new Period(sinceUs, LastWaitEndUs(promise)));
+        }
+
+        CheckTimesOfSchedule();
+    }
+
+    /// <summary>A version whose attempt was cut short during a debounce goes on until its successor is due.</summary>
+    private long LastWaitEndUs(Promise promise)
+    {
+        var endedUs = promise.EndedBy?.FromUs ?? Period.NeverUs;
+        if (promise is { Successor: { } next, IsCancelled: false, Work.IsAtMostOnce: false }
+            && promise.Attempts is [.., { IsFinal: false } last]
+            && last.During.Contains(next.Request.FromUs) && last.During.Contains(next.Request.ToUs)
+            && !Timeline.HasFault(last.During))
+        {
+            var dueUs = Timeline.After(next.Position.TriggerTimeMs).First().FromUs;
+            endedUs = Math.Min(dueUs, next.EndedBy?.FromUs ?? Period.NeverUs);
+        }
+
+        var isOver = promise.Attempts is [.., var final] && (final.IsFinal || promise.Work.IsAtMostOnce);
+        return isOver ? 0 : Math.Min(endedUs, promise.FinishedUs);
+    }
+
+    private void CheckAllowed(Promise promise, Arrival arrival)
+    {
+        var beginUs = arrival.During.FromUs;
+        var isDue = Timeline.WallMsMaxAt(beginUs) + ClockErrorMs >= promise.Position.TriggerTimeMs;
+        Rule.Early.Require(shop, isDue, () => $"{arrival} comes before the time of {promise}");
+
+        // A job that was handed to a worker before is still on its way.
+        var route = arrival.Route;
+        var isStopped = route.ConfirmedPauses.Concat(ClosedTimes(route))
+            .Any(stop => new Period(stop.FromUs + SlackUs, stop.ToUs - (1_000 * ClockErrorMs)).Contains(beginUs));
+        Rule.Early.RequireInCalm(shop, arrival.During, !isStopped, () => $"{arrival} comes while {route} is stopped");
+    }
+
+    private void CheckWait(Promise promise, Period wait)
+    {
+        if (wait.FromUs >= wait.ToUs)
+        {
+            return;
+        }
+
+        var unexplained = Without([wait], NotDue(promise, wait));
+        foreach (var (excuse, periods) in ExcusesOf(promise, wait).TakeWhile(_ => unexplained.Count > 0))
+        {
+            unexplained = Without(unexplained, periods);
+            shop.World.Count(excuse, unexplained.Count == 0 ? 1 : 0);
+        }
+
+        Rule.Late.Require(shop, unexplained.Count == 0, () => $"{promise} waits at {unexplained[0]} for no reason");
+    }
+
+    /// <summary>Returns the parts of the waits that are too long, even without the given periods.</summary>
+    private static List<Period> Without(List<Period> waits, IEnumerable<Period> periods)
+    {
+        var all = periods.ToList();
+        return [.. waits.SelectMany(wait => wait.Except(all)).Where(static part => part.ToUs - part.FromUs > SlackUs)];
+    }
+
+    /// <summary>Returns the times before the job's trigger time, in its backoffs and after its expiry.</summary>
+    private IEnumerable<Period> NotDue(Promise promise, Period wait)
+    {
+        var earlier = _arrivalsById[promise.Id].Where(each => each.During.FromUs < wait.ToUs).ToList();
+        var backoffEndsMs = earlier.Where(static each => !each.IsFinal)
+            .Select(each => Timeline.WallMsMaxAt(each.During.ToUs) + ShopRoute.BackoffMsMax);
+
+        // A redrive makes a job due at the time of the request.
+        var redrivenMs = promise.AttemptsBefore > 0 ? Timeline.WallMsMaxAt(promise.Request.ToUs) : 0;
+        var dueMs = backoffEndsMs.Append(promise.Position.TriggerTimeMs).Append(redrivenMs).Max();
+        var expiresMs = promise.Position.TriggerTimeMs + promise.Work.Spec.ExpireAfterMs;
+        return Timeline.Before(dueMs)
+            .Concat(earlier.Select(static each => each.During))
+            .Concat(promise.Finished?.State == JobStatus.Expired ? Timeline.After(expiresMs ?? 0) : [])
+            .Concat(promise.Request.FromUs == 0 ? shop.Schedule.Idle : []);
+    }
+
+    private IEnumerable<(Counter Excuse, IEnumerable<Period> Periods)> ExcusesOf(Promise promise, Period wait)
+    {
+        var route = promise.Work.Route;
+        yield return (Stopped, route.Pauses.Concat(ClosedTimes(route)));
+        if (promise.Work.Lane is { } lane && !promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs))
+        {
+            yield return (InLane, lanes[lane].Blocks(promise, wait));
+        }
+
+        var others = shop.Ledger.Arrivals.FindAll(each => each.Route == route && each.Id != promise.Id);
+        if (route.IsLimited)
+        {
+            yield return (Limited, others.Select(static each => each.During));
+        }
+
+        yield return (Faulty, Timeline.Faults);
+        if (route is { IsPull: true, Spec.Concurrency: not null })
+        {
+            var changes = Timeline.LeaderChanges;
+            yield return (Unused, changes.Select(static each => each with { ToUs = each.ToUs + SlotsUs }));
+        }
+
+        if (!route.IsPull)
+        {
+            yield return (Held, HoldsOf(promise, wait, others.FindAll(static each => each.IsFailure)));
+        }
+    }
+
+    /// <summary>A recipient that seems to be down gets only probes. A job that has failed may wait for the next one.
+    /// A job that has never failed waits only for other such jobs.</summary>
+    private IEnumerable<Period> HoldsOf(Promise promise, Period wait, List<Arrival> failures) =>
+        _arrivalsById[promise.Id].Any(each => each.IsFailure && each.During.FromUs < wait.ToUs)
+            ? failures.Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs })
+            : failures.Where(static each => each.Number == 1).Select(static each => each.During);
+
+    private IEnumerable<Period> ClosedTimes(ShopRoute route) =>
+        route.Spec.Hours is null ? [] : Timeline.When(route.Closed.FromMs, route.Closed.ToMs);
+
+    /// <summary>Without a rule for overlaps, each time that the clocks reach in calm has a job.</summary>
+    private void CheckTimesOfSchedule()
+    {
+        var schedule = shop.Schedule;
+        if (schedule.Spec.Overlap != ScheduleOverlap.Allow)
+        {
+            return;
+        }
+
+        var everyMs = schedule.Spec.Timing.EveryMs!.Value;
+        var created = shop.Listed.Select(static job => job.NominalTimeMs).ToHashSet();
+        for (var timeMs = SimClock.EpochMs; timeMs < Timeline.WallMs; timeMs += everyMs)
+        {
+            var atUs = Timeline.After(timeMs).First().FromUs;
+            var around = new Period(atUs - (1_000 * everyMs), atUs + SlackUs);
+            if (!schedule.Idle.Exists(around.Overlaps))
+            {
+                Rule.Lost.RequireInCalm(shop, around, created.Contains(timeMs), () => $"the time {timeMs} has no job");
+            }
+        }
+    }
+}
