@@ -41,6 +41,7 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
 
         // The first requests of new processes are slow for other reasons.
         await SendAsync(StreamCount, StreamEveryMs);
+        Judge("in a stream before any failure", await SendAsync(StreamCount, StreamEveryMs));
         var dueMs = _clock.NowMs + 1_000 + count;
         var bad = Enumerable.Range(0, count).Select(i => (RunJobs.NameOf('b', i), dueMs));
         await _calls.StoreAsync(Name, bad, new Ledger(_clock));

@@ -75,6 +75,23 @@ public sealed class FailingJobsTests
         AssertOnTime(rig, 100);
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(100)]
+    public void A_stream_of_healthy_jobs_gets_its_window_back_within_ten_round_trips(int commitMs)
+    {
+        var rig = ARig(Failure);
+        CreateMany(rig, "bad", 330, 1_000);
+        RunUntilTried(rig, 330);
+        rig.CommitMs = () => commitMs;
+
+        CreateMany(rig, "good", 500, rig.Now + 2_000, everyMs: 20);
+        rig.RunTo(rig.Now + 30_000);
+
+        var roundTripMs = 2 * commitMs;
+        AssertOnTime(rig, 500, LateMsMax + (10 * roundTripMs));
+    }
+
     [Fact]
     public void A_new_leader_lets_a_healthy_job_pass_the_retries_that_it_finds()
     {
@@ -275,10 +292,10 @@ public sealed class FailingJobsTests
         }
     }
 
-    private static void AssertOnTime(TriggerRig rig, int count)
+    private static void AssertOnTime(TriggerRig rig, int count, int lateMsMax = LateMsMax)
     {
         var good = rig.Arrivals.FindAll(static arrival => !IsBad(arrival.Job));
         Assert.Equal(count, good.Count);
-        Assert.InRange(good.Max(static arrival => arrival.At - arrival.TriggerAt), 0, LateMsMax);
+        Assert.InRange(good.Max(static arrival => arrival.At - arrival.TriggerAt), 0, lateMsMax);
     }
 }

@@ -159,6 +159,12 @@ internal sealed class Outcomes(
 
         // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
         var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
+        if (claim.IsOvertaking && queue.Jobs.HasUntried)
+        {
+            // Failing jobs use half of the window and never widen it, so it grows whenever untried jobs wait.
+            waitingCount = window.Size;
+        }
+
         window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
         window.NoteAccepted(claim.SentAt);
         window.Lanes.OnAccepted(claim.Key, context.Now);
