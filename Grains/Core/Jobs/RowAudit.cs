@@ -45,15 +45,19 @@ internal sealed class RowAudit(ApplyContext vnode)
     {
         var (sum, wakeCount) = (UInt128.Zero, 0L);
         var overdueCount = 0L;
+        var followingCount = 0L;
         foreach (var stored in AllRows(RowSpace.Schedules))
         {
             sum += JobTable.HashOf(KeyOf(stored), stored.Value.Span);
             wakeCount += HasWakeRow(stored) ? 1 : 0;
             overdueCount += HasOverdueRow(stored) ? 1 : 0;
+            followingCount += ScheduleTable.Decode(stored.Value).Watch.FollowsHours ? 1 : 0;
         }
 
         Invariant.Require(CountRows(RowSpace.Wakes) == wakeCount);
         Invariant.Require(CountRows(RowSpace.Overdue) == overdueCount);
+        Invariant.Require(vnode.Schedules.OverdueCount == overdueCount);
+        Invariant.Require(vnode.Schedules.FollowingHoursCount == followingCount);
         return sum;
     }
 

@@ -14,6 +14,9 @@ internal static class AlertMutants
         },
         new("skipped-time-has-no-alert", "AdvanceSchedule.cs", "reason == SkipReason.Duplicate ? row",
             "reason is not null ? row"),
-        new("pause-leaves-an-alert-open", "PauseSchedule.cs", "new ScheduleAlerts(vnode, Key).ReportEnd(row);", ""),
+        new("pause-leaves-an-alert-open", "PauseSchedule.cs", "new ScheduleAlerts(vnode, Key).ReportEnd(row);", "")
+        {
+            Rule = "alert-end",
+        },
     ];
 }

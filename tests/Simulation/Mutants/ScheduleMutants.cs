@@ -27,7 +27,7 @@ internal static class ScheduleMutants
         },
         new("pause-cancels-a-claimed-job", "PauseSchedule.cs", "jobs.IsAboutToSend(stored)", "stored.Open.Length < 0"),
         new("idle-run-starts-beside-a-job", "RunSchedule.cs", "IfIdle && jobs.IsAnyOpen(stored!)",
-            "IfIdle && stored!.Open.Length < 0"),
+            "IfIdle && stored!.Open.Length < 0") { Rule = "schedule-overlap" },
         new("resume-misses-nothing", "ResumeSchedule.cs", "Missed = new MissedTimes(Time, SkipReason.Paused),", ""),
         new("withdrawn-time-is-lost", Jobs, "Cursor = newest.Before,", ""),
         new("finished-job-wakes-no-schedule", Jobs, "row.IsWaiting ? vnode.Time - ScheduleRow.LeadMs : row.WakeAt",
