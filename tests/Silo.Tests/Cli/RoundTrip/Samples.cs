@@ -11,7 +11,7 @@ internal static class Samples
     public const string HeaderValue = "Bearer of the round trip";
 
     public static List<Sample> For(string recipientUrl) =>
-        [.. Databases(), .. Routes(recipientUrl), .. Schedules(), .. Jobs(), .. Keys()];
+        [.. Databases(), .. Routes(recipientUrl), .. Schedules(), .. Jobs(), .. Lanes(), .. Keys()];
 
     /// <summary>Returns a worker's report about a job of the route <c>pager</c>. It becomes the job's history.
     /// </summary>
@@ -88,6 +88,12 @@ internal static class Samples
         new("putJob", "/job/shop/orders/%7Bpaced%7Dfirst", """
             {"trigger_time":3786912000000,"route":"work","meta":[],"lane":{"key":"paced","gap_ms":44}}
             """),
+    ];
+
+    private static Sample[] Lanes() =>
+    [
+        new("putLane", "/lane/shop/orders/wide", """{"concurrency":71}"""),
+        new("putLane", "/lane/shop/orders/slow", """{"gap_ms":72}"""),
     ];
 
     private static Sample[] Keys() =>
