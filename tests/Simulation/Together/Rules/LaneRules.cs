@@ -30,12 +30,15 @@ internal sealed class LaneRules
             CheckPlaces(promise, _begun[..index], placesMax);
             if (placesMax == 1)
             {
-                CheckCancels(promise, claim);
                 CheckOrder(promise, _begun[(index + 1)..], claim);
             }
         }
 
         CheckGaps();
+        foreach (var (during, covered) in _shop.Ledger.BulkCancels)
+        {
+            CheckCancel(during, covered.FindAll(_members.Contains));
+        }
     }
 
     /// <summary>Returns the times in which other jobs may have had all places, or the right to them.</summary>
@@ -97,16 +100,15 @@ internal sealed class LaneRules
     }
 
     /// <summary>A bulk cancel does not hand the place of one covered job to the next.</summary>
-    private void CheckCancels(Promise promise, Period claim)
+    private void CheckCancel(Period during, List<Promise> covered)
     {
-        var cancels = _shop.Ledger.BulkCancels
-            .Where(cancel => cancel.During.FromUs < claim.ToUs && cancel.Covered.Contains(promise));
-        foreach (var (during, covered) in cancels)
+        var begun = covered.FindAll(job => job.Attempts is [var first, ..] && first.During.FromUs > during.FromUs
+            && _limits.PlacesMax(ClaimOf(job)) == 1);
+        foreach (var unsent in covered.Where(job => job.EndedBy == during && job.Attempts.Count == 0))
         {
-            var passed = covered.Find(other => other.Work.Lane == promise.Work.Lane && other.EndedBy == during
-                && other.Attempts.Count == 0 && IsAhead(other, promise, claim));
+            var next = begun.Find(job => IsAhead(unsent, job, ClaimOf(job)));
             Rule.Covered.Require(
-                _shop, passed is null, () => $"{promise.Attempts[0]} follows {passed}, cancelled at {during} too");
+                _shop, next is null, () => $"{next!.Attempts[0]} follows {unsent}, cancelled at {during} too");
         }
     }
 
