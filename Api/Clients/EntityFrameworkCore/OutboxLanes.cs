@@ -65,19 +65,22 @@ internal static class OutboxLanes
 
     public static bool HasLane(OutboxEntry entry) => Split(entry).Lane is not null;
 
-    /// <summary>Selects the entries that schedule a job in the lane of one of some entries. The database may select a
-    /// few more, for example if it ignores case.</summary>
-    public static IQueryable<OutboxEntry> InLanesOf(this IQueryable<OutboxEntry> entries, List<OutboxEntry> members)
-    {
-        var collections = members.Select(static entry => entry.Collection).Distinct().ToList();
-        var keys = members.Select(static entry => JobLane.KeyOf(entry.JobId) + "}").Distinct().ToList();
-
 #pragma warning disable CA1307, CA1310, CA1866 // Each provider translates these overloads to SQL.
-        return from entry in entries
-               where collections.Contains(entry.Collection) && entry.Tags!.Contains(Mark)
+    /// <summary>Selects the entries that schedule a job in a lane.</summary>
+    public static IQueryable<OutboxEntry> WithLanes(this IQueryable<OutboxEntry> entries) =>
+        entries.Where(static entry => entry.Tags!.Contains(Mark));
+
+    /// <summary>Selects the entries that schedule a job in one of some lanes. The database may select a few more, for
+    /// example if it ignores case.</summary>
+    public static IQueryable<OutboxEntry> InLanes(
+        this IQueryable<OutboxEntry> entries, string collection, IEnumerable<string> keys)
+    {
+        var closedKeys = keys.Select(static key => key + "}").ToList();
+        return from entry in entries.WithLanes()
+               where entry.Collection == collection
                let rest = entry.JobId.Substring(entry.JobId.IndexOf("{") + 1)
-               where keys.Contains(rest.Substring(0, rest.IndexOf("}") + 1))
+               where closedKeys.Contains(rest.Substring(0, rest.IndexOf("}") + 1))
                select entry;
-#pragma warning restore CA1307, CA1310, CA1866
     }
+#pragma warning restore CA1307, CA1310, CA1866
 }

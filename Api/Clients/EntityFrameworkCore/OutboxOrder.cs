@@ -1,54 +1,71 @@
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Decides which entries may be sent now, and which of them must be sent one after the other.</summary>
+/// <summary>Decides in which order the entries of lanes are sent.</summary>
 /// <remarks>A job that is due begins as soon as it arrives. So the entries of a lane are sent in the lane's own order:
-/// by trigger time, and then as they were saved. A cancel waits for no lane.</remarks>
+/// by trigger time, and then as they were saved. An entry that a later change of its job has replaced never waits for
+/// its lane, because that change would wait with it.</remarks>
 internal static class OutboxOrder
 {
-    /// <summary>Returns sequences that are independent of each other. An entry is left out if it has to wait for
-    /// another entry of its lane that is not ready.</summary>
+    private const int EntriesPerRead = 256;
+
+    /// <summary>Deletes the replaced entries of lanes that no relay has taken yet.</summary>
+    public static async Task DropReplacedAsync(IQueryable<OutboxEntry> table, CancellationToken token)
+    {
+        var untried = table.Where(static entry => entry.TryCount == 0);
+        var replacedIds = untried.WithLanes()
+            .Where(entry => table.Any(later =>
+                later.JobId == entry.JobId && later.Collection == entry.Collection && later.Id > entry.Id))
+            .OrderBy(static entry => entry.Id).Select(static entry => entry.Id).Take(EntriesPerRead);
+        List<long> ids;
+        do
+        {
+            ids = await replacedIds.ToListAsync(token).ConfigureAwait(false);
+            if (ids.Count > 0)
+            {
+                await untried.Where(entry => ids.Contains(entry.Id)).ExecuteDeleteAsync(token).ConfigureAwait(false);
+            }
+        }
+        while (ids.Count == EntriesPerRead);
+    }
+
+    /// <summary>Returns the ids of the first entries of some lanes, in the order of sending.</summary>
     /// <param name="table">All entries.</param>
-    /// <param name="ready">Entries that are the first of their jobs. They must be read before this call, so that it
-    /// sees all entries of their transactions.</param>
-    /// <param name="token">Cancels the query.</param>
-    public static async Task<List<List<OutboxEntry>>> PlanAsync(
-        IQueryable<OutboxEntry> table, List<OutboxEntry> ready, CancellationToken token)
+    /// <param name="members">At least one entry of each lane.</param>
+    /// <param name="token">Cancels the queries.</param>
+    public static async Task<List<List<long>>> ReadFrontsAsync(
+        IQueryable<OutboxEntry> table, IEnumerable<OutboxEntry> members, CancellationToken token)
     {
-        var byLane = ready.ToLookup(OutboxLanes.HasLane);
-        List<List<OutboxEntry>> sequences = [.. byLane[false].Select(static entry => new List<OutboxEntry> { entry })];
-        var members = byLane[true].ToDictionary(static entry => entry.Id);
-        if (members.Count == 0)
+        List<List<long>> fronts = [];
+        foreach (var collection in members.GroupBy(static entry => entry.Collection))
         {
-            return sequences;
+            var keys = collection.Select(static entry => JobLane.KeyOf(entry.JobId)!).ToHashSet();
+            var hasMore = true;
+            while (hasMore && keys.Count > 0)
+            {
+                // One lane can fill a read. The next read leaves it out.
+                var places = await ReadPlacesAsync(table, collection.Key, keys, token).ConfigureAwait(false);
+                var lanes = places.Where(place => place.Collection == collection.Key)
+                    .ToLookup(static place => JobLane.KeyOf(place.JobId)!, static place => place.Id);
+                fronts.AddRange(lanes.Select(static ids => ids.ToList()));
+                var foundCount = keys.RemoveWhere(lanes.Contains);
+                hasMore = places.Count == EntriesPerRead && foundCount > 0;
+            }
         }
 
-        var places = await table.InLanesOf([.. members.Values]).OrderBy(static entry => entry.Id)
-            .Select(static entry => new Place(entry.Id, entry.Collection, entry.JobId, entry.TriggerTimeMs ?? 0))
-            .ToListAsync(token).ConfigureAwait(false);
-        foreach (var lane in places.GroupBy(static place => (place.Collection, JobLane.KeyOf(place.JobId))))
-        {
-            sequences.Add([.. Sort(lane).TakeWhile(members.ContainsKey).Select(id => members[id])]);
-        }
-
-        return sequences;
+        return fronts;
     }
 
-    /// <summary>Returns the ids of a lane's entries in the order of sending.</summary>
-    /// <param name="lane">The entries, in the order of saving.</param>
-    private static IEnumerable<long> Sort(IEnumerable<Place> lane)
-    {
-        // An entry never goes before an earlier entry of its job. Otherwise the two would wait for each other.
-        var latestMs = new Dictionary<string, long>();
-        var sorted = new List<(long TimeMs, long Id)>();
-        foreach (var place in lane)
-        {
-            var timeMs = Math.Max(place.TriggerTimeMs, latestMs.GetValueOrDefault(place.JobId));
-            latestMs[place.JobId] = timeMs;
-            sorted.Add((timeMs, place.Id));
-        }
+    /// <summary>A replaced entry that a relay has taken may still arrive. It goes first, as it did then.</summary>
+    private static Task<List<Place>> ReadPlacesAsync(
+        IQueryable<OutboxEntry> table, string collection, IEnumerable<string> keys, CancellationToken token) =>
+        table.InLanes(collection, keys)
+            .OrderByDescending(entry => entry.TryCount > 0 && table.Any(later =>
+                later.JobId == entry.JobId && later.Collection == entry.Collection && later.Id > entry.Id))
+            .ThenBy(static entry => entry.TriggerTimeMs)
+            .ThenBy(static entry => entry.Id)
+            .Select(static entry => new Place(entry.Id, entry.Collection, entry.JobId))
+            .Take(EntriesPerRead)
+            .ToListAsync(token);
 
-        return sorted.Order().Select(static place => place.Id);
-    }
-
-    private sealed record Place(long Id, string Collection, string JobId, long TriggerTimeMs);
+    private sealed record Place(long Id, string Collection, string JobId);
 }

@@ -39,6 +39,12 @@ public sealed class OutboxRelay<TContext>(
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
         var lastId = await ReadLastIdAsync(token).ConfigureAwait(false);
+        if (lastId == 0)
+        {
+            return 0;
+        }
+
+        await DropReplacedAsync(token).ConfigureAwait(false);
         var totalCount = 0;
         while (true)
         {
@@ -71,42 +77,59 @@ public sealed class OutboxRelay<TContext>(
         var hasSkipped = false;
         while (await ReadReadyAsync(afterId, lastId, token).ConfigureAwait(false) is { Count: > 0 } ready)
         {
-            var sequences = await PlanAsync(ready, token).ConfigureAwait(false);
-            var sentIds = await SendAsync(sequences, options).ConfigureAwait(false);
+            var sequences = await PlanAsync(ready, lastId, token).ConfigureAwait(false);
+            var sentIds = await SendAsync(sequences, ready, options).ConfigureAwait(false);
             sentCount += sentIds.Count;
-            hasSkipped |= sequences.Sum(static sequence => sequence.Count) < ready.Count;
+            hasSkipped |= ready.Where(OutboxLanes.HasLane).ExceptBy(sentIds, static entry => entry.Id).Any();
 
             // The next read starts after the first entry that is gone, so that it finds those that it has blocked.
-            afterId = sentIds.IsEmpty ? ready[^1].Id : sentIds.Min();
+            afterId = sentIds.Append(ready[^1].Id).Min();
         }
 
         return (sentCount, hasSkipped);
     }
 
-    private async Task<List<List<OutboxEntry>>> PlanAsync(List<OutboxEntry> ready, CancellationToken token)
+    /// <summary>Returns sequences of ids that are independent of each other.</summary>
+    private async Task<List<List<long>>> PlanAsync(List<OutboxEntry> ready, long lastId, CancellationToken token)
     {
         using var table = new OutboxTable<TContext>(scopes);
-        return await OutboxOrder.PlanAsync(table.Entries, ready, token).ConfigureAwait(false);
+        var byLane = ready.ToLookup(OutboxLanes.HasLane);
+        var fronts = await OutboxOrder.ReadFrontsAsync(table.Entries, byLane[true], token).ConfigureAwait(false);
+        return
+        [
+            .. byLane[false].Select(static entry => new List<long> { entry.Id }),
+            .. fronts.Select(ids => ids.TakeWhile(id => id <= lastId).ToList()),
+        ];
     }
 
-    /// <summary>Sends each sequence up to its first entry that fails, or that another relay has taken.</summary>
-    private async Task<ConcurrentBag<long>> SendAsync(List<List<OutboxEntry>> sequences, ParallelOptions options)
+    /// <summary>Sends each sequence up to its first entry that fails, or that is not ready.</summary>
+    private async Task<ConcurrentBag<long>> SendAsync(
+        List<List<long>> sequences, List<OutboxEntry> ready, ParallelOptions options)
     {
+        var known = ready.ToDictionary(static entry => entry.Id);
         var sentIds = new ConcurrentBag<long>();
         await Parallel.ForEachAsync(sequences, options, async (sequence, token) =>
         {
-            foreach (var entry in sequence)
+            foreach (var id in sequence)
             {
                 using var table = new OutboxTable<TContext>(scopes);
-                if (!await TrySendAsync(table, entry, token).ConfigureAwait(false))
+                var entry = known.GetValueOrDefault(id) ?? await SelectReady(table.Entries)
+                    .SingleOrDefaultAsync(other => other.Id == id, token).ConfigureAwait(false);
+                if (entry is null || !await TrySendAsync(table, entry, token).ConfigureAwait(false))
                 {
                     return;
                 }
 
-                sentIds.Add(entry.Id);
+                sentIds.Add(id);
             }
         }).ConfigureAwait(false);
         return sentIds;
+    }
+
+    private async Task DropReplacedAsync(CancellationToken token)
+    {
+        using var table = new OutboxTable<TContext>(scopes);
+        await OutboxOrder.DropReplacedAsync(table.Entries, token).ConfigureAwait(false);
     }
 
     /// <summary>A flush ignores newer entries. Otherwise it would never end under load, and failed entries would never
@@ -120,11 +143,15 @@ public sealed class OutboxRelay<TContext>(
     private async Task<List<OutboxEntry>> ReadReadyAsync(long afterId, long lastId, CancellationToken token)
     {
         using var table = new OutboxTable<TContext>(scopes);
-        var (entries, nowMs) = (table.Entries, NowMs);
-        return await entries.Where(entry => entry.Id > afterId && entry.Id <= lastId)
-            .Where(entry => entry.NextTryAtMs <= nowMs && !entries.Any(earlier =>
-                earlier.JobId == entry.JobId && earlier.Collection == entry.Collection && earlier.Id < entry.Id))
+        return await SelectReady(table.Entries).Where(entry => entry.Id > afterId && entry.Id <= lastId)
             .OrderBy(static entry => entry.Id).Take(EntriesPerRead).ToListAsync(token).ConfigureAwait(false);
+    }
+
+    private IQueryable<OutboxEntry> SelectReady(IQueryable<OutboxEntry> entries)
+    {
+        var nowMs = NowMs;
+        return entries.Where(entry => entry.NextTryAtMs <= nowMs && !entries.Any(earlier =>
+            earlier.JobId == entry.JobId && earlier.Collection == entry.Collection && earlier.Id < entry.Id));
     }
 
     private async Task<bool> TrySendAsync(OutboxTable<TContext> table, OutboxEntry entry, CancellationToken token)
@@ -239,7 +266,7 @@ public sealed class OutboxRelay<TContext>(
         // This only saves work: during an outage, each flush would read all entries that wait in the lane.
         if (OutboxLanes.HasLane(entry))
         {
-            await table.Entries.InLanesOf([entry])
+            await table.Entries.InLanes(entry.Collection, [JobLane.KeyOf(entry.JobId)!])
                 .Where(other => other.TriggerTimeMs >= entry.TriggerTimeMs && other.NextTryAtMs < nextMs)
                 .ExecuteUpdateAsync(set => set.SetProperty(static other => other.NextTryAtMs, nextMs), token)
                 .ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
@@ -10,27 +11,32 @@ namespace TimeMachine.EntityFrameworkCore;
 /// discarded only when the same job is scheduled again.</remarks>
 internal sealed class UnnamedEntries(DbContext context)
 {
-    private readonly List<(OutboxEntry Entry, NewJobOptions Options)> _current = [];
-    private readonly List<(OutboxEntry Entry, NewJobOptions Options)> _leftover = [];
+    private readonly List<Unnamed> _current = [];
+    private readonly List<Unnamed> _leftover = [];
     private object? _transaction;
+    private (ExecutionStrategy? Strategy, int FailureCount) _try;
 
     /// <summary>Notes an entry that the context has begun to track, and discards the leftover that it repeats.
     /// </summary>
     public void Add(OutboxEntry entry, NewJobOptions options, ILogger log)
     {
         var transaction = FindTransaction();
-        if (_transaction is not null && !_transaction.Equals(transaction))
+        var strategy = ExecutionStrategy.Current;
+        var failureCount = strategy is null ? 0 : FailuresOf(strategy).Count;
+        var isRepeated = strategy == _try.Strategy && failureCount != _try.FailureCount;
+        if (isRepeated || (_transaction is not null && !_transaction.Equals(transaction)))
         {
             EndTry();
         }
 
         _transaction = transaction;
-        _current.Add((entry, options));
-        var index = _leftover.FindIndex(old => IsSameJob(old.Entry, entry) && IsSameTime(old.Options, options));
-        if (index >= 0)
+        _try = (strategy, failureCount);
+        var added = new Unnamed(entry, options, IsInStrategy: strategy is not null);
+        _current.Add(added);
+        if (FindRepeatedBy(added) is { } repeated)
         {
-            context.Entry(_leftover[index].Entry).State = EntityState.Detached;
-            _leftover.RemoveAt(index);
+            context.Entry(repeated.Entry).State = EntityState.Detached;
+            _leftover.Remove(repeated);
         }
         else if (_leftover.Exists(old => old.Entry.Collection == entry.Collection && IsUnsaved(old.Entry)))
         {
@@ -57,8 +63,17 @@ internal sealed class UnnamedEntries(DbContext context)
         == (second.Collection, second.Route, second.Meta, second.Tags, JobLane.KeyOf(second.JobId));
 
     /// <summary>An execution strategy runs the same code again, which may compute its time from the clock.</summary>
-    private static bool IsSameTime(NewJobOptions first, NewJobOptions second) =>
-        first.After == second.After && (first.At == second.At || ExecutionStrategy.Current is not null);
+    private Unnamed? FindRepeatedBy(Unnamed added)
+    {
+        var similar = _leftover.FindAll(old =>
+            IsSameJob(old.Entry, added.Entry) && old.Options.After == added.Options.After);
+        return similar.Find(old => old.Options.At == added.Options.At)
+            ?? similar.Find(old => old.IsInStrategy && added.IsInStrategy);
+    }
+
+    /// <summary>Reads a protected property. Nothing else shows a try that has failed outside a transaction.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_ExceptionsEncountered")]
+    private static extern List<Exception> FailuresOf(ExecutionStrategy strategy);
 
     private object? FindTransaction()
     {
@@ -74,4 +89,6 @@ internal sealed class UnnamedEntries(DbContext context)
     }
 
     private bool IsUnsaved(OutboxEntry entry) => context.Entry(entry).State == EntityState.Added;
+
+    private sealed record Unnamed(OutboxEntry Entry, NewJobOptions Options, bool IsInStrategy);
 }

@@ -119,7 +119,7 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_job_that_is_replaced_by_an_earlier_one_does_not_block_its_lane_for_ever()
+    public async Task A_job_that_is_replaced_by_an_earlier_one_arrives_in_its_new_place()
     {
         await CreateTableAsync();
         await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 1), 5 * Minute, "b"));
@@ -127,9 +127,63 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
         await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 3), Minute, "a"));
         await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 4), 20 * Minute, "c"));
 
-        Assert.Equal(4, await FlushAsync());
+        Assert.Equal(3, await FlushAsync());
 
-        Assert.Equal([1, 2, 3, 4], ArrivedFor("ada").Distinct());
+        Assert.Equal([3, 1, 4], ArrivedFor("ada"));
+    }
+
+    [Fact]
+    public async Task A_replaced_entry_that_has_failed_does_not_block_its_lane_for_ever()
+    {
+        await CreateTableAsync();
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 1), 10 * Minute, "a"));
+        _network.FailOnce[new("ada", 1)] = false;
+        await FlushAsync();
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 2), 5 * Minute, "a"));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 3), 6 * Minute, "b"));
+
+        await _app.AdvanceAsync(Minute);
+
+        Assert.Equal(3, await FlushAsync());
+        Assert.Equal([1, 2, 3], ArrivedFor("ada").Distinct());
+    }
+
+    [Fact]
+    public async Task A_cancel_does_not_wait_for_an_extension_that_waits_for_its_lane()
+    {
+        await CreateTableAsync();
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 1), Minute, "timeout"));
+        await FlushAsync();
+        await SaveAsync(new Invoice("ada", 2));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("ada", 1), 5 * Minute, "timeout"));
+        _network.FailOnce[new("ada", 2)] = false;
+        await FlushAsync();
+
+        await ChangeAsync(outbox => outbox.Cancel<Invoice>("ada", "timeout"));
+        await FlushAsync();
+        await _app.AdvanceAsync(2 * Minute);
+
+        Assert.Empty(_app.Cluster.Deliveries);
+    }
+
+    [Fact]
+    public async Task A_shuffled_backlog_arrives_in_order_and_a_blocked_one_holds_no_other_lane()
+    {
+        await CreateTableAsync();
+        var numbers = Enumerable.Range(0, 300).ToArray();
+        new Random(1).Shuffle(numbers);
+        await ChangeAsync(outbox =>
+        {
+            outbox.Schedule(new Invoice("bob", 0), 400 * Minute);
+            Array.ForEach(numbers, number => outbox.Schedule(new Invoice("ada", number), (number + 5) * Minute));
+        });
+        _network.FailOnce[new("ada", 0)] = false;
+
+        Assert.Equal(1, await FlushAsync());
+        await _app.AdvanceAsync(Minute);
+        Assert.Equal(300, await FlushAsync());
+
+        Assert.Equal(Enumerable.Range(0, 300), ArrivedFor("ada"));
     }
 
     [Fact]

@@ -70,9 +70,24 @@ public sealed class RepeatedTransactionTests(PostgresServer server) : IAsyncLife
     }
 
     [Fact]
-    public async Task A_transaction_that_fails_before_its_save_leaves_no_second_job()
+    public async Task A_job_from_before_the_callback_is_not_taken_for_a_job_of_the_callback()
     {
-        await RunAsync("transaction", number =>
+        var firstAt = _time.GetUtcNow() + Hour;
+        _outbox.Schedule(new PaymentTimeout(1), firstAt);
+
+        await RunAsync("transaction", _ => _outbox.Schedule(new PaymentTimeout(1), _time.GetUtcNow() + (7 * Hour)));
+
+        var times = await _db.Set<OutboxEntry>().Select(entry => entry.TriggerTimeMs).ToListAsync(Token);
+        Assert.Equal(2, times.Count);
+        Assert.Contains(firstAt.ToUnixTimeMilliseconds(), times);
+    }
+
+    [Theory]
+    [InlineData("transaction")]
+    [InlineData("none")]
+    public async Task A_try_that_fails_before_its_save_leaves_no_second_job(string kind)
+    {
+        await RunAsync(kind, number =>
         {
             _outbox.Schedule(new PaymentTimeout(1), Hour);
             if (number == 1)
