@@ -119,7 +119,8 @@ internal sealed partial class WebhookEndpoint(
             when (refusal.Error.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
         {
             // An application that only receives needs no key. Its type is not on the route of the job that failed.
-            return webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is null;
+            return webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is null
+                && type.SharesMemberWith(webhook.Meta);
         }
     }
 

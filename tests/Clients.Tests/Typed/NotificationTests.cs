@@ -101,14 +101,17 @@ public sealed class NotificationTests
     [Theory]
     [InlineData("work", false, "Purge")]
     [InlineData("newer", true, "Purge JobNotification")]
-    [InlineData("alerts", false, "Purge Purge")]
+    [InlineData("newer", false, "Purge")]
+    [InlineData("alerts", false, "Obituary")]
     public async Task Without_the_scope_read_only_a_type_of_another_route_can_get_a_webhooks_notification(
         string route, bool hasPager, string handled)
     {
         using var network = new WithoutReads();
         await using var app = await StartAsync(hasWorker: false, builder =>
         {
-            builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
+            _ = route == "alerts"
+                ? builder.AddJob<Obituary>("purges", route).AddHandler<Obituary, Mourning>()
+                : builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
             builder.Services.AddSingleton(services => new TimeMachineClient(new()
             {
                 Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },

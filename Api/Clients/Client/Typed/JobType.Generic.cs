@@ -57,6 +57,15 @@ public sealed class JobType<T> : JobType
     internal T ReadArrived(string id, string meta) =>
         Format.Read(meta, requireFit: !JobNotification.IsId(id)) ?? throw MetaIsNull();
 
+    internal override bool SharesMemberWith(string meta)
+    {
+        using var stored = JsonDocument.Parse(meta);
+        var match = new MemberMatch(stored.RootElement, Json);
+        return Json.Kind != JsonTypeInfoKind.Object
+            || Json.Properties.Any(static member => member.IsExtensionData)
+            || stored.RootElement.EnumerateObject().Any(field => match.Find(field.Name) is not null);
+    }
+
     internal override JobType BindTo(IServiceProvider services)
     {
         var log = services.GetService<ILogger<JobTypes>>();

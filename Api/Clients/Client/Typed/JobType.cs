@@ -39,6 +39,9 @@ public abstract class JobType
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
     public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
 
+    /// <summary>Returns whether an object of this type would get any value from a JSON object.</summary>
+    internal abstract bool SharesMemberWith(string meta);
+
     /// <summary>Returns a copy of this registration that uses an application's services, and logs its losses.</summary>
     internal abstract JobType BindTo(IServiceProvider services);
 }
