@@ -92,7 +92,7 @@ internal static class Samples
 
     private static Sample[] Lanes() =>
     [
-        new("putLane", "/lane/shop/orders/wide", """{"concurrency":71}"""),
+        new("putLane", "/lane/shop/orders/wide", """{"concurrency":47}"""),
         new("putLane", "/lane/shop/orders/slow", """{"gap_ms":72}"""),
     ];
 
