@@ -48,9 +48,9 @@ public sealed class TogetherTests
     }
 
     [Fact]
-    public void A_bulk_redrive_that_shuffles_a_lane_is_seen_by_the_rule_of_order()
+    public void A_bulk_replay_that_shuffles_a_lane_is_seen_by_the_rule_of_order()
     {
-        var mutant = MutantTable.All.Single(candidate => candidate.Name == "bulk-redrive-gives-places-in-steps");
+        var mutant = MutantTable.All.Single(candidate => candidate.Name == "bulk-replay-has-a-time-for-each-step");
 
         var result = new MutantRunner(typeof(TogetherSetup), _ => { }).Run(mutant, 1, 40);
 
