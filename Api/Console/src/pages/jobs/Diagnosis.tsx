@@ -40,7 +40,7 @@ function FlowReasons({ job }: { job: Job }) {
     <>
       {job.waits_in_lane && <>It waits in its lane{blocker && <>, behind {blocker}</>}. </>}
       {job.waits_for_opening && `Its route is closed. ${sending} at ${absolute(job.next_attempt_at!)}. `}
-      {job.successor && "A newer version replaces it when the attempt has ended."}
+      {job.successor && "A newer version replaces it when it is finished, or when that version is due."}
     </>
   );
 }
