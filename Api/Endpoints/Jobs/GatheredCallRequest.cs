@@ -39,7 +39,9 @@ internal sealed class GatheredCallRequest
             TraceState = Traceparent is null ? null : Tracestate,
         };
         JobSpec? job = null;
-        var refusal = RequestRules.Check(options) ?? Refusal ?? Create?.Check(pathId: null, nowMs, out job, keepsLimits);
+        var refusal = RequestRules.Check(options)
+            ?? Refusal
+            ?? Create?.Check(pathId: null, nowMs, out job, keepsLimits);
         call = new JobCall(job, Cancel, options);
         return refusal;
     }

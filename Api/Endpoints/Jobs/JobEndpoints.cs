@@ -143,7 +143,8 @@ internal sealed class JobEndpoints(
         var valid = new List<JobCall>(replies.Length);
         for (var i = 0; i < replies.Length; i++)
         {
-            if (body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, call.KeepsLimits, out var one) is { } refusal)
+            var refusal = body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, call.KeepsLimits, out var one);
+            if (refusal is not null)
             {
                 replies[i] = Task.FromResult(new JobReply { Error = refusal });
             }

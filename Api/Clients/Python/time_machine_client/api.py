@@ -975,6 +975,8 @@ class LeaseResults(TypedDict):
     """The results of an extend or a settle."""
     results: 'list[LeaseResult]'
     """In the order of the leases."""
+    warning: NotRequired['str | None']
+    """A likely mistake in the request. Usually absent."""
 
 
 class LostGroup(TypedDict):
@@ -3597,8 +3599,8 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
     "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs", "protocol", "warning"],
-    "POST /route/{db}/{id}/extend": ["results"],
-    "POST /route/{db}/{id}/settle": ["results"],
+    "POST /route/{db}/{id}/extend": ["results", "warning"],
+    "POST /route/{db}/{id}/settle": ["results", "warning"],
     "GET /activity/{db}": ["complete", "expired", "lateness", "minutes", "now", "routes"],
     "GET /activity/{db}/history": ["attempts", "changes", "complete", "now", "points", "step_ms"],
     "GET /event/{db}": ["cursor", "events", "gap", "more"],

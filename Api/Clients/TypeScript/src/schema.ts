@@ -2914,6 +2914,8 @@ export interface components {
         LeaseResults: {
             /** @description In the order of the leases. */
             results: components["schemas"]["LeaseResult"][];
+            /** @description A likely mistake in the request. Usually absent. */
+            warning?: string | null;
         };
         /** @description A vnode or the system group that has lost its majority. */
         LostGroup: {
