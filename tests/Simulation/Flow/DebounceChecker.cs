@@ -80,7 +80,7 @@ internal sealed class DebounceChecker(FlowChecker flow)
         id.Newest = step.Number;
         id.TriggerMs = step.Answer.TriggerTime.Value;
         id.LatestMs = Math.Max(id.LatestMs, id.TriggerMs);
-        var askedMs = request.TriggerTime.Value;
+        var askedMs = IsRaisedInLane(request, step) ? id.TriggerMs : request.TriggerTime.Value;
         var limitMs = Math.Min(id.LimitMs, id.SinceMs + request.WaitMaxMs ?? long.MaxValue);
         id.LimitMs = step.KeepsWork ? limitMs : long.MaxValue;
         id.HasHadLimit = request.WaitMaxMs is not null || (id.HasHadLimit && step.KeepsWork);
@@ -92,6 +92,15 @@ internal sealed class DebounceChecker(FlowChecker flow)
         {
             id.OvertakenAt = null;
         }
+    }
+
+    /// <summary>After the clock has fallen, a lane raises a time that came from a delay. More than 5 s needs a warning.
+    /// </summary>
+    private static bool IsRaisedInLane(DebounceJob request, FlowStep step)
+    {
+        var raiseMs = step.Answer.TriggerTime - request.TriggerTime;
+        return step.KeepsOrder && request is { HasDelay: true, Content.Lane.IsSet: true }
+            && raiseMs > 0 && (raiseMs <= 5_000 || step.Answer.Warning == JobWarning.TimeWasRaised);
     }
 
     /// <summary>Under the old rules, an older content may be sent only in place of a lost claim, or after an overtaken
