@@ -43,7 +43,17 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
         store.TryGet(LaneKeys.Row(key), out var value) ? LaneRow.Decode(key, value.Span) : null;
 
     /// <summary>Like <see cref="Find"/>, but also returns null if the probe misses.</summary>
-    public LaneRow? Peek(JobKey key) => probe.Has(LaneKeys.Row(key)) ? Find(key) : null;
+    public LaneRow? Peek(JobKey key)
+    {
+        if (!probe.IsActive)
+        {
+            return Find(key);
+        }
+
+        return probe.TryPeek(LaneKeys.Row(key), out var value) && !value.IsEmpty
+            ? LaneRow.Decode(key, value.Span)
+            : null;
+    }
 
     /// <summary>Adds a page of the index by size to a list of lanes.</summary>
     /// <returns>Where to continue; null at the end of the prefix.</returns>

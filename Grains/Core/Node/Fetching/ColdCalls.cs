@@ -39,6 +39,11 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
 
         var jobs = (JobStateMachine)node.Replicas[group].Machine;
         jobs.Probe.Begin();
+        if (!jobs.Probe.IsActive)
+        {
+            return [];
+        }
+
         if (call is GetSchedule { FindsSuccess: true })
         {
             jobs.VNode.Probe.Alerts.HasSuccess(call.Key);
