@@ -94,6 +94,22 @@ public sealed class LaneLimitTests
     }
 
     [Fact]
+    public void The_upgrade_frees_a_job_whose_gap_was_shortened_at_level_4()
+    {
+        _vnode.Level = FeatureLevel.Lanes;
+        _vnode.Enter(A, gapMs: HourMs);
+        _vnode.Enter(B, gapMs: HourMs);
+        _vnode.Run(A);
+        _vnode.Enter(C, HourMs, gapMs: 10);
+        Assert.Equal(_vnode.Now + HourMs, _vnode.Get(B)!.Due);
+
+        _vnode.Level = FeatureLevel.Newest;
+        _vnode.Sweep();
+
+        Assert.Equal(_vnode.Now + 10, _vnode.Get(B)!.Due);
+    }
+
+    [Fact]
     public void A_shorter_gap_does_not_end_the_backoff_that_it_has_hidden()
     {
         _vnode.Enter(A, gapMs: HourMs);

@@ -17,12 +17,16 @@ internal static class LaneWaits
         {
             var holder = lane.Holders[i];
             var isTakenBack = ClockSteps.IsTakenBack(holder.ArmedAt, vnode.Time);
-            if ((isTakenBack || lane.GapEnd < latestGapEnd) && !vnode.Jobs.IsClaimed(holder.Position.Job))
+            var mayBeShorter = isTakenBack || IsOldAndUntried(holder) || lane.GapEnd < latestGapEnd;
+            if (mayBeShorter && !vnode.Jobs.IsClaimed(holder.Position.Job))
             {
                 Rearm(vnode, lane, i, latestGapEnd, stepMs: isTakenBack ? holder.ArmedAt - vnode.Time : 0);
             }
         }
     }
+
+    /// <summary>Before the upgrade, a holder kept its wait when the gap was shortened or the clock fell.</summary>
+    private static bool IsOldAndUntried(in LaneHolder holder) => holder is { ArmedAt.Value: 0, HasBegun: false };
 
     private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 
@@ -32,7 +36,8 @@ internal static class LaneWaits
         var row = vnode.Jobs.Find(holder.Position.Job);
         Invariant.Require(row is { IsParked: false });
         var hidden = Later(holder.OwnWaitEnd, row.Debounce?.NotBefore ?? default);
-        var ownWaitEnd = Later((row.Due == oldGapEnd ? hidden : row.Due) - stepMs, vnode.Time);
+        var waitsForGap = row.Due == oldGapEnd || IsOldAndUntried(holder);
+        var ownWaitEnd = Later((waitsForGap ? hidden : row.Due) - stepMs, vnode.Time);
         lane.Holders[index] = holder with { ArmedAt = holder.ArmedAt - stepMs, OwnWaitEnd = ownWaitEnd };
 
         var due = row.NotBeforeTrigger(Later(ownWaitEnd, lane.GapEnd));
