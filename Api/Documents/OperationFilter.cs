@@ -24,7 +24,8 @@ internal static class OperationFilter
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rules = metadata.OfType<Operation>().Single();
         var tag = metadata.OfType<ITagsMetadata>().Last().Tags[0];
-        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys");
+        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys")
+            && rules.Id is not ("putLane" or "deleteLane");
         operation.Description = SchemaFilter.Unwrap(operation.Description);
         operation.Parameters ??= [];
         foreach (var parameter in operation.Parameters.Cast<OpenApiParameter>())

@@ -10,7 +10,7 @@ public sealed class UsageTests : IDisposable
     public void Dispose() => _tm.Dispose();
 
     [Theory]
-    [InlineData("job cancel shop c --dryrun", "'--dryrun' is not known. The options are: --state")]
+    [InlineData("job cancel shop c --dryrun", "'--dryrun' is not known. The options are: --lane, --state")]
     [InlineData("job remove shop c a", "'remove' is not known. The commands are: create, get")]
     [InlineData("job cancel shop c", "Give the id of a job, a filter such as --route, or --all.")]
     [InlineData("job cancel shop c ''", "is not a valid name")]
