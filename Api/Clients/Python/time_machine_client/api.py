@@ -2556,15 +2556,13 @@ class Api:
         collection: str,
         key: str,
         body: LaneLimits,
-        *,
-        idempotency_key: str | None = None,
     ) -> LaneChange:
         """Set the limits of a lane"""
         return cast("LaneChange", self._send(
             "PUT", "/lane/{db}/{collection}/{key}",
             {"db": db, "collection": collection, "key": key},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {},
             body))
 
     def delete_lane(
@@ -2572,15 +2570,13 @@ class Api:
         db: str,
         collection: str,
         key: str,
-        *,
-        idempotency_key: str | None = None,
     ) -> LaneChange:
         """Remove the limits of a lane"""
         return cast("LaneChange", self._send(
             "DELETE", "/lane/{db}/{collection}/{key}",
             {"db": db, "collection": collection, "key": key},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {},
             None))
 
     def search_jobs(

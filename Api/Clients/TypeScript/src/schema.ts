@@ -6264,10 +6264,7 @@ export interface operations {
     putLane: {
         parameters: {
             query?: never;
-            header?: {
-                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
-                "Idempotency-Key"?: string;
-            };
+            header?: never;
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
@@ -6317,7 +6314,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
@@ -6332,10 +6329,7 @@ export interface operations {
     deleteLane: {
         parameters: {
             query?: never;
-            header?: {
-                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
-                "Idempotency-Key"?: string;
-            };
+            header?: never;
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
@@ -6375,7 +6369,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
