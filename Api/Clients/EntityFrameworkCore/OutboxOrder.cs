@@ -8,24 +8,26 @@ internal static class OutboxOrder
 {
     private const int EntriesPerRead = 256;
 
-    /// <summary>Deletes the replaced entries of lanes that no relay has taken yet.</summary>
-    public static async Task DropReplacedAsync(IQueryable<OutboxEntry> table, CancellationToken token)
+    /// <summary>Deletes some of the replaced entries of lanes that no relay has taken yet.</summary>
+    /// <returns>Whether there were any.</returns>
+    public static async Task<bool> TryDropReplacedAsync(
+        IQueryable<OutboxEntry> table, long lastId, CancellationToken token)
     {
-        var untried = table.Where(static entry => entry.TryCount == 0);
-        var replacedIds = untried.WithLanes()
+        var untried = table.Where(entry => entry.TryCount == 0 && entry.Id <= lastId);
+        var ids = await untried.WithLanes()
             .Where(entry => table.Any(later =>
                 later.JobId == entry.JobId && later.Collection == entry.Collection && later.Id > entry.Id))
-            .OrderBy(static entry => entry.Id).Select(static entry => entry.Id).Take(EntriesPerRead);
-        List<long> ids;
-        do
+            .OrderBy(static entry => entry.Id)
+            .Select(static entry => entry.Id)
+            .Take(EntriesPerRead)
+            .ToListAsync(token).ConfigureAwait(false);
+        if (ids.Count == 0)
         {
-            ids = await replacedIds.ToListAsync(token).ConfigureAwait(false);
-            if (ids.Count > 0)
-            {
-                await untried.Where(entry => ids.Contains(entry.Id)).ExecuteDeleteAsync(token).ConfigureAwait(false);
-            }
+            return false;
         }
-        while (ids.Count == EntriesPerRead);
+
+        await untried.Where(entry => ids.Contains(entry.Id)).ExecuteDeleteAsync(token).ConfigureAwait(false);
+        return true;
     }
 
     /// <summary>Returns the ids of the first entries of some lanes, in the order of sending.</summary>

@@ -44,14 +44,14 @@ public sealed class OutboxRelay<TContext>(
             return 0;
         }
 
-        await DropReplacedAsync(token).ConfigureAwait(false);
         var totalCount = 0;
         while (true)
         {
             // An entry may wait for a later one of its lane that is due earlier. It is then sent in the next pass.
             var (sentCount, hasSkipped) = await PassAsync(lastId, options).ConfigureAwait(false);
             totalCount += sentCount;
-            if (sentCount == 0 || !hasSkipped)
+            var hasMore = sentCount > 0 && hasSkipped;
+            if (!hasMore && !await TryDropReplacedAsync(lastId, token).ConfigureAwait(false))
             {
                 return totalCount;
             }
@@ -126,10 +126,11 @@ public sealed class OutboxRelay<TContext>(
         return sentIds;
     }
 
-    private async Task DropReplacedAsync(CancellationToken token)
+    /// <summary>A replaced entry that the passes have left over waits for its lane.</summary>
+    private async Task<bool> TryDropReplacedAsync(long lastId, CancellationToken token)
     {
         using var table = new OutboxTable<TContext>(scopes);
-        await OutboxOrder.DropReplacedAsync(table.Entries, token).ConfigureAwait(false);
+        return await OutboxOrder.TryDropReplacedAsync(table.Entries, lastId, token).ConfigureAwait(false);
     }
 
     /// <summary>A flush ignores newer entries. Otherwise it would never end under load, and failed entries would never

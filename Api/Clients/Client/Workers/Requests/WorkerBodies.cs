@@ -42,6 +42,8 @@ internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs, string? Worker
 
 internal sealed record LeaseResults(IReadOnlyList<LeaseResult> Results) : IJsonOnDeserialized
 {
+    public string? Warning { get; init; }
+
     void IJsonOnDeserialized.OnDeserialized()
     {
         if (Results.Count == 0 || Results.Any(static result => result is null))
