@@ -18,6 +18,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
     private const string Identity = "id db collection state version";
 
     private const string JobChange = "offset created trigger_time";
+    private const string LimitsInForce = "key concurrency gap_ms fixed_limits";
 
     /// <summary>The defaults of the caller's own definition, and lists that must be empty.</summary>
     private const string OwnSchedule = "description warning "
@@ -32,10 +33,12 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["gatherCalls"] = JobChange + " same_content results index body outcome attempts",
         ["putJob"] = JobChange,
         ["moveJob"] = JobChange,
-        ["runJob"] = JobChange,
+        ["runJob"] = JobChange + " warning",
         ["redriveJob"] = JobChange,
         ["replayJob"] = JobChange,
         ["giveUpJob"] = JobChange,
+        ["putLane"] = LimitsInForce,
+        ["deleteLane"] = LimitsInForce,
         ["pullJobs"] = "route",
         ["deleteJob"] = "outcome attempts",
         ["startOperation"] = "action",

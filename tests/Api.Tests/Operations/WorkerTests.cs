@@ -266,7 +266,7 @@ public sealed class WorkerTests : IAsyncLifetime
     [InlineData("POST", "/pull", """{"wait_ms":-1}""", "wait_ms")]
     [InlineData("POST", "/extend", """{"leases":[]}""", "leases")]
     [InlineData("POST", "/extend", """{"leases":["!"]}""", "lease")]
-    [InlineData("POST", "/settle", """{"jobs":[{"lease":"AA","outcome":"maybe"}]}""", "jobs")]
+    [InlineData("POST", "/settle", """{"jobs":[{"lease":"AA","outcome":"maybe"}]}""", "jobs[0].outcome")]
     [InlineData("POST", "/test", "{}", "id")]
     [InlineData("PUT", "", """{"webhook_url":"https://shop.example/"}""", "type")]
     [InlineData("PUT", "", """{"type":"pull","webhook_url":"https://shop.example/"}""", "webhook_url")]
