@@ -37,8 +37,8 @@ internal static class SearchMutants
         new("cancel-skips-a-moved-job", Table, "operation.Spec.IsRemoval && ", "old == next && ") { Rule = Cover },
         new("cursor-moved-after-the-changes", Advance, MoveCursor, "")
         {
-            Also = (Advance, "StepCount = Step + 1,",
-                "StepCount = Step + 1, Cursor = JobPosition.Max(Cursor, operation.Cursor),"),
+            Also = (Advance, "- marksRemoved,",
+                "- marksRemoved, Cursor = JobPosition.Max(Cursor, operation.Cursor),"),
             Rule = Cover,
         },
         new("step-exceeds-the-quota", Advance, "Math.Clamp(operation.QuotaLeft, 0, covered.Count)",
