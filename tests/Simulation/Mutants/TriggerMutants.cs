@@ -20,7 +20,7 @@ internal static class TriggerMutants
     [
         new("claim-skipped", Claims, "_buffer.Post(group, CommandOf(claim, group.Clock.Now), claim);",
             "Commit(claim, new JobEffect { Kind = JobEffectKind.Claimed, Key = claim.Key, Version = claim.Version, "
-            + "Claim = claim.Version, TriggerTime = claim.Due });",
+            + "Claim = claim.Version, TriggerTime = claim.Due, Content = JobContent.None });",
             "The job is sent without a claim in the log."),
         new("claims-before-admission", "RouteGate.cs",
             "if (!HasSlot(route, use, now) || !HasWriteSlotSoon(route, use, now))\n        {\n            OnRefused",
