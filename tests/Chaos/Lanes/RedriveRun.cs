@@ -32,6 +32,11 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
         var victim = await cluster.MostLeadersAsync();
         var operations = cluster.Client.Operations(RunJobs.Database);
         var started = await operations.StartAsync(new BulkChange(BulkAction.Redrive) { All = true });
+        while (started.Changed == 0 && started.FinishedAt is null)
+        {
+            started = (await operations.GetAsync(started.Id!))!;
+        }
+
         var arrivedCount = _order.ArrivedCount;
         await cluster.KillAsync(victim);
         var ended = await operations.WaitAsync(started.Id!);
