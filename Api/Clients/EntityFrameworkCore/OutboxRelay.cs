@@ -58,7 +58,7 @@ public sealed class OutboxRelay<TContext>(
         }
     }
 
-    /// <summary>Returns the time until the next entry is ready that is not ready now; null if there is none.</summary>
+    /// <summary>Returns the time until the next waiting entry is ready; null if no entry waits.</summary>
     internal async Task<TimeSpan?> FindNextTryAsync(CancellationToken token)
     {
         using var table = new OutboxTable<TContext>(scopes);

@@ -87,7 +87,7 @@ public enum NotificationKind
     [JsonStringEnumMemberName("dead")]
     JobDead,
 
-    /// <summary>A job of the mode at most once may or may not have arrived.</summary>
+    /// <summary>An at-most-once job may or may not have arrived.</summary>
     [JsonStringEnumMemberName("unknown")]
     JobUnknown,
 

@@ -9,7 +9,7 @@ public sealed record OperationRow : IAnswerBody
 {
     private const byte FirstVersion = 1;
 
-    /// <summary>Only a row with one of the fields about lanes has this version.</summary>
+    /// <summary>A row has this version only if it uses a lane field.</summary>
     private const byte LanesVersion = 2;
 
     public required OperationSpec Spec { get; init; }
