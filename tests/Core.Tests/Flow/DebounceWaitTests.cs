@@ -168,6 +168,19 @@ public sealed class DebounceWaitTests
     }
 
     [Fact]
+    public void A_redriven_version_leaves_no_backoff_even_if_the_clock_has_stepped_back()
+    {
+        _vnode.Create("a");
+        _vnode.Run("a", OutcomeKind.Dead);
+        _vnode.Now -= 60_000;
+        _vnode.Ask(JobCommandKind.Redrive, "a");
+
+        _vnode.Debounce("now");
+
+        Assert.Equal(_vnode.Now, _vnode.Get("a")!.Due);
+    }
+
+    [Fact]
     public void The_bytes_of_a_wait_and_a_pin_are_fixed()
     {
         var state = new DebounceState

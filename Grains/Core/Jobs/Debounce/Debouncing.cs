@@ -21,7 +21,7 @@ internal static class Debouncing
         }
 
         var isDue = successor.TriggerTime <= Later(old.Due, vnode.Time);
-        var sentAt = Later(successor.NotBeforeTrigger(BackoffEndOf(old)), vnode.Time);
+        var sentAt = Later(successor.NotBeforeTrigger(BackoffEndOf(vnode, old)), vnode.Time);
         return isDue && (successor.ExpiresAt == default || sentAt <= successor.ExpiresAt);
     }
 
@@ -85,7 +85,7 @@ internal static class Debouncing
         if (old is { IsUnfinished: true })
         {
             vnode.EmitDisarmed(key, old);
-            next = old.Route == next.Route ? WithFailuresOf(old, next) : next;
+            next = old.Route == next.Route ? WithFailuresOf(vnode, old, next) : next;
         }
         else
         {
@@ -126,19 +126,20 @@ internal static class Debouncing
     }
 
     /// <summary>Without this, a busy id would never back off or die.</summary>
-    private static JobRow WithFailuresOf(JobRow old, JobRow next) => next with
+    private static JobRow WithFailuresOf(ApplyContext vnode, JobRow old, JobRow next) => next with
     {
-        Due = next.NotBeforeTrigger(BackoffEndOf(old)),
+        Due = next.NotBeforeTrigger(BackoffEndOf(vnode, old)),
         FailedCount = old.FailedCount,
         TriedSince = old.TriedSince,
-        Debounce = next.Debounce! with { NotBefore = BackoffEndOf(old) },
+        Debounce = next.Debounce! with { NotBefore = BackoffEndOf(vnode, old) },
     };
 
-    /// <summary>A worker's postponement concerns only the old content.</summary>
-    private static UnixMs BackoffEndOf(JobRow old) => old switch
+    /// <summary>A worker's postponement concerns only the old content, and a redrive has ended the backoff.</summary>
+    private static UnixMs BackoffEndOf(ApplyContext vnode, JobRow old) => old switch
     {
         { HasOwnAttempts: false } => old.Debounce?.NotBefore ?? default,
         { Attempts: [.., { Error: AttemptError.Postponed }] } => default,
+        { FailedCount: 0, LastClaim.Value: 0 } when vnode.Rules >= FeatureLevel.KeptWork => default,
         _ => old.Due,
     };
 
