@@ -169,12 +169,15 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         var created = shop.Listed.Select(static job => job.NominalTimeMs).ToHashSet();
         for (var timeMs = SimClock.EpochMs; timeMs < Timeline.WallMs; timeMs += everyMs)
         {
-            var atUs = Timeline.After(timeMs).First().FromUs;
-            var around = new Period(atUs - (1_000 * everyMs), atUs + SlackUs);
-            if (!schedule.Idle.Exists(around.Overlaps))
+            // After a step back, a time lies ahead again, and a pause withdraws its job.
+            var first = Around(Timeline.After(timeMs).First());
+            var passes = Timeline.When(timeMs, timeMs).Select(Around).Prepend(first);
+            if (!passes.Any(pass => schedule.Idle.Exists(pass.Overlaps)))
             {
-                Rule.Lost.RequireInCalm(shop, around, created.Contains(timeMs), () => $"the time {timeMs} has no job");
+                Rule.Lost.RequireInCalm(shop, first, created.Contains(timeMs), () => $"the time {timeMs} has no job");
             }
         }
+
+        Period Around(Period pass) => new(pass.FromUs - (1_000 * everyMs), pass.FromUs + SlackUs);
     }
 }
