@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Activities;
 
-/// <summary>Counts the jobs of each database that have expired in the last hour. The stored jobs cannot tell, because
-/// a schedule keeps only its last ones. Minutes are counted since 1970. Not thread-safe.</summary>
+/// <summary>Counts the jobs of each database that have expired in the last hour. The stored jobs are not enough,
+/// because a schedule keeps only its last ones. Minutes are counted since 1970. Not thread-safe.</summary>
 /// <param name="databasesMax">The jobs of further databases are not counted until a database is idle.</param>
 internal sealed class RecentExpiries(int databasesMax)
 {

@@ -47,7 +47,7 @@ internal static class JobWarnings
         return isKeyInside ? $"{text} {KeyInside}".TrimStart() : text;
     }
 
-    /// <summary>Returns why a job that was told to run now does not begin; null if nothing keeps it.</summary>
+    /// <summary>Returns why a job does not begin after a request to run it now; null if it can begin.</summary>
     public static string? OfRun(Job job, bool isRoutePaused, long nowMs) => job switch
     {
         { State: not (JobStatus.Scheduled or JobStatus.Retrying) } => null,

@@ -8,7 +8,8 @@ namespace TimeMachine.Grains.Front;
 /// each lane's jobs are written by trigger time, and then by position.</summary>
 internal static class BatchOrder
 {
-    /// <summary>Sorts the positions of each lane's jobs among themselves. The other jobs keep their turns.</summary>
+    /// <summary>Sorts the positions of each lane's jobs among themselves. The other jobs keep their positions.
+    /// </summary>
     public static void Sort(List<int> items, ImmutableArray<JobSpec> jobs, long nowMs)
     {
         var turns = Enumerable.Range(0, items.Count).Where(turn => jobs[items[turn]].Lane is not null);

@@ -34,8 +34,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
     public Task<OperationRow[]> AskAllAsync(ChangeOperation change) =>
         AskEachAsync<ChangeOperation, OperationRow>(Enumerable.Range(0, vnodes.Count), _ => change);
 
-    /// <summary>Returns the blocked and the longest lanes of a database, and the time by which it has judged them.
-    /// </summary>
+    /// <summary>Returns the blocked and the longest lanes of a database, and the time used to classify them.</summary>
     public async Task<(List<LaneView> Lanes, UnixMs Now)> ListLanesAsync(string database, int limit)
     {
         var call = new ListLanes(database, limit);

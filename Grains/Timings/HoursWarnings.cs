@@ -9,7 +9,7 @@ internal static class HoursWarnings
 {
     private const int NoonMinute = WeeklyRange.MinutesPerDay / 2;
 
-    /// <summary>Returns a few sentences for each of them; null if there is none.</summary>
+    /// <summary>Returns a warning for each likely mistake; null if there is none.</summary>
     public static string? Of(WeeklyHours? hours, ITimeZones zones, UnixMs now) => hours is null
         ? null
         : TimingWarnings.Join(

@@ -7,7 +7,7 @@ namespace TimeMachine.Grains.Timings;
 /// <summary>Finds the ways in which a valid schedule does not fit its routes.</summary>
 internal static class ScheduleWarnings
 {
-    /// <summary>A week has fewer closed periods.</summary>
+    /// <summary>More than the number of closed periods in a week.</summary>
     private const int ClosedPeriodsMax = 250;
 
     /// <summary>Returns whether <see cref="Of"/> needs the routes for a schedule.</summary>

@@ -70,7 +70,7 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
             && !parts.TrueForAll(body.ContainsKey);
     }
 
-    /// <returns>Null if the key may not read, and the request can do without.</returns>
+    /// <returns>Null if the key lacks the scope <c>read</c>, and the missing parts are optional.</returns>
     private async Task<JsonElement?> ReadAsync(string path, string parent, Dictionary<string, string> body)
     {
         var missing = PartsOf(parent).Except(body.Keys).ToList();

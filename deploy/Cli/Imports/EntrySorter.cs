@@ -10,7 +10,7 @@ internal sealed class EntrySorter : IDisposable
 {
     private const int SlotBytes = 2 * sizeof(long);
 
-    /// <summary>Reads jump around in the file, so a larger buffer would be filled in vain.</summary>
+    /// <summary>Reads jump around in the file, so most of a larger buffer would be wasted.</summary>
     private const int BufferBytes = 1024;
 
     private readonly int _runEntriesMax;
@@ -82,7 +82,7 @@ internal sealed class EntrySorter : IDisposable
 
     private static int Compare(Slot one, Slot other) => (one.Key, one.Position).CompareTo((other.Key, other.Position));
 
-    /// <summary>Writes the sorted slots of the run behind its entries.</summary>
+    /// <summary>Writes the sorted slots of the run after its entries.</summary>
     private void EndRun()
     {
         var start = _file.Position;

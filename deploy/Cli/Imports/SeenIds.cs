@@ -6,7 +6,7 @@ namespace TimeMachine.Cli.Imports;
 /// <summary>Finds the repeated ids of a file, in a fixed amount of memory.</summary>
 internal sealed class SeenIds
 {
-    /// <summary>Later ids are compared with these, but not with each other. The cluster still finds those.</summary>
+    /// <summary>The most ids to remember. Only the cluster finds duplicates among later ids.</summary>
     private const int IdsMax = 1_500_000;
 
     private const int IdSlots = 1 << 21;

@@ -5,7 +5,7 @@ using static TimeMachine.Core.Tests.Flow.SuccessorSteps;
 
 namespace TimeMachine.Core.Tests.Flow;
 
-/// <summary>What a debounce takes over from earlier requests, and how long a pin keeps them.</summary>
+/// <summary>The state that a debounce inherits from earlier requests, and the duration of a pin.</summary>
 public sealed class DebounceWaitTests
 {
     private readonly AVnode _vnode = new();

@@ -5,7 +5,7 @@ using TimeMachine.Core.Tests.Jobs;
 
 namespace TimeMachine.Core.Tests.Flow;
 
-/// <summary>Who sets the limits of a lane, and what the gap covers. Where a test runs at level 4 too, it shows that
+/// <summary>The limits of a lane, and the attempts that its gap covers. Where a test runs at level 4 too, it shows that
 /// released commands have kept their effect.</summary>
 public sealed class LaneLimitTests
 {

@@ -7,7 +7,7 @@ using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Tests.Flow;
 
-/// <summary>What the leader does for lanes by itself, on three whole nodes.</summary>
+/// <summary>The leader's background work for lanes, on three complete nodes.</summary>
 public sealed class LaneNodeTests
 {
     private const int VNode = 7;

@@ -4,7 +4,7 @@ using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
-/// <content>What ends the overdue state, and the message about it.</content>
+/// <content>The end of the overdue state, and the message about it.</content>
 public sealed partial class ScheduleAlertTests
 {
     private static ScheduleDefinition Recovering => Hourly with { Alert = Hourly.Alert! with { OnRecovery = true } };

@@ -1,6 +1,6 @@
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>What clients, operators and handlers do to a job.</summary>
+/// <summary>The operations of clients, operators and handlers on a job.</summary>
 internal enum JobOperation
 {
     Create,

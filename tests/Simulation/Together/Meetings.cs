@@ -5,7 +5,7 @@ namespace TimeMachine.Simulation.Together;
 /// <summary>Counts how often each operation has taken effect on a job with each option.</summary>
 internal static class Meetings
 {
-    /// <summary>From so many runs of this kind on, a pair that never met is a failure.</summary>
+    /// <summary>With at least this many runs of this kind, a pair that never met is a failure.</summary>
     public const int RunsForAllPairs = 100;
 
     public static readonly Counter Runs = Counter.Reach("runs of all features together");

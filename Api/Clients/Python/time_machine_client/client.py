@@ -251,7 +251,7 @@ class TimeMachine:
     def set_lane_limits(
         self, collection: str, key: str, *, concurrency: int | None = None, gap: timedelta | None = None
     ) -> LaneChange:
-        """Sets the limits of a lane, even an empty one. They hold until they are removed, whatever its jobs say."""
+        """Sets the limits of a lane, even an empty one. They override its jobs' limits until they are removed."""
         limits = {"concurrency": concurrency, "gap_ms": _optional_ms_of(gap)}
         named: Any = {name: value for name, value in limits.items() if value is not None}
         return self.api.put_lane(self.database, collection, key, named)

@@ -4,7 +4,7 @@ from typing import Any
 from .api import BatchResult
 
 DELAY_MS_MAX = 86_400_000
-"""A node accepts no longer delay from a handler."""
+"""The longest delay that a node accepts from a handler."""
 
 
 class TimeMachineError(Exception):

@@ -31,5 +31,5 @@ class Warnings:
 
 
 def warns_of_change(method: str, template: str) -> bool:
-    """Whether the warning of an operation is about a change. That of a read or a preview is a part of its result."""
+    """Whether an operation's warning is logged. A read or a preview only returns its warning."""
     return template == "/operation/{db}/{id}" if method == "GET" else not template.endswith("/preview")

@@ -1,4 +1,4 @@
-"""Tells the messages of the cluster from the jobs of the application."""
+"""Distinguishes the cluster's messages from the application's jobs."""
 import re
 from collections.abc import Mapping
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, cast
@@ -52,7 +52,7 @@ JobNotification: TypeAlias = DeadJobNotification | ScheduleAlert
 
 
 def notification_of(job: Mapping[str, Any]) -> JobNotification | None:
-    """Returns the notification or alert that a job is; None for a job of the application."""
+    """Returns a job's notification or alert; None for a job of the application."""
     meta = job.get("meta")
     if not RESERVED_ID.match(job["id"]) or not isinstance(meta, dict) or "state" not in meta:
         return None

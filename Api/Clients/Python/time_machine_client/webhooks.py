@@ -44,7 +44,7 @@ class Webhook:
 
     @property
     def notification(self) -> JobNotification | None:
-        """The notification or alert of the cluster that this webhook is; None for a job of the application."""
+        """The notification or alert that this webhook carries; None for a job of the application."""
         return notification_of({"id": self.job_id, "meta": self.meta})
 
 

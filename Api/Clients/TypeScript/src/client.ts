@@ -220,7 +220,7 @@ export class TimeMachine {
     return dataOf(this.api.GET('/lane/{db}/{collection}/{key}', this.#lane(collection, key)));
   }
 
-  /** Sets the limits of a lane, even an empty one. They hold until they are removed, whatever its jobs say. */
+  /** Sets the limits of a lane, even an empty one. They override its jobs' limits until they are removed. */
   async setLaneLimits(collection: string, key: string, limits: LaneLimits): Promise<Schemas['LaneChange']> {
     const body = toRest<LaneLimits>(limits);
     return dataOf(this.api.PUT('/lane/{db}/{collection}/{key}', { ...this.#lane(collection, key), body }));

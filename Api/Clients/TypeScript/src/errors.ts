@@ -2,7 +2,7 @@ import type { components } from './schema.js';
 
 type Schemas = components['schemas'];
 
-/** A node accepts no longer delay from a handler. */
+/** The longest delay that a node accepts from a handler. */
 const delayMsMax = 86_400_000;
 
 /** The cluster refused a request, or did not respond in time. */
@@ -64,8 +64,8 @@ export class RetryLater extends Error {
 }
 
 /**
- * A worker's handler throws it to continue its job after a delay of at least 1 s. That counts as no failure. More than
- * a day is cut, and logged.
+ * A worker's handler throws it to continue its job after a delay of at least 1 s. That does not count as a failure. A
+ * delay of over a day is shortened to a day, and the worker logs that.
  */
 export class Postpone extends Error {
   override name = 'Postpone';

@@ -29,7 +29,7 @@ export type RunningHandler<Meta = unknown> = (job: RunningJob<Meta>, signal: Abo
 
 /** The handlers of a route that gets notifications or alerts. Each ends like a Handler. */
 export interface WorkerHandlers<Meta = unknown> {
-  /** Does the application's jobs. Without it, they are declined. */
+  /** Runs the application's jobs. Without it, they are declined. */
   onJob?: RunningHandler<Meta>;
   /** Gets the notifications about dead jobs, and the alerts of schedules. */
   onNotification?: (notification: JobNotification, job: RunningJob, signal: AbortSignal) => unknown;

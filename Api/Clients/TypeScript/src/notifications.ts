@@ -39,7 +39,7 @@ export type JobNotification = DeadJobNotification | ScheduleAlert;
 /** Only the cluster can create a job with such an id. */
 const reservedId = /^\{[^}]*\}@dead-/;
 
-/** Returns the notification or alert that a job is; undefined for a job of the application. */
+/** Returns a job's notification or alert; undefined for a job of the application. */
 export function notificationOf({ id, meta }: { id: string; meta?: unknown }): JobNotification | undefined {
   if (!reservedId.test(id) || typeof meta !== 'object' || meta === null || !('state' in meta)) return undefined;
   // Below feature level 5, the meta has no type.
@@ -58,7 +58,7 @@ interface Handlers<OnJob, OnNotification> {
   onNotification?: OnNotification;
 }
 
-/** Accepts a handler of jobs alone too. */
+/** Also accepts a plain function as the handler of jobs. */
 export function handlersOf<OnJob extends (...parameters: never[]) => unknown, OnNotification>(
   given: OnJob | Handlers<OnJob, OnNotification>,
 ): Handlers<OnJob, OnNotification> {

@@ -12,7 +12,7 @@ export interface WebhookReply {
 
 /** The handlers of an address that gets notifications or alerts. */
 export interface WebhookHandlers<Meta = unknown> {
-  /** Does the application's jobs. Without it, they fail. */
+  /** Runs the application's jobs. Without it, they fail. */
   onJob?: (webhook: Webhook<Meta>) => unknown;
   /** Gets the notifications about dead jobs, and the alerts of schedules. */
   onNotification?: (notification: JobNotification, webhook: Webhook<unknown>) => unknown;

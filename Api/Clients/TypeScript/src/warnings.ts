@@ -23,7 +23,7 @@ export class Warnings {
   }
 }
 
-/** Whether the warning of an operation is about a change. That of a read or a preview is only a part of its result. */
+/** Whether an operation's warning is logged. A read or a preview only returns its warning. */
 export function warnsOfChange(method: string, template: string): boolean {
   return method === 'GET' ? template === '/operation/{db}/{id}' : !template.endsWith('/preview');
 }

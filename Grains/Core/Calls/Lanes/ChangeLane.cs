@@ -11,7 +11,7 @@ public sealed record ChangeLane : KeyedCall, IReturns<LaneView>
     /// <inheritdoc cref="FixLane.Limits"/>
     public LaneTerms Terms { get; init; }
 
-    /// <summary>Whether it comes from a backup. Limits that were set in this cluster are newer, and stay.</summary>
+    /// <summary>Whether the limits come from a backup. They do not replace existing ones, which are newer.</summary>
     public bool IsRestore { get; init; }
 
     public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;

@@ -170,8 +170,8 @@ public sealed record AdvanceOperation : JobCommand
         return !filter.PossibleStates.Intersect(present).IsEmpty && filter.MatchesReason(row);
     }
 
-    /// <summary>Changes no version that was written since the start, unless the job's mark has followed it and the
-    /// filter includes its new time.</summary>
+    /// <summary>Skips a version that was written after the operation's start, unless the job's mark has followed it and
+    /// the filter includes its new time.</summary>
     private bool ChangeMeant(ApplyContext vnode, OperationRow operation, OperationItem item, JobRow row)
     {
         var spec = operation.Spec;
@@ -192,7 +192,7 @@ public sealed record AdvanceOperation : JobCommand
             return RemoveOneVersion(vnode, item.Key, row, meant);
         }
 
-        // Like a client's requests, a run retries a version that has begun, and a move is for the successor.
+        // As for a single job, a run retries a version that has begun, and a move applies to the successor.
         var isRetry = spec.Action == BulkAction.Run && row.State == JobState.Retrying;
         return (isRetry ? meant.IsCurrent : meant.IsSuccessor) && Change(vnode, spec, item, row);
     }

@@ -231,8 +231,8 @@ public record RecordOutcome : VersionCommand
         return state;
     }
 
-    /// <summary>The stop of a worker says nothing about the job, unless the job has made progress. If it renewed the
-    /// attempts too, frequent deployments would keep a job alive that always fails.</summary>
+    /// <summary>A worker's shutdown renews the attempts only if the job has made progress. Otherwise frequent
+    /// deployments would keep a job alive that always fails.</summary>
     private bool RenewsAttempts(ApplyContext vnode, JobRow row, string? progress) =>
         Error == AttemptError.Postponed
         && vnode.Rules >= FeatureLevel.RenewedAttempts

@@ -102,7 +102,7 @@ public abstract record RescheduleJob : ClientCommand
     private protected CommandNumber NewestRevision(JobRow row) =>
         row.RouteRevision > RouteRevision ? row.RouteRevision : RouteRevision;
 
-    /// <summary>The new time is for the newest content. The earlier version goes on until then.</summary>
+    /// <summary>The new time applies to the newest content. The earlier version continues until then.</summary>
     private JobAnswer MoveSuccessor(ApplyContext vnode, JobRow row, JobRow successor, UnixMs triggerTime)
     {
         var moved = successor with

@@ -2,7 +2,7 @@ namespace TimeMachine.Core.Jobs;
 
 /// <summary>The steps by which a debounced version replaces an earlier one.</summary>
 /// <remarks>An unfinished version goes on until its successor is due. The row stays at the due time of the earlier
-/// version, so the successor needs no timer: the end of each claim and the start of the next one ask
+/// version, so the successor needs no timer: the end of each claim and the start of the next one call
 /// <see cref="TakesOver"/>.</remarks>
 internal static class Debouncing
 {
@@ -10,9 +10,9 @@ internal static class Debouncing
     public static bool IsUnderWay(ApplyContext vnode, JobKey key, JobRow row) =>
         vnode.Jobs.IsClaimed(key) || Pins.Holds(vnode, row);
 
-    /// <summary>Returns whether a successor replaces a version that is not claimed. It does if that version is
-    /// finished, or has no attempt before the successor is due. A successor that would expire unsent does not.
-    /// </summary>
+    /// <summary>Returns whether a successor replaces a version that is not claimed. It always replaces a finished
+    /// version. It replaces an unfinished one that has no attempt before the successor is due, unless the successor
+    /// would expire unsent.</summary>
     public static bool TakesOver(ApplyContext vnode, JobRow old, JobRow successor)
     {
         if (vnode.Rules < FeatureLevel.KeptWork || !old.IsUnfinished)
@@ -100,7 +100,7 @@ internal static class Debouncing
         vnode.Wait(key, old, next);
     }
 
-    /// <summary>Returns a new version that goes on counting the pins of a replaced one.</summary>
+    /// <summary>Returns a new version that inherits the pin count of the version that it replaces.</summary>
     public static JobRow WithPinCountOf(JobRow? old, JobRow next) =>
         old is { State: JobState.Scheduled, Debounce: { PinCount: > 0 } earlier }
             ? next with { Debounce = next.Debounce! with { PinCount = earlier.PinCount } }
@@ -117,7 +117,7 @@ internal static class Debouncing
         };
         if (vnode.Rules >= FeatureLevel.KeptWork && old.IsUnfinished)
         {
-            // A claim is no attempt, so the requests of a version that is still scheduled are unsent.
+            // A claim is not an attempt, so the requests of a version that is still scheduled are unsent.
             state = old.State == JobState.Scheduled ? state.WithWaitOf(old.Debounce) : state;
             state = state with { EndedState = JobState.Scheduled };
         }

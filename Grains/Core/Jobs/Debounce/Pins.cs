@@ -3,10 +3,10 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>A pin keeps a due version in place for its claim: new requests become its successor. Without it, requests
 /// that come faster than a commit would replace each version before its claim is applied.</summary>
 /// <remarks>The claim may not come, because the route is paused, closed or without workers. So a pin ends by itself.
-/// Each further pin lasts twice as long, so that a route whose claims are far apart still gets one through.</remarks>
+/// Each further pin lasts twice as long, so that a claim succeeds even if a route's claims are far apart.</remarks>
 internal static class Pins
 {
-    /// <summary>The length stops doubling with this pin, at about an hour.</summary>
+    /// <summary>A pin's duration stops doubling at this count, where it is about an hour.</summary>
     public const int CountMax = 13;
 
     private const long FirstMs = 1_000;
@@ -43,7 +43,7 @@ internal static class Pins
     }
 
     /// <summary>Returns whether a version waits only because of a pin that has ended. Without the pin, its successor
-    /// would have replaced it. A longest wait still needs the earlier version, which is due.</summary>
+    /// would have replaced it. If either version has a longest wait, the earlier one must be sent.</summary>
     public static bool IsLeftOver(ApplyContext vnode, JobRow row) =>
         row is { State: JobState.Scheduled, Debounce: { IsPinned: true, WaitEnd.Value: 0 } }
         && row.Successor is { Debounce: null or { WaitEnd.Value: 0 } }

@@ -6,8 +6,9 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// lanes, because their waits may have been computed from the wrong time.</summary>
 internal sealed class ClockSteps
 {
-    /// <summary>A smaller fall is no step, in ms. Commands can wait before they are proposed, and the time of a group
-    /// lags while the readings of its clocks are delayed. Neither may shorten a gap.</summary>
+    /// <summary>The largest fall of the clock that does not count as a step, in ms. Commands can wait before they are
+    /// proposed, and the time of a group lags while the readings of its clocks are delayed. Neither may shorten a gap.
+    /// </summary>
     public const int ToleranceMs = 5_000;
 
     /// <summary>The latest time at which a lane has changed since the last step; 0 below
@@ -24,7 +25,7 @@ internal sealed class ClockSteps
     /// <summary>Returns whether the leader has to begin or continue a sweep.</summary>
     public bool NeedsSweep(UnixMs now) => !IsWatching || Sweep != CommandNumber.None || IsTakenBack(Latest, now);
 
-    /// <summary>Notes a command's time. The first one asks for a sweep if there are lanes to upgrade.</summary>
+    /// <summary>Records a command's time. The first command starts a sweep if there are lanes to upgrade.</summary>
     public void Note(CommandNumber command, UnixMs time, bool hasOldLanes)
     {
         if (IsWatching ? IsTakenBack(Latest, time) : hasOldLanes)

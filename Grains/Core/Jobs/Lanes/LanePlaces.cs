@@ -82,8 +82,8 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return row with { IsParked = isParked, Due = Later(row.Due, lane.GapEnd) };
     }
 
-    /// <summary>A job that gets its place waits for the clock and the gap of that moment. So it does not keep a due
-    /// time that came from either.</summary>
+    /// <summary>A job's due time is computed again when it gets its place. So a parked job does not keep a due time
+    /// that came from the clock or the gap.</summary>
     private JobRow Parked(LaneRow lane, JobRow row)
     {
         var hasOwnWait = !KeepsOrder || row.Due > Later(vnode.Time, lane.GapEnd);

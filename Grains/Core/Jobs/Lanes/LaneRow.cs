@@ -123,10 +123,10 @@ internal sealed class LaneRow(JobKey key)
         }
     }
 
-    /// <summary>Returns whether the gap was computed from a time that the clock has taken back.</summary>
+    /// <summary>Returns whether the clock has stepped back since the gap was computed.</summary>
     public bool IsGapAheadOf(UnixMs time) => ClockSteps.IsTakenBack(GapEnd - Terms.GapMs, time);
 
-    /// <summary>Returns whether the gap or the wait of a holder was computed from such a time.</summary>
+    /// <summary>Returns whether the clock has stepped back since the gap or a holder's wait was computed.</summary>
     public bool IsAheadOf(UnixMs time) =>
         IsGapAheadOf(time) || Holders.Exists(holder => ClockSteps.IsTakenBack(holder.ArmedAt, time));
 

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Jobs.Lanes;
 
-/// <summary>Ends the waits of a lane whose reason has gone: the gap has become shorter, or the clock has taken back the
-/// time from which they were computed. No trigger time changes.</summary>
+/// <summary>Shortens the waits of a lane if its gap has become shorter, or if the clock has stepped back since they
+/// were computed. No trigger time changes.</summary>
 internal static class LaneWaits
 {
     public static void Shorten(ApplyContext vnode, LaneRow lane)

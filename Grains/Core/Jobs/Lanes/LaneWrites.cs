@@ -31,14 +31,14 @@ internal sealed class LaneWrites(ApplyContext vnode)
         return WithWarning(answer, isRaised ? JobWarning.TimeWasRaised : WarningOf(write.Content, lane));
     }
 
-    /// <summary>Returns the content of a version that no request has given limits, as after a move.</summary>
+    /// <summary>Returns the content with its lane's limits, for a request that names none, such as a move.</summary>
     public JobContent WithLimitsOfLane(JobKey job, JobContent content) =>
         KeepsOrder && content.Lane.IsSet && Lanes.Find(LaneRow.KeyOf(job)) is { TermsVersion.Value: > 0 } lane
             ? content with { Lane = lane.JobTerms }
             : content;
 
-    /// <summary>Returns a trigger time that was computed from a delay. If the clock has just fallen, it is raised to
-    /// that of the last waiting job which it would have followed otherwise.</summary>
+    /// <summary>Returns a trigger time that was computed from a delay. If the clock has just fallen, the time is raised
+    /// so that the job does not overtake a waiting one.</summary>
     public UnixMs AfterFall(JobKey job, UnixMs triggerTime)
     {
         // The log's clock does not follow a fall of up to two minutes.
@@ -72,7 +72,7 @@ internal sealed class LaneWrites(ApplyContext vnode)
         return write.HasDelay ? write with { TriggerTime = TriggerTimeOf(write, lane) } : write;
     }
 
-    /// <summary>A successor enters its lane later, but its limits count from its request.</summary>
+    /// <summary>A successor enters its lane later, but its limits apply as soon as it is written.</summary>
     private void NoteWrite(WriteJob write, in JobAnswer answer)
     {
         var lane = Lanes.Open(LaneRow.KeyOf(write.Key));

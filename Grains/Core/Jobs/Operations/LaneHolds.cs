@@ -4,7 +4,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Operations;
 
-/// <summary>Keeps the jobs of a running bulk operation from the places of their lanes.</summary>
+/// <summary>Prevents the jobs of a running bulk operation from taking places in their lanes.</summary>
 /// <remarks>An operation works in steps, and not in the order of a lane. So a job that it has revived or moved could
 /// overtake one that it has not reached, and a job that it will cancel could take the place that a step has freed. Such
 /// a job gets no place while the operation changes jobs. The operation notes each lane that waits for that reason, and
@@ -21,7 +21,7 @@ internal sealed class LaneHolds(ApplyContext vnode)
     public static byte[] KeyOf(OperationRow operation, JobKey note) =>
         LaneKeys.Queued(LaneKeys.Holds, operation.Start.Value, note);
 
-    /// <summary>Returns the operation because of which a job gets no place; null if there is none.</summary>
+    /// <summary>Returns the operation that prevents a job from taking a place; null if there is none.</summary>
     public OperationRow? FindHolding(JobKey job, JobRow row)
     {
         for (var i = 0; i < Operations.RunningCount && vnode.Rules >= FeatureLevel.LaneOrder; i++)
@@ -54,7 +54,7 @@ internal sealed class LaneHolds(ApplyContext vnode)
         return true;
     }
 
-    /// <summary>Opens a noted lane, so that it gives its places when the command ends. The caller lowers the
+    /// <summary>Opens a noted lane, so that its places are assigned when the command ends. The caller lowers the
     /// operation's count.</summary>
     /// <returns>False if the operation has no such note.</returns>
     public bool Release(OperationRow operation, JobKey note)
@@ -70,7 +70,7 @@ internal sealed class LaneHolds(ApplyContext vnode)
         return true;
     }
 
-    /// <summary>Adds the notes that follow one. It adds none if the probe misses.</summary>
+    /// <summary>Adds the notes after the given one to a list. It adds none if the probe misses.</summary>
     /// <returns>The note after which to continue; empty at the end.</returns>
     public JobKey Scan(OperationRow operation, JobKey after, int rowsMax, List<JobKey> into)
     {
@@ -86,7 +86,7 @@ internal sealed class LaneHolds(ApplyContext vnode)
     private static bool WasRescheduled(OperationRow operation, JobRow row) =>
         row.Version > operation.Start && row.LaneRank < operation.Start;
 
-    /// <summary>A job does not record who has redriven it, so an earlier redrive counts too.</summary>
+    /// <summary>A job does not record which request has redriven it, so an earlier redrive counts too.</summary>
     private static bool WasRedriven(OperationRow operation, JobRow row)
     {
         var filter = operation.Spec.Filter;

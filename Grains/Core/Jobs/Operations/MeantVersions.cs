@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Jobs.Operations;
 
 /// <summary>The versions in a job's row that a bulk operation may change. A job and its successor have their own tags,
-/// and only one of them may be older than the operation.</summary>
+/// and the successor can be newer than the operation.</summary>
 internal readonly record struct MeantVersions(bool IsCurrent, bool IsSuccessor)
 {
     public bool IsAny => IsCurrent || IsSuccessor;

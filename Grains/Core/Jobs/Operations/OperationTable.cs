@@ -199,7 +199,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
         && matcher.MatchesRow(row, job.IsClaimed ? JobState.Claimed : row.State);
 
     /// <summary>A new state counts as a move, because a search omits the states that no job had when it began.
-    /// So does a new successor, because only a mark can follow one that is moved.</summary>
+    /// So does a new successor, because the operation needs a mark to follow a moved successor.</summary>
     private bool HasMoved(JobRow old, JobRow next) =>
         old.State != next.State || JobPosition.RankOf(old) != JobPosition.RankOf(next)
         || (SeesSuccessors && old.NewestVersion != next.NewestVersion);

@@ -19,7 +19,7 @@ internal sealed class AlertProbe(RowProbe rows, JobProbe jobs)
             return;
         }
 
-        // A step can bring a deadline, if the route has been open for long enough.
+        // A step can reach the deadline if the route has been open for long enough.
         var mayBeLate = row.DeadlineIfOpen <= time;
         var mayEnd = row.Definition.Alert.OnRecovery && (mayBeLate || row.Watch.IsOverdue);
         if (mayBeLate || mayEnd)

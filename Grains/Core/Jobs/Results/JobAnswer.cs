@@ -40,8 +40,8 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>Whether <see cref="Code"/> is none.</summary>
     public bool IsOk => Code == ErrorCode.None;
 
-    /// <summary>For a new version: whether it waits behind an earlier one, which is still sent. The encoding of an
-    /// answer is released, so this is a <see cref="Cancel"/> that no cancel of a job returns with this state.</summary>
+    /// <summary>For a new version: whether it waits behind an earlier one, which may still be sent. The encoding of an
+    /// answer is released, so it uses a combination of state and <see cref="Cancel"/> that no cancel returns.</summary>
     public bool IsSuccessor => State == JobState.Scheduled && Cancel == CancelResult.Stopped;
 
     // The next four share the fields above, because the encoding of an answer is released.
@@ -58,7 +58,8 @@ public readonly record struct JobAnswer(ErrorCode Code, CommandNumber Version = 
     /// <summary>For a backfill: the last nominal time that it has handled.</summary>
     public UnixMs FilledThrough { get => TriggerTime; init => TriggerTime = value; }
 
-    /// <summary>For a new version of a job: a likely mistake. It shares a field too, and a repeat lacks it.</summary>
+    /// <summary>For a new version of a job: a likely mistake. It also shares a field. A repeated request has none.
+    /// </summary>
     public JobWarning Warning { get => (JobWarning)RestoredCount; init => RestoredCount = (int)value; }
 
     /// <summary>Returns the body of the answer to a call; null if it has none, as after a refusal.</summary>

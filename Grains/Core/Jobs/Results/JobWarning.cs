@@ -5,7 +5,7 @@ public enum JobWarning
 {
     None = 0,
 
-    /// <summary>The job has replaced other limits of its lane by the default ones.</summary>
+    /// <summary>The job has reset the limits of its lane to the defaults.</summary>
     LimitsWereReset = 1,
 
     /// <summary>The job's limits do not apply, because an operator has set others.</summary>
@@ -14,7 +14,6 @@ public enum JobWarning
     /// <summary>The job was in a lane, and its new version has none.</summary>
     LeftLane = 3,
 
-    /// <summary>The job waits for an earlier one, whose delay counted from a time that the clock has taken back.
-    /// </summary>
+    /// <summary>The job waits for an earlier one, whose delay began before the clock stepped back.</summary>
     TimeWasRaised = 4,
 }

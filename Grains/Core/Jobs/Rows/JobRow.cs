@@ -137,7 +137,7 @@ internal sealed record JobRow
 
     public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
 
-    /// <summary>A backup has no more of a debounce than the successor.</summary>
+    /// <summary>The successor is the only part of a debounce that a backup contains.</summary>
     private bool HasPlausibleSuccessor => IsUnfinished
         && Successor is { State: JobState.Scheduled, AttemptCount: 0, IsPlausible: true } successor
         && successor.Route == Route && successor.Version > Version

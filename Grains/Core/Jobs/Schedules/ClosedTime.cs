@@ -6,13 +6,13 @@ namespace TimeMachine.Core.Jobs.Schedules;
 /// read a route's hours, so it reports them one period at a time. The default means that all time counts.</summary>
 /// <param name="PastMs">The closed time of the wait before <paramref name="From"/>, in ms.</param>
 /// <param name="From">The route is open until this time, and then closed. 0 if it has no hours.</param>
-/// <param name="Until">The end of what is known. For a route whose hours were removed: when that was noticed.</param>
+/// <param name="Until">The end of the known period, or when the removal of the route's hours was noticed.</param>
 /// <remarks>Format: docs/formats/schedule.md.</remarks>
 public readonly record struct ClosedTime(long PastMs, UnixMs From, UnixMs Until)
 {
     internal bool HasHours => From != default;
 
-    /// <summary>Returns what is known about a wait that begins at a time.</summary>
+    /// <summary>Returns the closed time for a new wait.</summary>
     /// <param name="since">The start of the wait.</param>
     /// <param name="now">The time from which this value describes the route.</param>
     internal ClosedTime ForWait(UnixMs since, UnixMs now) => this switch

@@ -10,8 +10,7 @@ namespace TimeMachine.Core.Jobs.Schedules;
 /// success in time has nothing to take back, and a healthy schedule writes no further job.</remarks>
 internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
 {
-    /// <summary>The end of an alert is due this long after an alert that is unfinished, so that it arrives later.
-    /// </summary>
+    /// <summary>A recovery is due this long after its alert if that is unfinished, so that it arrives later.</summary>
     private const int AfterAlertMs = 1_000;
 
     /// <summary>Returns the key of the alert about the awaited time. It depends only on the row, so a restored schedule
@@ -78,8 +77,8 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
         return row;
     }
 
-    /// <summary>Reports the end of an alert, if the schedule is overdue and asks for that. Whatever ends the overdue
-    /// state calls it, so that no alert stays open.</summary>
+    /// <summary>Reports the end of an alert, if the schedule is overdue and has this option. Every command that ends
+    /// the overdue state calls this method, so that no alert stays open.</summary>
     public void ReportEnd(ScheduleRow row)
     {
         if (row is not { Watch.IsOverdue: true, Definition.Alert.OnRecovery: true })

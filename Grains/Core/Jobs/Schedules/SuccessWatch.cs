@@ -49,7 +49,7 @@ public readonly record struct SuccessWatch
     internal SuccessWatch Ended() =>
         this with { Awaited = default, AwaitedSince = default, OverdueSince = default, Closed = default };
 
-    /// <summary>Applies what is known about the route from a time on to a wait that has just begun.</summary>
+    /// <summary>Applies the route's known hours to a wait that has just begun.</summary>
     internal SuccessWatch WithHours(ClosedTime known, UnixMs from) =>
         IsCounting && Closed == default ? this with { Closed = known.ForWait(AwaitedSince, from) } : this;
 

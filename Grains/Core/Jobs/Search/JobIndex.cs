@@ -24,7 +24,7 @@ internal sealed class JobIndex(IRowStore store, RowProbe probe)
 
     public JobCounters Counters { get; } = new(store, probe);
 
-    /// <summary>Whether the tags of successors get entries. An older node would never delete those of a snapshot.
+    /// <summary>Whether the tags of successors get entries. An older node would not delete them after a snapshot.
     /// </summary>
     public bool SeesSuccessors { get; set; }
 

@@ -67,8 +67,8 @@ public sealed record BackupPage
     public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId? vnode = null) =>
         Encode(BackupKind.Jobs, jobs, WriteJob, vnode);
 
-    /// <summary>Like the other overload, with lanes that need <see cref="FeatureLevel.LaneLimits"/>. They have no kind
-    /// of page, so that every release of <c>tm</c> passes them on.</summary>
+    /// <summary>Like the other overload, with lanes that need <see cref="FeatureLevel.LaneLimits"/>. They are part of a
+    /// page of jobs, so that every release of <c>tm</c> passes them on.</summary>
     public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId vnode, IReadOnlyList<LaneView> fixedLanes) =>
         Encode(BackupKind.Jobs, jobs, WriteJob, vnode, fixedLanes);
 

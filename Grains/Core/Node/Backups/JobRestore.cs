@@ -164,7 +164,7 @@ public sealed record JobRestore
         return content.AtLevel(Level);
     }
 
-    /// <summary>A successor stands for its job if the earlier version cannot go on, or may have been replaced since.
+    /// <summary>Restores only the successor if the earlier version cannot continue, or may have been replaced.
     /// </summary>
     private JobRow PrepareVersions(in StoredJob job, VNodeId? source)
     {

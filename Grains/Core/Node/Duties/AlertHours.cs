@@ -5,14 +5,14 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>Computes on the leader how much of a schedule's wait for a success its route has been closed.</summary>
 /// <remarks>A waiting schedule wakes at each opening and closing, and is planned again when the hours change. So the
-/// row accounts for the past by the hours that were in force then. The present hours judge only what it lacks, such as
-/// an outage.</remarks>
+/// row accounts for the past by the hours that were in force then. The present hours apply only to time that the row
+/// does not cover, such as an outage.</remarks>
 internal sealed class AlertHours(RouteTable routes)
 {
     private WeeklyHours? _hours;
     private OpeningTimes? _times;
 
-    /// <summary>Returns the closed time for a step. Without a wait, it is for one that the step may begin.</summary>
+    /// <summary>Returns the closed time for a step. If no wait is in progress, the step may begin one.</summary>
     public ClosedTime Of(ScheduleRow row, UnixMs now)
     {
         var known = row.Watch.Closed;
@@ -42,7 +42,7 @@ internal sealed class AlertHours(RouteTable routes)
         return Follow(times, from, now, pastMs, deadline - known.PastMs);
     }
 
-    /// <summary>Returns whether a waiting schedule expects other hours than its route now has.</summary>
+    /// <summary>Returns whether the route's hours have changed since a waiting schedule was planned.</summary>
     public bool IsOutdated(ScheduleRow row, UnixMs now)
     {
         if (!row.Watch.FollowsHours || row.AlertWake <= now)

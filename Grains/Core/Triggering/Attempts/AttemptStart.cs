@@ -8,8 +8,8 @@ internal enum AttemptStart : byte
     /// <summary>The job is not due, perhaps because the clocks were set back since its claim.</summary>
     Early,
 
-    /// <summary>The route is closed by this node's own clock, and still open by the group's time, which slow links
-    /// make lag.</summary>
+    /// <summary>The route is closed by this node's own clock, but still open by the group's time, which lags on slow
+    /// links.</summary>
     Closing,
 
     /// <summary>The route is closed by the group's time.</summary>

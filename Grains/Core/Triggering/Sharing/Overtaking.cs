@@ -3,8 +3,8 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>Keeps the failing jobs of a route from delaying its healthy ones, for webhooks and pulls alike.</summary>
 /// <remarks>Jobs go oldest first, so a thousand bad jobs would all be tried before a new one. After a few failures, the
 /// newest untried job therefore takes turns with the oldest job, until an oldest job is accepted again.
-/// <para>A held route cannot know whether its jobs or its recipient are at fault. Only an untried job can tell, so
-/// these jobs probe on a timer of their own, one at a time.</para></remarks>
+/// <para>A held route cannot know whether its jobs or its recipient are at fault. Only an untried job can show the
+/// difference, so these jobs probe on a separate timer, one at a time.</para></remarks>
 internal sealed class Overtaking(TriggerOptions options)
 {
     /// <summary>Fewer failures leave the order of the jobs as it is.</summary>

@@ -137,7 +137,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     }
 
     /// <summary>Returns the job that goes next unless another overtakes it. The queue must not be empty.</summary>
-    /// <remarks>A job that has failed once by chance would wait for one probe of each job that fails all the time. So
+    /// <remarks>A job that has failed once by chance would otherwise wait until each failing job has had a probe. So
     /// every second probe with a retry takes the job with the fewest attempts.</remarks>
     public int FindFirst(MonoMs now)
     {

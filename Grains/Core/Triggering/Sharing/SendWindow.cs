@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Triggering;
 /// the recipient accepts nothing, the route is held: after a delay, it sends one probe at a time until one is
 /// accepted.</summary>
 /// <remarks>Failing jobs look like a failing recipient. So <see cref="Overtaking"/> lets untried jobs pass them, with
-/// room and probes of their own, and <see cref="Lanes"/> keeps the refusals of a lane from the route.</remarks>
+/// separate room and probes, and <see cref="Lanes"/> limits a refusal to its lane.</remarks>
 internal sealed class SendWindow(TriggerOptions options)
 {
     /// <summary>Takes the place of a hold's number for the probe of an overtaking job.</summary>
@@ -22,8 +22,8 @@ internal sealed class SendWindow(TriggerOptions options)
     private MonoMs _heldUntil;
     private MonoMs _acceptedAt;
 
-    /// <summary>Until when no untried job may probe, because the recipient has requested a delay for the whole route.
-    /// The oldest job probes first after such a delay.</summary>
+    /// <summary>No untried job may probe before this time, because the recipient has requested a delay for the whole
+    /// route. The oldest job probes first after such a delay.</summary>
     private MonoMs _askedUntil;
 
     /// <summary>The number of the current hold. A probe of an earlier hold cannot end it.</summary>

@@ -1,9 +1,9 @@
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>A lane owns its order and its limits. The fences tell the order of its attempts.</summary>
+/// <summary>A lane owns its order and its limits. The fences give the order of its attempts.</summary>
 internal sealed class LaneRules
 {
-    /// <summary>A leader whose own clock is wrong goes by the readings of its peers, whose delay varies.</summary>
+    /// <summary>A leader whose own clock is wrong uses the readings of its peers, whose delay varies.</summary>
     private const long ClockErrorMs = 50;
 
     private readonly Shop _shop;
@@ -52,7 +52,7 @@ internal sealed class LaneRules
     private long HeldFromUs(Promise promise) =>
         promise.Attempts.Count > 0 ? ClaimOf(promise).FromUs : Math.Min(UnseenFromUs(promise), promise.OverUs);
 
-    /// <summary>A job has a place from its first attempt on, even if a fault has swallowed that attempt.</summary>
+    /// <summary>A job has a place from its first attempt on, even if that attempt was lost in a fault.</summary>
     private long UnseenFromUs(Promise promise) => Timeline.Faults
         .Where(new Period(promise.Request.FromUs, promise.OverUs).Overlaps)
         .Select(static fault => fault.FromUs).DefaultIfEmpty(Period.NeverUs).Min();

@@ -3,7 +3,7 @@ using TimeMachine.Simulation.Front;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>What an operator does to the routes and the schedule of a shop.</summary>
+/// <summary>An operator's actions on the routes and the schedule of a shop.</summary>
 internal sealed class ControlSteps(Shop shop)
 {
     private const long PauseUs = 3_000_000;

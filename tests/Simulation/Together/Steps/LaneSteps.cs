@@ -3,7 +3,7 @@ using TimeMachine.Simulation.Front;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>What an operator does with whole lanes.</summary>
+/// <summary>An operator's actions on whole lanes.</summary>
 internal sealed class LaneSteps(Shop shop)
 {
     private Tenant Tenant => shop.Tenant;
@@ -34,7 +34,7 @@ internal sealed class LaneSteps(Shop shop)
     /// <summary>A lane in which a due job waits for a place says so, and is listed before the others.</summary>
     public async Task FindBlockedAsync()
     {
-        // The grains go by the true time, and the vnodes by the nodes' clocks.
+        // The grains use the true time, and the vnodes use the nodes' clocks.
         shop.Timeline.ClockHoldCount++;
         var passedMs = Math.Min(shop.Timeline.WallMsMin, SimClock.TrueWall(shop.World).Value) - 1_000;
         await shop.ReadAllAsync();

@@ -1,6 +1,6 @@
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>What a client knows of a job's position in its lane.</summary>
+/// <summary>A job's position in its lane, as far as its client knows it.</summary>
 /// <param name="TriggerTimeMs">The trigger time that the response has named.</param>
 /// <param name="Request">The client's number of the request that wrote the job.</param>
 internal sealed record Position(long TriggerTimeMs, int Request)

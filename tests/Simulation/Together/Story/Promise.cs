@@ -31,7 +31,8 @@ internal sealed class Promise(string id, long version, Work work, Position posit
     /// <summary>The next version, if its response has said that this one may still be sent.</summary>
     public Promise? Successor { get; set; }
 
-    /// <summary>By a response, no attempt with a higher number than <c>Count</c> begins after <c>SinceUs</c>.</summary>
+    /// <summary>A response has promised that no attempt with a higher number than <c>Count</c> begins after
+    /// <c>SinceUs</c>.</summary>
     public (int Count, long SinceUs)? AttemptLimit { get; set; }
 
     public bool IsCancelled { get; set; }

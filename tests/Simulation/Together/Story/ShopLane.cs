@@ -33,7 +33,7 @@ internal sealed class ShopLane(string key, Draws draws)
 /// <summary>A request that may have changed the limits of a lane.</summary>
 internal sealed record LimitChange(LimitChangeKind Kind, Period Request, LaneSpec? Limits);
 
-/// <summary>What a request does to the limits of a lane.</summary>
+/// <summary>The effect of a request on the limits of a lane.</summary>
 internal enum LimitChangeKind
 {
     /// <summary>A job names them.</summary>

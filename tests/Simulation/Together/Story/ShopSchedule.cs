@@ -7,7 +7,7 @@ namespace TimeMachine.Simulation.Together;
 /// </summary>
 internal sealed class ShopSchedule
 {
-    /// <summary>The id of a time's job goes on with the year.</summary>
+    /// <summary>The prefix ends with the first digit of the job's year.</summary>
     public const string IdPrefix = "{report}@2";
 
     private readonly Shop _shop;
@@ -23,7 +23,7 @@ internal sealed class ShopSchedule
         marks.AddRange(alert is null ? [] : [JobOption.Alert]);
         Work = shop.Works.Register(shop.Works.Draw("report", lane: null) with
         {
-            // A run has few schedules, so their rare habits need better chances.
+            // A run has few schedules, so their rare behaviours need higher probabilities.
             IsReleased = draws.Chance(1, 2),
             IsPostponed = draws.Chance(1, 2),
             SchedulesItself = false,

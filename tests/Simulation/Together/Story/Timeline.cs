@@ -3,7 +3,7 @@ using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>What the operator knows of a run: when it had faults, and what the wall clocks showed.</summary>
+/// <summary>The operator's view of a run: its faults, and the times on its wall clocks.</summary>
 internal sealed class Timeline(World world)
 {
     private readonly List<Period> _faults = [];
@@ -20,7 +20,7 @@ internal sealed class Timeline(World world)
 
     public long WallMs => SimClock.EpochMs + world.NowMs + _clocks[^1].OffsetMs;
 
-    /// <summary>The earliest time that a node may still go by.</summary>
+    /// <summary>The earliest time that a node may still use.</summary>
     public long WallMsMin => SimClock.EpochMs + world.NowMs + OffsetsAt(world.NowUs).Min();
 
     public void BeginFault() => _faults.Add(new Period(world.NowUs, Period.NeverUs));
@@ -36,7 +36,7 @@ internal sealed class Timeline(World world)
 
     public bool HasFault(Period period) => _faults.Exists(period.Overlaps);
 
-    /// <summary>Returns the latest time that a node may have gone by at a moment.</summary>
+    /// <summary>Returns the latest time that a node may have used at a moment.</summary>
     public long WallMsMaxAt(long atUs) => SimClock.EpochMs + (atUs / 1_000) + OffsetsAt(atUs).Max();
 
     /// <summary>Returns when the clocks showed a time of a range.</summary>

@@ -3,8 +3,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>The content of a job, and what its handler does with it. The meta tells it from all other contents.
-/// </summary>
+/// <summary>The content of a job, and what its handler does with it. Its meta is unique.</summary>
 internal sealed record Work(JobSpec Spec, ShopRoute Route, ShopLane? Lane)
 {
     public Health Health { get; init; }

@@ -9,7 +9,7 @@ import { keyOfId } from "./lanes";
 
 const shownCountMax = 20;
 
-/** Repeats a search for an id behind the key of any lane. A program knows the id, but often not the key. */
+/** Repeats a search for an id in all lanes. A user often knows the id, but not the lane's key. */
 export async function findInLanes(db: string, filter: Filter, signal: AbortSignal): Promise<Page<Job>> {
   const { id_prefix: id, ...others } = filter;
   if (!id || keyOfId(id)) return { items: [], cursor: undefined };

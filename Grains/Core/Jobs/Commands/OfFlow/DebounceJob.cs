@@ -56,8 +56,7 @@ public sealed record DebounceJob : WriteJob
         return isSuccessor ? Succeed(vnode, old!) : Replace(vnode, old);
     }
 
-    /// <summary>Returns whether the request replaces only the successor of a version that has begun, and goes on.
-    /// </summary>
+    /// <summary>Returns whether the request replaces only the successor, so that the begun version continues.</summary>
     private bool LeavesWork(ApplyContext vnode, JobRow old) =>
         old is { State: JobState.Retrying, Successor: { } earlier }
         && old.Route == Content.Route

@@ -14,7 +14,7 @@ public sealed record FixLane : KeyedCommand
     /// <summary>The default value removes the fixed limits.</summary>
     public LaneTerms Limits { get; init; }
 
-    /// <summary>Whether fixed limits that the lane already has stay, as in a restore.</summary>
+    /// <summary>Whether the lane keeps its existing fixed limits, as in a restore.</summary>
     public bool IfUnset { get; init; }
 
     internal override bool NeedsRetention => false;
@@ -44,7 +44,7 @@ public sealed record FixLane : KeyedCommand
             lane.SetFixedTerms(Limits, Time);
         }
 
-        // The answer shows the places that the new limits give.
+        // The answer must show the holders under the new limits.
         vnode.Places.Settle();
         return vnode.Done() with { IsNew = isNew, Body = LaneView.Of(lane, vnode.Jobs) };
     }

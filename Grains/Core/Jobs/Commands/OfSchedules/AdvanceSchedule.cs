@@ -147,7 +147,7 @@ public sealed record AdvanceSchedule : KeyedCommand
     internal JobDelay DelayOf(ScheduleRow row) =>
         new(row.Definition.DelayMsOf(Key), CutsDelay ? row.Definition.Timetable.End : default);
 
-    /// <summary>A success does not make a step void, so another wait may have begun since the leader read the row.
+    /// <summary>A success does not invalidate a step, so another wait may have begun since the leader read the row.
     /// </summary>
     private SuccessWatch WithClosedTime(SuccessWatch watch)
     {
