@@ -77,6 +77,20 @@ public sealed class SuccessorSearchTests
         Assert.Equal(sent, _vnode.SendAll().SingleOrDefault());
     }
 
+    [Fact]
+    public void At_level_4_a_cancel_by_the_tag_of_the_successor_ends_neither_version()
+    {
+        _vnode.Level = Level4;
+        var claim = Begin();
+
+        Start(BulkAction.Cancel, "new");
+        RunToEnd();
+        _vnode.Resolve("a", claim, OutcomeKind.Complete);
+
+        Assert.Equal(0, Operation.ChangedCount);
+        Assert.Equal(["tomorrow"], _vnode.SendAll());
+    }
+
     [Theory]
     [InlineData(BulkAction.Cancel, "new", "today")]
     [InlineData(BulkAction.Cancel, "old", "tomorrow")]
