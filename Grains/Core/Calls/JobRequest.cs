@@ -63,7 +63,7 @@ public sealed record JobRequest : KeyedCall
     /// <summary>Whether its trigger time counts from the leader's clock, and the job may be in a lane.</summary>
     internal bool MayBeDelayedInLane => TriggerTime is null && (Content.Lane.IsSet
         || (Kind is JobRequestKind.Move or JobRequestKind.RunNow or JobRequestKind.Replay
-            && Key.PartBytes(2).Contains((byte)'{')));
+            && Key.MayHaveLane));
 
     /// <summary>Returns a hash of the fields as the client sent them. Two creates with the same hash are equal.
     /// </summary>

@@ -91,6 +91,9 @@ public readonly struct JobKey : IEquatable<JobKey>, IComparable<JobKey>
         return new JobKey([.. Bytes[..(Bytes.LastIndexOf((byte)0) + 1)], .. id]);
     }
 
+    /// <summary>Whether the id has a brace, as the id of each job of a lane does.</summary>
+    internal bool MayHaveLane => PartBytes(2).Contains((byte)'{');
+
     private static bool IsPart(int length) => length is > 0 and <= PartBytesMax;
 
     private string Part(int number) => System.Text.Encoding.UTF8.GetString(PartBytes(number));

@@ -36,7 +36,7 @@ internal static class FlowMutants
         {
             Also = ("LaneWrites.cs", "if (!isEntered)", "if (lane.TermsVersion == default)"),
         },
-        new("lane-jumps-the-queue", "LanePlaces.cs", "Later(Later(row.Due, vnode.Time), ", "Later(row.Due, ")
+        new("lane-jumps-the-queue", "LanePlaces.cs", "UnixMs.Max(row.Due, vnode.Time)", "row.Due")
         {
             Rule = "lane-turn",
         },

@@ -20,8 +20,8 @@ internal static class Debouncing
             return true;
         }
 
-        var isDue = successor.TriggerTime <= Later(old.Due, vnode.Time);
-        var sentAt = Later(successor.NotBeforeTrigger(BackoffEndOf(vnode, old)), vnode.Time);
+        var isDue = successor.TriggerTime <= UnixMs.Max(old.Due, vnode.Time);
+        var sentAt = UnixMs.Max(successor.NotBeforeTrigger(BackoffEndOf(vnode, old)), vnode.Time);
         return isDue && (successor.ExpiresAt == default || sentAt <= successor.ExpiresAt);
     }
 
@@ -149,6 +149,4 @@ internal static class Debouncing
         { Attempts: [.., var last] } when JobRow.KeepsAttempts(old.State) => last,
         _ => null,
     };
-
-    private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
 }

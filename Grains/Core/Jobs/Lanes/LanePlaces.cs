@@ -29,7 +29,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next))
             && vnode.Holds.FindHolding(job, next) is null;
         var gapEnd = lane.GapEndUnder(terms, vnode.Time);
-        return hasPlace ? next with { Due = Later(next.Due, gapEnd) } : Parked(lane, next);
+        return hasPlace ? next with { Due = UnixMs.Max(next.Due, gapEnd) } : Parked(lane, next);
     }
 
     /// <summary>Begins the gap after an attempt of a job that keeps its place.</summary>
@@ -69,8 +69,6 @@ internal sealed class LanePlaces(ApplyContext vnode)
         Lanes.Close(vnode.Number, vnode.Time);
     }
 
-    private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
-
     private JobRow AfterGap(LaneRow lane, JobKey job, JobRow row, bool isParked)
     {
         if (KeepsOrder)
@@ -79,14 +77,14 @@ internal sealed class LanePlaces(ApplyContext vnode)
             lane.Holders[index] = lane.Holders[index] with { OwnWaitEnd = row.Due };
         }
 
-        return row with { IsParked = isParked, Due = Later(row.Due, lane.GapEnd) };
+        return row with { IsParked = isParked, Due = UnixMs.Max(row.Due, lane.GapEnd) };
     }
 
     /// <summary>A job's due time is computed again when it gets its place. So a parked job does not keep a due time
     /// that came from the clock or the gap.</summary>
     private JobRow Parked(LaneRow lane, JobRow row)
     {
-        var hasOwnWait = !KeepsOrder || row.Due > Later(vnode.Time, lane.GapEnd);
+        var hasOwnWait = !KeepsOrder || row.Due > UnixMs.Max(vnode.Time, lane.GapEnd);
         return row with { IsParked = true, InBacklog = false, Due = hasOwnWait ? row.Due : row.TriggerTime };
     }
 
@@ -106,7 +104,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         }
 
         // The job joins the end of its route's queue, so the lanes of a route take turns.
-        var due = Later(Later(row.Due, vnode.Time), lane.GapEnd);
+        var due = UnixMs.Max(UnixMs.Max(row.Due, vnode.Time), lane.GapEnd);
         vnode.Arm(job, row, row with { IsParked = false, Due = due });
         return true;
     }

@@ -6,7 +6,7 @@ internal static class LaneWaits
 {
     public static void Shorten(ApplyContext vnode, LaneRow lane)
     {
-        var latestGapEnd = Later(lane.GapEnd, vnode.Jobs.Lanes.StoredGapEndOf(lane));
+        var latestGapEnd = UnixMs.Max(lane.GapEnd, vnode.Jobs.Lanes.StoredGapEndOf(lane));
         if (lane.IsGapAheadOf(vnode.Time))
         {
             // How much of the gap has passed is unknown, so it begins again.
@@ -28,19 +28,17 @@ internal static class LaneWaits
     /// <summary>Before the upgrade, a holder kept its wait when the gap was shortened or the clock fell.</summary>
     private static bool IsOldAndUntried(in LaneHolder holder) => holder is { ArmedAt.Value: 0, HasBegun: false };
 
-    private static UnixMs Later(UnixMs left, UnixMs right) => left > right ? left : right;
-
     private static void Rearm(ApplyContext vnode, LaneRow lane, int index, UnixMs oldGapEnd, long stepMs)
     {
         var holder = lane.Holders[index];
         var row = vnode.Jobs.Find(holder.Position.Job);
         Invariant.Require(row is { IsParked: false });
-        var hidden = Later(holder.OwnWaitEnd, row.Debounce?.NotBefore ?? default);
+        var hidden = UnixMs.Max(holder.OwnWaitEnd, row.Debounce?.NotBefore ?? default);
         var waitsForGap = row.Due == oldGapEnd || IsOldAndUntried(holder);
-        var ownWaitEnd = Later((waitsForGap ? hidden : row.Due) - stepMs, vnode.Time);
+        var ownWaitEnd = UnixMs.Max((waitsForGap ? hidden : row.Due) - stepMs, vnode.Time);
         lane.Holders[index] = holder with { ArmedAt = holder.ArmedAt - stepMs, OwnWaitEnd = ownWaitEnd };
 
-        var due = row.NotBeforeTrigger(Later(ownWaitEnd, lane.GapEnd));
+        var due = row.NotBeforeTrigger(UnixMs.Max(ownWaitEnd, lane.GapEnd));
         if (due < row.Due)
         {
             vnode.EmitDisarmed(holder.Position.Job, row);

@@ -59,7 +59,7 @@ internal sealed class LaneWrites(ApplyContext vnode)
         answer.IsOk && answer.Version == vnode.Number ? answer with { Warning = warning } : answer;
 
     private bool WasInLane(WriteJob write) => write is not CreateJob && Lanes.IsUsed
-        && write.Key.PartBytes(2).Contains((byte)'{') && vnode.Jobs.Find(write.Key) is { IsInLane: true };
+        && write.Key.MayHaveLane && vnode.Jobs.Find(write.Key) is { IsInLane: true };
 
     private WriteJob Fit(WriteJob write, LaneRow? lane)
     {

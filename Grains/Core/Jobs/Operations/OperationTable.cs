@@ -153,7 +153,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
                 probe.Has(MarkKeyOf(start, key));
             }
 
-            if (_rows[start].HeldLaneCount > 0 && key.PartBytes(2).Contains((byte)'{'))
+            if (_rows[start].HeldLaneCount > 0 && key.MayHaveLane)
             {
                 probe.Has(LaneHolds.KeyOf(_rows[start], LaneHolds.NoteOf(key)));
             }

@@ -56,7 +56,7 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
         }
     }
 
-    private bool MayHaveLane(JobKey job) => jobs.Lanes.IsUsed && job.PartBytes(2).Contains((byte)'{');
+    private bool MayHaveLane(JobKey job) => jobs.Lanes.IsUsed && job.MayHaveLane;
 
     private void VisitFirst(IReadOnlyList<LanePosition> positions, int count)
     {
