@@ -28,7 +28,8 @@ internal static partial class OutboxLog
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The cancel of {Collection}/{JobId} has found no job. If the job has a lane, pass the lane's key to Cancel.")]
+        "The cancel of {Collection}/{JobId} has found no job. That is expected if the outbox had not sent it yet. "
+        + "If the job has a lane, pass the lane's key to Cancel.")]
     public static partial void NotFound(ILogger logger, string collection, string jobId);
 
     [LoggerMessage(LogLevel.Information, "The job {Collection}/{JobId} was cancelled too late: {Outcome}.")]

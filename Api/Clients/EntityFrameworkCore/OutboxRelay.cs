@@ -229,9 +229,10 @@ public sealed class OutboxRelay<TContext>(
             return;
         }
 
+        var unchanged = new ChangeOptions { IfVersion = job?.Successor?.Version ?? job?.Version };
         var outcome = job is null
             ? CancelOutcome.NotFound
-            : await jobs.CancelAsync(entry.JobId, new() { IfVersion = job.Version }, token).ConfigureAwait(false);
+            : await jobs.CancelAsync(entry.JobId, unchanged, token).ConfigureAwait(false);
         if (outcome == CancelOutcome.NotFound)
         {
             OutboxLog.NotFound(log, entry.Collection, entry.JobId);

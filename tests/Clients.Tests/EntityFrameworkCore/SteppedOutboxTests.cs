@@ -23,6 +23,7 @@ public sealed class SteppedOutboxTests : IAsyncLifetime
             builder.AddJob<Invoice>("invoices", "work").AddLane<Invoice>(job => job.Customer)
                 .AddHandler<Invoice, InboxHandler<Invoice>>().AddWorker("work");
             builder.AddJob<PaymentTimeout>("timeouts", "hook").AddHandler<PaymentTimeout, Invoicing>();
+            builder.AddJob<Daily>("dailies", "work").AddHandler<Daily, Unfinished>();
             builder.AddOutbox<NoteDb>().Services.AddDbContext<NoteDb>(db => db.UseSqlite(_connection));
             builder.Services.AddSingleton(_inbox);
             _log.AddTo(builder);
@@ -93,6 +94,31 @@ public sealed class SteppedOutboxTests : IAsyncLifetime
         Assert.Matches("invoices/invoice-72 has found no job.*lane's key", Assert.Single(_log));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_change_reaches_a_job_that_has_a_successor(bool replaces)
+    {
+        await SaveAsync(outbox => outbox.Schedule(new Daily(1), TimeSpan.Zero, "a"));
+        await _app.Cluster.AdvanceAsync(Minute);
+        Assert.NotNull((await _app.Jobs.GetAsync<Daily>("a"))!.Details.Successor);
+
+        await SaveAsync(outbox =>
+        {
+            if (replaces)
+            {
+                outbox.Schedule(new Daily(3), Minute, "a");
+            }
+            else
+            {
+                outbox.Cancel<Daily>("a");
+            }
+        });
+        await _app.Cluster.AdvanceAsync(30 * Minute);
+
+        Assert.Equal(replaces ? [new Daily(1), new Daily(3)] : [new Daily(1)], _inbox.Cast<Daily>());
+    }
+
     private async Task SaveAsync(Action<JobOutbox<NoteDb>> change)
     {
         await using var scope = _app.Services.CreateAsyncScope();
@@ -101,6 +127,24 @@ public sealed class SteppedOutboxTests : IAsyncLifetime
     }
 
     private sealed record Invoice(string Customer, int Number);
+
+    private sealed record Daily(int Day);
+
+    /// <summary>On the first day, it schedules the second one, and postpones its own work.</summary>
+    private sealed class Unfinished(IJobScheduler jobs, Inbox inbox) : JobHandler<Daily>
+    {
+        public override async Task<JobOutcome> HandleAsync(Daily job, AttemptContext context, CancellationToken token)
+        {
+            inbox.Enqueue(job);
+            if (job.Day > 1)
+            {
+                return JobOutcome.Done;
+            }
+
+            await jobs.DebounceAsync(new Daily(2), new() { Id = context.JobId, After = 20 * Minute }, null, token);
+            return JobOutcome.Postpone(10 * Minute);
+        }
+    }
 
     private sealed class Invoicing(NoteDb db, JobOutbox<NoteDb> outbox) : JobHandler<PaymentTimeout>
     {
