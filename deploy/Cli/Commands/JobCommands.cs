@@ -201,13 +201,16 @@ internal sealed class JobCommands(Session session)
             throw new FormatException("Give only one of --in, --at and --by.");
         }
 
-        // With a version, the cluster would also replace a job that may already have arrived.
         var job = await session.SendAsync(new(HttpMethod.Get, path));
-        var isWaiting = job.GetProperty("state").ValueEquals("scheduled");
-        var version = _shared.Change.IfVersion ?? (isWaiting ? job.GetProperty("version").GetInt64() : null);
+        var hasSuccessor = job.TryGetProperty("successor", out var successor);
+        var moved = hasSuccessor ? successor : job;
+
+        // With a version, the cluster would also replace a job that may already have arrived.
+        var isWaiting = hasSuccessor || job.GetProperty("state").ValueEquals("scheduled");
+        var version = _shared.Change.IfVersion ?? (isWaiting ? moved.GetProperty("version").GetInt64() : null);
         return await MoveAsync(
             path,
-            $$"""{"trigger_time":{{job.GetProperty("trigger_time").GetInt64() + byMs}}}""",
+            $$"""{"trigger_time":{{moved.GetProperty("trigger_time").GetInt64() + byMs}}}""",
             _shared.Change with { IfVersion = version });
     }
 

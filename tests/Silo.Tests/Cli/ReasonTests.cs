@@ -59,6 +59,17 @@ public sealed class ReasonTests(TutorialNode node) : IClassFixture<TutorialNode>
         Assert.DoesNotContain('\u001b', dead);
     }
 
+    [Fact]
+    public async Task A_move_by_a_duration_shifts_the_successor_of_a_running_job()
+    {
+        await StartJobAsync("shift", "a");
+        await _tm.OutputAsync("job replace shift c a --route work --at 2090-01-01T09:00Z --debounce");
+
+        var moved = await _tm.OutputAsync("job move shift c a --by 1h");
+
+        Assert.Matches("\ntrigger_time +2090-01-01T10:00:00Z\n", moved);
+    }
+
     /// <summary>Creates a job, and returns its lease once a worker has pulled it.</summary>
     private async Task<string> StartJobAsync(string db, string id)
     {
