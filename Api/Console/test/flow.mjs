@@ -168,6 +168,24 @@ scenario("A running job shows its successor, and can be cancelled with it", asyn
   assert.equal((await read("/job/edits/index/a")).successor, undefined);
 });
 
+scenario("A retrying job with a successor offers no edit", async (page) => {
+  const debounce = (delay_ms) => cluster.send("PUT", "/job/kept/index/a?debounce=true", { route: "work", delay_ms });
+  await cluster.send("PUT", "/route/kept/work", { type: "pull", lease_ms: 600_000 });
+  await debounce(0);
+  let jobs = [];
+  while (jobs.length === 0) ({ jobs } = await cluster.send("POST", "/route/kept/work/pull", { wait_ms: 5_000 }));
+  const { version } = await debounce(24 * hour);
+  await cluster.send("POST", "/route/kept/work/settle", {
+    jobs: [{ lease: jobs[0].lease, outcome: "retry", delay_ms: hour }],
+  });
+  await waitForState("kept", "retrying", 1);
+
+  await show(page, "job", { db: "kept", collection: "index", id: "a" });
+
+  await region(page, "Details").getByText(`version ${version}`).waitFor();
+  assert.equal(await button(page, "Edit").count(), 0);
+});
+
 scenario("The jobs of a closed route are not late, and an edit keeps, changes or removes its hours", async (page) => {
   const { hours } = await createClosedRoute("closed");
   const save = async (label, text) => {

@@ -10,8 +10,9 @@ import { absolute, parseTime } from "../../text/times";
 import { LaneFields } from "../lanes/LaneFields";
 import { editedLaneOf, keyOfId, laneTextsOf } from "../lanes/lanes";
 
-/** The ids of a schedule's jobs are reserved, so these jobs cannot be replaced. */
-export const isEditable = (job: Job) => (job.state === "scheduled" || job.state === "retrying") && !job.nominal_time;
+/** The ids of a schedule's jobs are reserved. An edit of a job with a successor would discard the newer content. */
+export const isEditable = (job: Job) =>
+  (job.state === "scheduled" || job.state === "retrying") && !job.nominal_time && !job.successor;
 
 /** Replaces a waiting job. Every field that the user has not edited is sent back as it was read. */
 export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
