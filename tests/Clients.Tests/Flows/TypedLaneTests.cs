@@ -94,6 +94,26 @@ public sealed class TypedLaneTests
     }
 
     [Fact]
+    public async Task Jobs_that_need_several_requests_enter_their_lane_by_trigger_time()
+    {
+        await using var app = await TestApplication.StartAsync(builder => builder.AddJob<Edit>("edits", "hook"));
+        var large = $"\"{new string('x', 200_000)}\"";
+        var newestFirst = Enumerable.Range(0, 6).Reverse().Select(number => new JobSpec
+        {
+            Id = $"{number}",
+            Route = "hook",
+            Meta = large,
+            Delay = number * Minute,
+            Lane = "k",
+        });
+
+        var created = await app.Cluster.Client.Jobs("edits").CreateManyAsync(newestFirst);
+
+        Assert.Equal(["{k}5", "{k}4", "{k}3", "{k}2", "{k}1", "{k}0"], created.Select(job => job.Id));
+        Assert.Equal(created.OrderBy(job => job.TriggerTime), created.OrderBy(job => job.Version));
+    }
+
+    [Fact]
     public async Task A_bad_key_and_a_replace_that_would_leave_a_shared_lane_store_nothing()
     {
         await using var app = await TestApplication.StartAsync(builder => builder.AddOrders());

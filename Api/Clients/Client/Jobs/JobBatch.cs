@@ -15,12 +15,13 @@ internal sealed class JobBatch
 
     private JobBatch(List<string> jobs) => (_jobs, _results) = (jobs, new BatchResult?[jobs.Count]);
 
-    /// <summary>Sends jobs, each as JSON, in batches. Stops when a request fails as a whole.</summary>
+    /// <summary>Sends jobs, each as JSON, in batches and in the given order. Stops when a request fails as a whole.
+    /// </summary>
     public static async Task<IReadOnlyList<JobChange>> CreateAllAsync(
-        TimeMachineClient client, string path, List<string> jobs, CancellationToken cancellationToken)
+        TimeMachineClient client, string path, List<string> jobs, int[] order, CancellationToken cancellationToken)
     {
         var results = new List<BatchResult>(jobs.Count);
-        foreach (var batch in Split(jobs))
+        foreach (var batch in Split(order.Select(position => jobs[position])))
         {
             var failure = await batch.SendAsync(client, path, cancellationToken).ConfigureAwait(false);
             failure ??= await batch.ResendWithRoutesAsync(client, path, cancellationToken).ConfigureAwait(false);
@@ -33,13 +34,14 @@ internal sealed class JobBatch
             }
         }
 
+        results = [.. results.Index().OrderBy(sent => order[sent.Index]).Select(static sent => sent.Item)];
         results.ForEach(result => client.Warnings.Note(path, result.Job?.Warning));
         return results.Exists(static result => result.Error is not null)
             ? throw new JobBatchException(results)
             : results.ConvertAll(static result => result.Job!);
     }
 
-    private static IEnumerable<JobBatch> Split(List<string> jobs)
+    private static IEnumerable<JobBatch> Split(IEnumerable<string> jobs)
     {
         var (batch, bytes) = (new List<string>(), 0);
         foreach (var job in jobs)

@@ -97,8 +97,13 @@ public sealed partial class JobsClient
     /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
     /// <exception cref="JsonException">A meta is not JSON. Nothing was sent.</exception>
     public Task<IReadOnlyList<JobChange>> CreateManyAsync(
-        IEnumerable<JobSpec> jobs, CancellationToken cancellationToken = default) =>
-        JobBatch.CreateAllAsync(_client, _path + "/batch", [.. jobs.Select(JsonOf)], cancellationToken);
+        IEnumerable<JobSpec> jobs, CancellationToken cancellationToken = default)
+    {
+        var specs = jobs.ToList();
+        var texts = specs.ConvertAll(JsonOf);
+        var order = SendOrder.Of(specs, _client.Time.GetUtcNow());
+        return JobBatch.CreateAllAsync(_client, _path + "/batch", texts, order, cancellationToken);
+    }
 
     /// <summary>Reads a job; null if none has this id.</summary>
     public Task<Job?> GetAsync(string id, CancellationToken cancellationToken = default) => RestReads.OrNullAsync(
