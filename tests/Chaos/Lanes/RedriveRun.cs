@@ -44,6 +44,7 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
 
         _report.Say($"{victim.Name} was killed after {started.Changed} redriven and {arrivedCount} sent jobs");
         _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatCount} repeated");
+        _report.Require(started.FinishedAt is null, "the redrive had ended before the kill");
         _report.Require(arrivedCount < JobCount, "no job waited at the kill");
         _report.Require(ended.Changed == JobCount, $"{ended.Changed} of {JobCount} jobs were redriven");
         _report.Require(_order.Misplaced.Take(10));
