@@ -82,46 +82,29 @@ internal sealed partial class WebhookEndpoint(
             : RefuseJobAsync(webhook, "no job type has this collection");
     }
 
-    private async Task NotifyAsync(JobNotification notification, Webhook webhook)
+    private Task NotifyAsync(JobNotification notification, Webhook webhook)
     {
-        if (types.Find(webhook.Collection) is { } type
-            && await IsForAsync(type, notification, webhook).ConfigureAwait(false))
+        var handler = webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>();
+        if (types.Find(webhook.Collection) is { } type && IsFor(type, notification, webhook, handler is not null))
         {
-            await type.Accept(new Request(this, webhook)).ConfigureAwait(false);
+            return type.Accept(new Request(this, webhook));
         }
-        else if (webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is { } handler)
-        {
-            await RunOnceAsync(handler, notification, webhook).ConfigureAwait(false);
-        }
-        else
-        {
-            await RefuseJobAsync(webhook, notification.DescribeUnhandled()).ConfigureAwait(false);
-        }
+
+        return handler is null
+            ? RefuseJobAsync(webhook, notification.DescribeUnhandled())
+            : RunOnceAsync(handler, notification, webhook);
     }
 
-    /// <summary>Returns whether a type was registered for the notification's own route. A webhook does not name its
-    /// route, so the notification is read from the cluster if it could be for the type.</summary>
-    private static async Task<bool> IsForAsync(JobType type, JobNotification notification, Webhook webhook)
+    /// <summary>Returns whether a type was registered for the notification's own route.</summary>
+    private static bool IsFor(JobType type, JobNotification notification, Webhook webhook, bool hasOwnHandler)
     {
-        if (!notification.IsFor(type, arrivedOn: type.Route))
+        if (webhook.Http.Request.Headers["Time-Machine-Route"] is [{ } route])
         {
-            return false;
+            return notification.IsFor(type, Uri.UnescapeDataString(route));
         }
 
-        var client = webhook.Http.RequestServices.GetRequiredService<TimeMachineClient>();
-        try
-        {
-            var stored = await client.Jobs(webhook.Collection, notification.Database)
-                .GetAsync(webhook.Context.JobId, webhook.Http.RequestAborted).ConfigureAwait(false);
-            return stored is not null && notification.IsFor(type, stored.Route);
-        }
-        catch (TimeMachineException refusal)
-            when (refusal.Error.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
-        {
-            // An application that only receives needs no key. Its type is not on the route of the job that failed.
-            return webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>() is null
-                && type.SharesMemberWith(webhook.Meta);
-        }
+        // A node of 0.3.1 or earlier does not name the route.
+        return !hasOwnHandler && notification.IsFor(type, type.Route) && type.SharesMemberWith(webhook.Meta);
     }
 
     private Task HandleAsync<T>(JobType<T> type, Webhook webhook)

@@ -45,6 +45,7 @@ internal static class CommonHead
         }
 
         Add(head, "Time-Machine-Database", Uri.EscapeDataString(target.Route.Key.Database));
+        Add(head, "Time-Machine-Route", Uri.EscapeDataString(target.Route.Key.Id));
         return Encoding.UTF8.GetBytes(head.ToString());
     }
 

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Options;
 using TimeMachine.Clients.Tests.Reminders;
 using TimeMachine.Clients.Tests.Silos;
@@ -99,24 +101,44 @@ public sealed class NotificationTests
     }
 
     [Theory]
-    [InlineData("work", false, "Purge")]
-    [InlineData("newer", true, "Purge JobNotification")]
-    [InlineData("newer", false, "Purge")]
+    [InlineData("newer", false, "")]
+    [InlineData("newer", true, "JobNotification")]
     [InlineData("alerts", false, "Obituary")]
-    public async Task Without_the_scope_read_only_a_type_of_another_route_can_get_a_webhooks_notification(
+    [InlineData("alerts", true, "Obituary")]
+    public async Task A_webhook_finds_its_handler_without_asking_the_cluster(
         string route, bool hasPager, string handled)
     {
         using var network = new WithoutReads();
         await using var app = await StartAsync(hasWorker: false, builder =>
         {
-            _ = route == "alerts"
-                ? builder.AddJob<Obituary>("purges", route).AddHandler<Obituary, Mourning>()
-                : builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
+            builder.AddJob<Obituary>("purges", route).AddHandler<Obituary, Mourning>();
             builder.Services.AddSingleton(services => new TimeMachineClient(new()
             {
                 Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },
                 Handler = network,
             }));
+            _ = hasPager ? AddPager(builder) : builder;
+        });
+
+        await KillUntypedAsync(app);
+
+        Assert.Equal(handled, string.Join(' ', _inbox.Select(job => job!.GetType().Name)));
+    }
+
+    [Theory]
+    [InlineData("work", false, "Purge")]
+    [InlineData("newer", true, "Purge JobNotification")]
+    [InlineData("newer", false, "Purge")]
+    [InlineData("alerts", false, "Obituary")]
+    public async Task From_an_older_node_only_a_type_of_another_route_can_get_a_webhooks_notification(
+        string route, bool hasPager, string handled)
+    {
+        await using var app = await StartAsync(hasWorker: false, builder =>
+        {
+            _ = route == "alerts"
+                ? builder.AddJob<Obituary>("purges", route).AddHandler<Obituary, Mourning>()
+                : builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
+            builder.Services.AddSingleton<IStartupFilter, WithoutRouteHeader>();
             _ = hasPager ? AddPager(builder) : builder;
         });
 
@@ -212,6 +234,19 @@ public sealed class NotificationTests
             request.Method == HttpMethod.Get
                 ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.Forbidden))
                 : base.SendAsync(request, token);
+    }
+
+    private sealed class WithoutRouteHeader : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
+        {
+            app.Use((http, rest) =>
+            {
+                http.Request.Headers.Remove("Time-Machine-Route");
+                return rest(http);
+            });
+            next(app);
+        };
     }
 
     private sealed class Failing(Inbox inbox) : JobHandler<Purge>

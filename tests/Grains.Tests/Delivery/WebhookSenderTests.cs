@@ -34,6 +34,7 @@ public sealed class WebhookSenderTests : IDisposable
         Assert.Contains("\r\nwebhook-id: test_3_655360_000000000000001f\r\n", request, StringComparison.Ordinal);
         Assert.Contains("\r\nwebhook-signature: v1,", request, StringComparison.Ordinal);
         Assert.Contains("\r\nTime-Machine-Job: a%2Fb%20%F0%9F%98%80\r\n", request, StringComparison.Ordinal);
+        Assert.Contains("\r\nTime-Machine-Route: hook\r\n", request, StringComparison.Ordinal);
         Assert.Contains("\r\nTime-Machine-Attempt: 2\r\n", request, StringComparison.Ordinal);
         Assert.Contains("\r\nTime-Machine-Fence: 720896\r\n", request, StringComparison.Ordinal);
         Assert.Contains("\r\nTime-Machine-Trigger-Time: 1800000000000\r\n", request, StringComparison.Ordinal);
