@@ -45,7 +45,7 @@ internal sealed class LaneRules
     public IEnumerable<Period> Blocks(Promise promise, Period wait)
     {
         var others = _members.Where(other => other.Id != promise.Id).Select(other => new Period(
-            promise.Position.Precedes(other.Position) ? HeldFromUs(other) : other.Request.FromUs, other.OverUs));
+            Precedes(promise, other) ? HeldFromUs(other) : other.Request.FromUs, other.OverUs));
         return Period.Crowded(others, _limits.PlacesMin(wait));
     }
 
@@ -72,11 +72,18 @@ internal sealed class LaneRules
 
     /// <summary>Returns whether a job was ahead of another one when that took its place. The jobs of one request or
     /// operation count as entering together.</summary>
-    private static bool IsAhead(Promise job, Promise other, Period claim)
+    private bool IsAhead(Promise job, Promise other, Period claim)
     {
         var isTogether = job.Request == other.Request && !job.IsOfRepeatedBatch;
-        return (isTogether || job.Request.ToUs <= claim.FromUs) && job.Position.Precedes(other.Position);
+        return (isTogether || job.Request.ToUs <= claim.FromUs) && Precedes(job, other);
     }
+
+    private bool Precedes(Promise job, Promise other) => PositionOf(job).Precedes(PositionOf(other));
+
+    /// <summary>A lane with several places promises no order, so it makes no job later when the clock falls.</summary>
+    private Position PositionOf(Promise job) => job.Position.DelayMs is not null && _limits.PlacesMax(job.Request) > 1
+        ? job.Position with { DelayMs = null }
+        : job.Position;
 
     private void CheckOrder(Promise promise, List<Promise> later, Period claim)
     {
