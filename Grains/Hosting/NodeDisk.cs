@@ -9,9 +9,10 @@ namespace TimeMachine.Grains.Hosting;
 
 /// <summary>A node's data directory and log directory. Holds the locks of both, and the threads that write the
 /// log.</summary>
-internal sealed class NodeDisk : INodeDisk, IDisposable
+internal sealed class NodeDisk : INodeDisk, IScrubDisk, IDisposable
 {
-    private const string StoreDirectory = "store";
+    public const string StoreDirectory = "store";
+
     private readonly NodeMachineOptions _options;
     private readonly IFileSystem _files;
     private readonly DirectoryLock _lock;
@@ -68,6 +69,14 @@ internal sealed class NodeDisk : INodeDisk, IDisposable
     public void Write(LogBatch batch) => _writer.Write(batch);
 
     public bool TryRead(in LogLocation location, Span<byte> into) => _log.TryRead(location, into);
+
+    public byte[]? ReadProgress() => ScrubFile.Read(_files, _options.DataDirectory);
+
+    public void WriteProgress(byte[] progress) => ScrubFile.Write(_files, _options.DataDirectory, progress);
+
+    public bool TryReadLog(in LogLocation location, Span<byte> into) => _log.TryReadUncached(location, into);
+
+    public void WipeSlot(int slot) => _log.Wipe(slot);
 
     /// <summary>Writes all queued batches, then ends the threads.</summary>
     public void EndWriting() => _writer.Dispose();

@@ -62,6 +62,8 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <summary>The handles of the open replicas.</summary>
     internal ReplicaHandles Replicas { get; }
 
+    internal DiskPasses Passes => _machine.Loop.Passes;
+
     /// <inheritdoc cref="NodeMachine.SyncCount"/>
     public long SyncCount => _machine.SyncCount;
 

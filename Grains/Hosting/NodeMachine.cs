@@ -74,6 +74,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
             Clock = _clock,
             Disk = _disk,
             Rows = _disk.Rows,
+            Scrub = _disk,
             Background = this,
             Outlets = outlets,
         };
@@ -175,6 +176,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         {
             BackgroundLane.Snapshots => _snapshots,
             BackgroundLane.Notes => _notes,
+            BackgroundLane.Merges => _merges,
             _ => _checkpoints,
         }).Run(work);
 

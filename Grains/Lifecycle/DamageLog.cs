@@ -36,6 +36,10 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
         }
     }
 
+    public void OnLogDamaged(int slot, int offset) => LogDamagedLog(slot, offset);
+
+    public void OnSkipped(string pass, string part, string reason) => LogSkipped(pass, part, reason);
+
     public void OnIndexFull(bool isFull)
     {
         if (isFull)
@@ -50,6 +54,14 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
 
     [LoggerMessage(LogLevel.Error, "Replica {Replica:x16} of group {Group} is damaged or lost: {Reason}. {Repair}")]
     private partial void LogLost(ulong replica, int group, string reason, string repair);
+
+    [LoggerMessage(LogLevel.Error, "The log file {Slot:D5}.log is damaged at byte {Offset}. The node writes its log "
+        + "again. Check the disk, and replace it if this recurs. See docs/stored-data.md.")]
+    private partial void LogDamagedLog(int slot, int offset);
+
+    [LoggerMessage(LogLevel.Warning, "The {Pass} has skipped {Part}, and is repeated later: {Reason}. Check the disk "
+        + "and its free space. See docs/stored-data.md.")]
+    private partial void LogSkipped(string pass, string part, string reason);
 
     [LoggerMessage(LogLevel.Information, "The lost replica of group {Group} is replaced. Its old rows are deleted.")]
     private partial void LogReplaced(int group);

@@ -149,6 +149,7 @@ internal sealed partial class NodeOpener(
                 Databases = options.DatabaseDefaults.ToDefaults(options.DatabaseMaxima),
                 TimeZones = options.TimeZones,
                 Checkpoints = options.Checkpoints.ToOptions(),
+                Scrub = options.JobStore.ToScrubOptions(),
                 Trigger = new TriggerOptions
                 {
                     ConnectionsPerRouteMax = options.Webhooks.ConnectionsPerRouteMax,

@@ -115,7 +115,7 @@ public sealed partial class NodeLog
     // Returns whether the oldest epoch moved. A batch must record that before the slot may be reused.
     private bool Recycle(MonoMs now)
     {
-        if (_victim is null && IsRecyclingDue(now))
+        if (_victim is null && (IsRecyclingDue(now) || IsRenewalDue(now)))
         {
             BeginRecycling(_segments[0]);
         }
@@ -142,15 +142,15 @@ public sealed partial class NodeLog
     {
         var bytesBehind = (_segments.Count - 1) * (long)_options.SegmentBytes;
         return (bytesBehind >= _options.RetainBytes || now - _segments[0].WrittenAt >= _options.RetainMs)
-            && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasManyLiveEntries(_segments[0]));
+            && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasLiveEntries(_segments[0]));
     }
 
     // An estimate: it assumes that each group's entries are stored in index order.
-    private bool HasManyLiveEntries(LogSegment segment)
+    private bool HasLiveEntries(LogSegment segment, int countMin = ManyLiveEntries)
     {
         foreach (var log in _ordered)
         {
-            var index = log.Checkpoint + ManyLiveEntries;
+            var index = log.Checkpoint + countMin;
             if (log.Entries.Contains(index) && log.Entries[index].Epoch == segment.Epoch)
             {
                 return true;

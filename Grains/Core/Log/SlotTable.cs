@@ -1,9 +1,13 @@
 namespace TimeMachine.Core.Log;
 
-/// <summary>Tracks which slots exist, are free, or hold a segment. The lowest free slot is used first.</summary>
+/// <summary>Tracks which slots exist, are free, or hold a segment. The lowest free slot is used first, and a
+/// stale one last.</summary>
 internal sealed class SlotTable
 {
     private readonly List<SlotState> _states = [];
+
+    /// <summary>The slots that a renewal has not wiped yet.</summary>
+    private readonly HashSet<int> _stale = [];
 
     private enum SlotState : byte
     {
@@ -11,6 +15,7 @@ internal sealed class SlotTable
         Preparing,
         Free,
         InUse,
+        Wiping,
     }
 
     public int FreeCount { get; private set; }
@@ -20,6 +25,45 @@ internal sealed class SlotTable
 
     /// <summary>The slot that is being allocated; -1 for none.</summary>
     public int Preparing { get; private set; } = -1;
+
+    public bool HasStale => _stale.Count > 0;
+
+    public bool IsStale(int slot) => _stale.Contains(slot);
+
+    public void MarkAllStale()
+    {
+        for (var slot = 0; slot < _states.Count; slot++)
+        {
+            if (_states[slot] is SlotState.Free or SlotState.InUse)
+            {
+                _stale.Add(slot);
+            }
+        }
+    }
+
+    public void ForgetStale() => _stale.Clear();
+
+    /// <summary>Takes a stale slot out of the free ones until <see cref="EndWipe"/>.</summary>
+    public bool TryBeginWipe(out int slot)
+    {
+        slot = FindFree(isStale: true);
+        if (slot >= 0)
+        {
+            Set(slot, SlotState.Wiping);
+        }
+
+        return slot >= 0;
+    }
+
+    public void EndWipe(int slot, bool succeeded)
+    {
+        Invariant.Require(_states[slot] == SlotState.Wiping);
+        Set(slot, SlotState.Free);
+        if (succeeded)
+        {
+            _stale.Remove(slot);
+        }
+    }
 
     /// <summary>Picks the lowest absent slot and marks it as being allocated.</summary>
     public int BeginPrepare()
@@ -40,7 +84,8 @@ internal sealed class SlotTable
 
     public int TakeFree()
     {
-        var slot = _states.IndexOf(SlotState.Free);
+        var clean = FindFree(isStale: false);
+        var slot = clean >= 0 ? clean : FindFree(isStale: true);
         Invariant.Require(slot >= 0);
         Set(slot, SlotState.InUse);
         return slot;
@@ -55,8 +100,26 @@ internal sealed class SlotTable
         Set(slot, isWhole ? SlotState.Free : SlotState.Absent);
     }
 
+    private int FindFree(bool isStale)
+    {
+        for (var slot = 0; slot < _states.Count; slot++)
+        {
+            if (_states[slot] == SlotState.Free && IsStale(slot) == isStale)
+            {
+                return slot;
+            }
+        }
+
+        return -1;
+    }
+
     private void Set(int slot, SlotState state)
     {
+        if (state == SlotState.Absent)
+        {
+            _stale.Remove(slot);
+        }
+
         while (_states.Count <= slot)
         {
             _states.Add(SlotState.Absent);

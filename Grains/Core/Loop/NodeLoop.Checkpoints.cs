@@ -19,6 +19,10 @@ public sealed partial class NodeLoop
     /// <summary>Returns the applied index of a group's last durable checkpoint.</summary>
     public LogIndex CheckpointOf(GroupId group) => _checkpoints.GetValueOrDefault(group);
 
+    /// <summary>Returns the files of a group's rows; null if it has no intact replica here.</summary>
+    internal IStoreFiles? FilesOf(GroupId group) =>
+        Core.Find(group) is { IsDamaged: false } ? _stores.GetValueOrDefault(group)?.Files : null;
+
     /// <summary>Runs in the background.</summary>
     private void RunCheckpoint(GroupId group, IReplicaStore store)
     {

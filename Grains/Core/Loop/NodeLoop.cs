@@ -45,6 +45,7 @@ public sealed partial class NodeLoop : IDisposable
             Identity = ReadIdentity();
             Core = Recover();
             _attempts = new AttemptStarts(Core, _clock, _outlets);
+            Passes = new DiskPasses(this, ports, options.Node);
             _lostAtStart.ForEach(lost => DeleteOnceEnded(lost.Group, lost.Replica));
             FormIfNew();
             NodeRecovery.RaiseGenerations(this, options.Generations);
@@ -63,6 +64,9 @@ public sealed partial class NodeLoop : IDisposable
     /// <summary>The node's decision logic, which does no I/O.</summary>
     public NodeCore Core { get; }
 
+    /// <summary>The node's scrubs and erasures.</summary>
+    public DiskPasses Passes { get; }
+
     /// <summary>The identity of the disk. It is replaced if the log is lost.</summary>
     public NodeIdentity Identity { get; private set; }
 
@@ -79,7 +83,7 @@ public sealed partial class NodeLoop : IDisposable
     public bool HasWork => MayApply || Core.HasWork(Now);
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
-    public MonoMs NextDeadline => MonoMs.Min(Core.NextDeadline(Now), _attempts.NextDeadline);
+    public MonoMs NextDeadline => MonoMs.Min(Core.NextDeadline(Now), _attempts.NextDeadline, Passes.NextDeadline);
 
     /// <inheritdoc cref="AttemptStarts.AskToWrite"/>
     public void AskToWrite(IWriteRequest request) => _attempts.AskToWrite(request);
@@ -144,6 +148,7 @@ public sealed partial class NodeLoop : IDisposable
 
         BeginCheckpoints();
         MaintainStores();
+        Passes.Advance(Now);
         var stored = Now;
         _attempts.Send(_output);
 

@@ -31,6 +31,8 @@ public sealed record NodeOptions
 
     public CheckpointOptions Checkpoints { get; init; } = new();
 
+    public ScrubOptions Scrub { get; init; } = new();
+
     /// <summary>The time-zone data for the schedules that this node leads. It may differ between nodes.</summary>
     public ITimeZones TimeZones { get; init; } = UtcOnly.Instance;
 

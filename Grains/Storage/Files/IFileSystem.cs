@@ -70,6 +70,11 @@ public interface IStorageFile : IDisposable
     /// <returns>Null if that is not possible; the caller then uses <see cref="Read"/>.</returns>
     public IMemoryOwner<byte>? TryMap() => null;
 
+    /// <summary>Asks the system to drop a range from its cache, so that the next read checks the disk.</summary>
+    public void Evict(long offset, long length)
+    {
+    }
+
     /// <summary>Writes all bytes. They are durable after the next <see cref="Sync"/>.</summary>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
     public void Write(long offset, ReadOnlySpan<byte> bytes);

@@ -28,6 +28,8 @@ internal sealed class RealFile(string path, SafeFileHandle handle, RealFileSyste
 
     public IMemoryOwner<byte>? TryMap() => MappedBytes.TryMap(handle, checked((int)Length));
 
+    public void Evict(long offset, long length) => SystemCache.Evict(handle, offset, length);
+
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         try

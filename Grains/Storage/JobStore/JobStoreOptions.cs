@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using TimeMachine.Core.Node;
 
 namespace TimeMachine.Storage.JobStore;
 
@@ -51,4 +52,19 @@ public sealed class JobStoreOptions
     /// in MiB: 1 to 1,024.</summary>
     [Range(1, 1_024)]
     public int SnapshotMib { get; set; } = 32;
+
+    /// <summary>The node reads all its files once in this time, in minutes: 1 to 525,600.</summary>
+    [Range(1, 525_600)]
+    public int ScrubMinutes { get; set; } = 7 * 24 * 60;
+
+    /// <summary>The bytes of a removed meta leave the node's files within this time, in days: 1 to 365.</summary>
+    [Range(1, 365)]
+    public int ErasureDays { get; set; } = 30;
+
+    /// <summary>Converts the periods to the core's options and units.</summary>
+    public ScrubOptions ToScrubOptions() => new()
+    {
+        PeriodMs = ScrubMinutes * TimeSpan.MillisecondsPerMinute,
+        ErasureMs = ErasureDays * TimeSpan.MillisecondsPerDay,
+    };
 }

@@ -21,6 +21,8 @@ public sealed class ReplicaStore : IReplicaStore
 
     IRowStore IReplicaStore.Rows => Rows;
 
+    IStoreFiles IReplicaStore.Files => Rows.Files;
+
     string IReplicaStore.Damage => Rows.Damage;
 
     /// <summary>The applied index of the running checkpoint; null if none is running.</summary>

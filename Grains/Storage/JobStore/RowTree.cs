@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Replication;
 using TimeMachine.Storage.Files;
 using ZoneTree;
@@ -42,8 +43,10 @@ public sealed class RowTree : IRowStore, IDisposable
     /// <summary>The number of frozen memtables already passed to ZoneTree. A repeated merge skips them.</summary>
     private int _passedCount;
 
-    private RowTree(IZoneTree<Memory<byte>, Memory<byte>> tree, DiskLevels levels, StoreResources shared)
+    private RowTree(
+        IZoneTree<Memory<byte>, Memory<byte>> tree, TreeFiles files, DiskLevels levels, StoreResources shared)
     {
+        Files = new StoreFiles(files, levels, this);
         _tree = tree;
         _levels = levels;
         _compactions = new Compactions(levels, shared);
@@ -55,6 +58,9 @@ public sealed class RowTree : IRowStore, IDisposable
     public bool IsBehind => _compactions.IsBehind;
 
     public IRowCache? Cache => SegmentCount > 0 ? _disk : null;
+
+    /// <inheritdoc cref="IReplicaStore.Files"/>
+    public IStoreFiles Files { get; }
 
     internal MergeTurns Turns => _levels.Turns;
 
@@ -99,7 +105,7 @@ public sealed class RowTree : IRowStore, IDisposable
                 .Configure(tree => Configure(tree, options));
             var opened = factory.OpenOrCreate();
             var levels = new DiskLevels(opened.Maintenance, factory.Options, treeFiles, options, shared);
-            return new RowTree(opened, levels, shared);
+            return new RowTree(opened, treeFiles, levels, shared);
         }
         catch (Exception error)
         {
@@ -205,6 +211,34 @@ public sealed class RowTree : IRowStore, IDisposable
         ImmutableInterlocked.Update(ref _frozen, frozen => frozen[_passedCount..]);
         _passedCount = 0;
         _compactions.OnCheckpoint(floors, isMostlyGarbage);
+    }
+
+    /// <summary>Must run in a turn of <see cref="Turns"/>. See <see cref="Compactions.Erase"/>.</summary>
+    /// <returns>False if the rows of a failed checkpoint are waiting. Only that checkpoint may flush them.</returns>
+    internal bool TryErase(PurgeFilter floors)
+    {
+        if (_passedCount == 0)
+        {
+            _compactions.Erase(floors, CloseTop);
+        }
+
+        return _passedCount == 0;
+    }
+
+    /// <summary>Only a flush turns the top segment into a bottom one. A flush needs a row, so one is written again.
+    /// </summary>
+    private void CloseTop(PurgeFilter floors)
+    {
+        if (_levels.Top is { } top)
+        {
+            RequireThread();
+            using var scan = new SegmentScan([top], KeyRange.All, DiskAccess.Background);
+            var (key, stored) = scan.Rows().First();
+            _tree.Upsert(in key, in stored);
+            _tree.Maintenance.MoveMutableSegmentForward();
+        }
+
+        _levels.Flush(floors, closesTop: true);
     }
 
     /// <summary>Checks that a thread can be started.</summary>

@@ -33,8 +33,12 @@ internal sealed class StorePaths
         ArgumentNullException.ThrowIfNull(files);
         files.CreateDirectory(directory);
         files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(directory))!);
-        return new StorePaths(files, directory, ReadCurrent(files, directory));
+        return Find(files, directory);
     }
+
+    /// <summary>Like <see cref="Open"/>, but changes nothing.</summary>
+    public static StorePaths Find(IFileSystem files, string directory) =>
+        new(files, directory, ReadCurrent(files, directory));
 
     public StorePaths Next() => new(_files, _directory, _generation + 1);
 

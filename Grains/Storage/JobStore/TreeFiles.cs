@@ -24,6 +24,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private readonly string _manifest = Path.Combine(directory, "manifest");
     private volatile long[] _committed = [];
 
+    public IFileSystem Disk => files;
+
     public bool HasManifest { get; private set; }
 
     public string WalDirectory { get; } = Path.Combine(directory, "wal");
@@ -32,9 +34,25 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     /// <exception cref="StoreDamagedException">The manifest is damaged, or missing although segments exist.</exception>
     public void Load()
     {
-        if (files.Files(directory).All(path => path == _manifest + CheckedFile.Unfinished))
+        if (ReadManifest() is not { } catalogue)
         {
             return;
+        }
+
+        _inMemory[CatalogueName] = [.. catalogue];
+        HasManifest = true;
+
+        // The previous process may have been killed between the rename and its sync.
+        files.SyncDirectory(directory);
+    }
+
+    /// <summary>Returns the catalogue on disk; null if the tree has never been committed.</summary>
+    /// <inheritdoc cref="Load" path="/exception"/>
+    public byte[]? ReadManifest()
+    {
+        if (files.Files(directory).All(path => path == _manifest + CheckedFile.Unfinished))
+        {
+            return null;
         }
 
         if (files.FileExists(Path.Combine(directory, CatalogueName)))
@@ -42,13 +60,26 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
             throw CheckedFile.OtherFormat(directory);
         }
 
-        var catalogue = CheckedFile.Read(files, _manifest)
+        return CheckedFile.Read(files, _manifest)
             ?? throw new StoreDamagedException($"'{_manifest}' is missing or damaged");
-        _inMemory[CatalogueName] = [.. catalogue];
-        HasManifest = true;
+    }
 
-        // The previous process may have been killed between the rename and its sync.
-        files.SyncDirectory(directory);
+    /// <summary>Verifies the manifest of an open tree, and the file that names its generation.</summary>
+    /// <exception cref="StoreDamagedException">One of them is damaged.</exception>
+    public void VerifyManifest()
+    {
+        StorePaths.Find(files, Path.GetDirectoryName(directory)!);
+        if (HasManifest && ReadManifest() is null)
+        {
+            throw new StoreDamagedException($"'{directory}' is missing or empty");
+        }
+    }
+
+    /// <summary>Returns whether a segment that is older than those in the manifest still has a file.</summary>
+    public bool HasReplacedSegments()
+    {
+        var oldest = _committed.DefaultIfEmpty().Min();
+        return files.Files(directory).Any(path => SegmentOf(path) < oldest);
     }
 
     /// <summary>Makes the catalogue durable as ZoneTree last saved it. The files of <paramref name="segments"/>, which

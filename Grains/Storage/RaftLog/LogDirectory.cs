@@ -166,6 +166,40 @@ public sealed class LogDirectory : IDisposable
         return file is not null && file.Read(location.Offset, into[..location.Length]) == location.Length;
     }
 
+    /// <summary>Like <see cref="TryRead"/>, but bypasses the system's cache where that is possible.</summary>
+    public bool TryReadUncached(in LogLocation location, Span<byte> into)
+    {
+        FileOf(location.Slot).Evict(location.Offset, location.Length);
+        return TryRead(location, into);
+    }
+
+    /// <summary>Overwrites a free slot with zeros in place, which needs no free space. Writes only where it is not zero
+    /// yet, and syncs in steps.</summary>
+    public void Wipe(int slot)
+    {
+        var file = FileOf(slot);
+        var bytes = new byte[ZeroBytes];
+        var unsyncedBytes = 0;
+        for (var offset = 0L; offset < _segmentBytes; offset += ZeroBytes)
+        {
+            var found = bytes.AsSpan(0, file.Read(offset, bytes));
+            if (found.ContainsAnyExcept((byte)0))
+            {
+                found.Clear();
+                file.Write(offset, found);
+                unsyncedBytes += found.Length;
+            }
+
+            if (unsyncedBytes >= ZeroSyncBytes)
+            {
+                file.Sync();
+                unsyncedBytes = 0;
+            }
+        }
+
+        file.Sync();
+    }
+
     public void Dispose()
     {
         foreach (var file in _open.Values)

@@ -42,6 +42,12 @@ internal sealed class MachineCluster : IDisposable
     /// <summary>When a node makes checkpoints.</summary>
     public CheckpointOptions Checkpoints { get; init; } = new() { EntriesMax = 20, AgeMsMax = 500 };
 
+    /// <summary>Applies to the nodes that start from now on.</summary>
+    public ScrubOptions Scrub { get; set; } = new();
+
+    /// <summary>Applies to the nodes that start from now on.</summary>
+    public JobStoreOptions JobStore { get; set; } = new() { BlockIdleSeconds = 1 };
+
     /// <summary>How long a part of a snapshot waits for its answer, in ms.</summary>
     public int ChunkRetryMs { get; init; } = 1_000;
 
@@ -90,8 +96,9 @@ internal sealed class MachineCluster : IDisposable
                 },
                 VNodeCount = VNodeCount,
                 Checkpoints = Checkpoints,
+                Scrub = Scrub,
             },
-            JobStore = new JobStoreOptions { BlockIdleSeconds = 1 },
+            JobStore = JobStore,
             Forms = forms,
             Known = Known.GetValueOrDefault(node),
             Seed = ++_life,
@@ -184,6 +191,8 @@ internal sealed class MachineCluster : IDisposable
         Assert.Equal(ErrorCode.None, answer.Code);
         return answer;
     }
+
+    public RequestId NextRequestId() => new(++_token);
 
     public JobAnswer Get(int vnode, string id) => Call(vnode, new GetJob { Key = JobKey.Of("shop", "orders", id) });
 

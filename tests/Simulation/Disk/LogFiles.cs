@@ -116,6 +116,8 @@ internal sealed class LogFiles
         Directory.Sync(slot);
     }
 
+    public void WipeSlot(int slot) => Directory.Wipe(slot);
+
     public void Flip(int slot, int offset, int bit) => _files.Flip(FileOf(slot), offset, bit);
 
     private void CrashWithinPrepare(int slot)

@@ -26,6 +26,22 @@ public sealed partial class SimLogDisk
         return _files.ReadAll();
     }
 
+    /// <summary>Overwrites a slot with zeros, durable at once.</summary>
+    internal void WipeSlot(int slot)
+    {
+        if (_host.IsDying || _host.State != HostState.Running)
+        {
+            return;
+        }
+
+        _original = null;
+        _prepared[slot]++;
+        _badSectors.RemoveAll(sector => sector.Slot == slot);
+        _files?.WipeSlot(slot);
+        _cached[slot].AsSpan().Clear();
+        _durable[slot].AsSpan().Clear();
+    }
+
     private bool TryPrepareFile(LogFiles files, int slot)
     {
         if (_host.IsDying)

@@ -11,6 +11,7 @@ public static class MutantTable
         .. LogMutants.All,
         .. DiskMutants.All,
         .. DeletionMutants.All,
+        .. ScrubMutants.All,
         .. JobMutants.All,
         .. TriggerMutants.All,
         .. ClockMutants.All,

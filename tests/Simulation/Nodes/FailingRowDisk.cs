@@ -22,6 +22,8 @@ internal sealed class FailingRowDisk(
 
     public required InstallChecker Installs { get; init; }
 
+    public required ColdFiles Cold { get; init; }
+
     /// <summary>Reports a rule and a text.</summary>
     public required Action<string, string> Violate { get; init; }
 
@@ -37,6 +39,7 @@ internal sealed class FailingRowDisk(
     {
         inner.Wipe();
         deletions.Forget();
+        Cold.Forget();
     }
 
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
@@ -67,12 +70,14 @@ internal sealed class FailingRowDisk(
         }
 
         inner.Delete(group, replica);
+        Cold.OnRemoved(group, replica);
     }
 
     public void SetAside(GroupId group, ReplicaId replica)
     {
         errors.Meet(DiskUses.Removal);
         inner.SetAside(group, replica);
+        Cold.OnRemoved(group, replica);
         deletions.OnSetAside(group, replica);
     }
 
@@ -123,6 +128,8 @@ internal sealed class FailingRowDisk(
         private LogIndex? _checkpoint;
 
         public IRowStore Rows => this;
+
+        public IStoreFiles Files { get; } = disk.Cold.FilesOf(group, replica, store.Files);
 
         public long FreshBytes => _rows.FreshBytes;
 
@@ -231,6 +238,7 @@ internal sealed class FailingRowDisk(
         {
             disk.Meet(DiskUses.Removal);
             install.DeleteBefore();
+            disk.Cold.OnRemoved(group, replica);
         }
 
         public void Dispose()

@@ -97,6 +97,21 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica) => null;
 
     /// <inheritdoc/>
+    public Func<bool>? FlipCold(GroupId group, ReplicaId replica)
+    {
+        var generations = _files.Directories($"{Root}/{group.Value}-{replica.Value:x16}");
+        var heads = generations.SelectMany(_files.Files)
+            .Where(static path => path.EndsWith(".head.z", StringComparison.Ordinal));
+        if (generations.Count != 1 || heads.MaxBy(path => _files.Content(path).Length) is not { } file)
+        {
+            return null;
+        }
+
+        _files.Flip(file, _draws.Below(_files.Content(file).Length), (int)_draws.Below(8));
+        return () => _files.FileExists(file);
+    }
+
+    /// <inheritdoc/>
     public void CutShort(Action work)
     {
         var left = _draws.Between(1, CutOperationsMax);
@@ -170,6 +185,8 @@ internal sealed class FileRowDisk(StoredReplicas stored, ulong seed) : ISimRowDi
         }
 
         public IRowStore Rows => _store.Rows;
+
+        public IStoreFiles Files => _store.Rows.Files;
 
         public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes)
         {

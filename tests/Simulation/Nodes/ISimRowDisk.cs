@@ -12,6 +12,11 @@ internal interface ISimRowDisk : IRowDisk
     /// <summary>Returns the applied index of the rows that a crash would leave; null if that is not known.</summary>
     public LogIndex? DurableIndexOf(GroupId group, ReplicaId replica);
 
+    /// <summary>Flips a bit in a file of a replica that only merges and scrubs read. Rows in memory have no files.
+    /// </summary>
+    /// <returns>Tells whether the file still exists; null if there is no such file.</returns>
+    public Func<bool>? FlipCold(GroupId group, ReplicaId replica) => static () => true;
+
     /// <summary>Runs a part of some background work, as if the process ended in the middle of it.</summary>
     public void CutShort(Action work);
 

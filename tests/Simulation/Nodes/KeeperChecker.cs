@@ -212,6 +212,7 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
     {
         var isPlanned = !step.Group.IsSystem && round.Plan.Target.IsReplica(step.Group.VNode, step.Node);
         if (isPlanned && !_onceAway.Contains(step.Node) && !nodes[step.Node.Value - 1].HasDiskFaults
+            && !nodes[step.Node.Value - 1].Cold.WasDamaged(step.Group)
             && committed.Since(step.Group, round.SinceUs).All(members => members.IsVoter(step.Replica)))
         {
             world.Violate("removed-without-cause", $"{step} removes a planned voter whose disks had no fault");

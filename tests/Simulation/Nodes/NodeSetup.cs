@@ -107,6 +107,7 @@ public sealed class NodeSetup(
         Flow.FlowSetup.Add(run, plan, observer);
         Hours.HoursSetup.Add(run, plan, observer, () => HasLevel(nodes, FeatureLevel.Forecasts));
         var driver = new ClusterDriver(run, plan, nodes);
+        ColdFaults.Add(run, nodes, driver);
         var health = new GroupHealth(run, nodes);
         clients.ForEach(client => client.Health = health);
         world.AddChecker(new RunJudge(run, observer, load, driver, nodes)

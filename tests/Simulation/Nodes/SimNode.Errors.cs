@@ -16,7 +16,7 @@ public sealed partial class SimNode
     {
         ArgumentNullException.ThrowIfNull(loss);
         var (group, replica) = (loss.Group, loss.Replica);
-        if (!IsDiskTouched)
+        if (!IsDiskTouched && !Cold.WasDamaged(group))
         {
             _run.World.Violate("lost-without-cause", $"no fault touched the disks of node {Id}, which gives up replica "
                 + $"{replica} of group {group}");
@@ -51,6 +51,7 @@ public sealed partial class SimNode
         return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking)
         {
             Installs = new InstallChecker(_run.World.Violate, group => _background.OnSnapshotArrived(group)),
+            Cold = new ColdFiles(_run.World, Host, rows),
             Violate = _run.World.Violate,
             FailsNextSnapshot = (_run.World.Seed + (ulong)Host.Address) % FailedSnapshotEvery == 0,
         };

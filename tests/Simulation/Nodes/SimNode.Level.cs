@@ -71,11 +71,12 @@ public sealed partial class SimNode
         Opening?.Invoke();
         try
         {
-            loop = new NodeLoop(LoopOptionsOf(), new LoopPorts
+            loop = new NodeLoop(WithScrubs(LoopOptionsOf()), new LoopPorts
             {
                 Clock = this,
                 Disk = _disk!,
                 Rows = _rows!,
+                Scrub = ScrubDisk,
                 Background = _background,
                 Outlets = this,
                 Observer = this,

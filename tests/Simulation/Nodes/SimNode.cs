@@ -87,7 +87,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     /// <summary>Returns whether the disks may have lost a group's replica without the node having noticed it yet.
     /// </summary>
     public bool MayHaveLost(GroupId group) =>
-        HasRefused || _hasUnopened
+        HasRefused || _hasUnopened || Cold.IsDamaged(group)
         || Host.LogDisk.HasHiddenFlip || Host.LogDisk.IsReplaced || Host.CheckpointDisk.IsReplaced
         || (_tagWithoutLog != 0 && _tagWithoutLog == _disk?.Identity.Tag)
         || Host.CheckpointDisk.IsDamaged(_run.Swarm.FirstSnapshotKey + group.Value);

@@ -14,6 +14,9 @@ public enum BackgroundLane
 
     /// <summary>Records the log's progress in the node's identity. It must not wait for long snapshot writes.</summary>
     Notes = 3,
+
+    /// <summary>Rewrites whole files, which may take minutes.</summary>
+    Merges = 4,
 }
 
 /// <summary>Runs work in the background, outside the node's turns.</summary>

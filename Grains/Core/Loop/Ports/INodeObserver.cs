@@ -63,6 +63,16 @@ public interface INodeObserver
     {
     }
 
+    /// <summary>Called when a scrub has found a damaged batch in the log. The node then renews the log.</summary>
+    public void OnLogDamaged(int slot, int offset)
+    {
+    }
+
+    /// <summary>Called when a scrub or an erasure has skipped a store or the log. The pass is repeated later.</summary>
+    public void OnSkipped(string pass, string part, string reason)
+    {
+    }
+
     /// <summary>Called when <see cref="IRowDisk.IsIndexFull"/> has changed.</summary>
     public void OnIndexFull(bool isFull)
     {

@@ -9,6 +9,9 @@ public interface IReplicaStore : IDisposable
     /// <summary>The current rows, including those that no checkpoint covers yet.</summary>
     public IRowStore Rows { get; }
 
+    /// <summary>The store's files, always the same object; null if it has none.</summary>
+    public IStoreFiles? Files => null;
+
     /// <summary>Describes the damage that the store has found, for the log; empty if there is none.</summary>
     public string Damage => "";
 

@@ -9,6 +9,9 @@ public sealed record LoopPorts
 
     public required IRowDisk Rows { get; init; }
 
+    /// <summary>Null if the node's files are only in memory. It then runs no scrubs and no erasures.</summary>
+    public IScrubDisk? Scrub { get; init; }
+
     public required IBackground Background { get; init; }
 
     /// <summary>Receives outgoing messages, attempts and responses.</summary>

@@ -21,13 +21,14 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     private bool _isMostlyGarbage;
     private bool _isDiskFull;
     private volatile bool _isQueued;
+    private volatile bool _isErasing;
     private Exception? _failure;
 
     /// <summary>Whether a checkpoint may add a segment during a compaction, or must wait for its end.</summary>
     public bool MayInterrupt => levels.Segments.Length < SegmentsMax;
 
     /// <summary>Whether segments pile up behind a long compaction. Any thread may ask.</summary>
-    public bool IsBehind => _isQueued && levels.Segments.Length >= BehindSegments;
+    public bool IsBehind => (_isQueued || _isErasing) && levels.Segments.Length >= BehindSegments;
 
     /// <summary>Throws the error of the last long compaction, once.</summary>
     public void ThrowIfFailed()
@@ -65,6 +66,31 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
         {
             _isQueued = true;
             runLater(() => levels.Turns.Run(CompactLong, interrupts: false));
+        }
+    }
+
+    /// <summary>Merges all segments into one. <paramref name="closeTop"/> must flush with the floors that it gets.
+    /// </summary>
+    /// <remarks>A single segment holds no garbage: its merge has seen all rows, and each later change of a row or a
+    /// floor adds a segment.</remarks>
+    public void Erase(PurgeFilter floors, Action<PurgeFilter> closeTop)
+    {
+        if (levels.Segments.Length <= 1)
+        {
+            levels.DeleteReplaced();
+            return;
+        }
+
+        floors = floors == default ? _floors : floors;
+        _isErasing = true;
+        try
+        {
+            levels.Turns.RunWithoutPause(() => closeTop(floors));
+            levels.Compact(floors, levels.Segments.Length);
+        }
+        finally
+        {
+            _isErasing = false;
         }
     }
 

@@ -68,6 +68,9 @@ internal sealed class DiskLevels
     /// <summary>Whether the manifest names the present segments.</summary>
     public bool IsCommitted { get; private set; } = true;
 
+    /// <summary>The segment that the next flush rewrites; null if it begins a new one.</summary>
+    public Segment? Top => TopCount > 0 ? _segments[0] : null;
+
     private int TopCount => _tree.DiskSegment.SegmentId == 0 ? 0 : 1;
 
     private IEnumerable<DiskRows> StoredSegments =>
@@ -129,6 +132,10 @@ internal sealed class DiskLevels
         Thread? Start() =>
             _tree.StartBottomSegmentsMergeOperation(0, Math.Max(1, _segments.Length - TopCount - olderCount - 1));
     }
+
+    /// <summary>Deletes the replaced segments that a snapshot or a failed commit has left behind.</summary>
+    /// <inheritdoc cref="Flush" path="/exception"/>
+    public void DeleteReplaced() => Retry(IsCommitted ? _files.DeleteUnused : Commit);
 
     /// <summary>Runs one ZoneTree merge, which replaces a range of segments with one new segment.</summary>
     private void Run(

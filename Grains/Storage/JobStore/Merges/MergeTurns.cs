@@ -9,6 +9,7 @@ internal sealed class MergeTurns
     private volatile int _interruptCount;
     private volatile bool _isClosed;
     private bool _isTaken;
+    private volatile bool _mayPause = true;
 
     /// <summary>Whether a compaction waits in <see cref="GiveWay"/>. No other compaction may begin.</summary>
     public bool IsPaused { get; private set; }
@@ -51,6 +52,20 @@ internal sealed class MergeTurns
         }
     }
 
+    /// <summary>Runs a flush within the current turn. It must not pause, because a checkpoint flushes too.</summary>
+    public void RunWithoutPause(Action flush)
+    {
+        _mayPause = false;
+        try
+        {
+            flush();
+        }
+        finally
+        {
+            _mayPause = true;
+        }
+    }
+
     /// <summary>Called by a merge between two rows.</summary>
     /// <exception cref="OperationCanceledException">The tree is being closed.</exception>
     public void GiveWay()
@@ -60,7 +75,7 @@ internal sealed class MergeTurns
             throw new OperationCanceledException();
         }
 
-        if (!IsInterrupted)
+        if (!IsInterrupted || !_mayPause)
         {
             return;
         }

@@ -8,6 +8,11 @@ internal static class NodeCommands
     public static Command Create(Session session)
     {
         var log = new Argument<string>("directory") { Description = "The node's log directory, such as node1/raft" };
+        var data = new Option<string>("--data")
+        {
+            Description = "The node's data directory. The default is 'data' beside the log directory",
+            HelpName = "directory",
+        };
         var config = new Option<string>("--config") { Description = "The node's settings file", HelpName = "file" };
         Command[] commands =
         [
@@ -19,9 +24,9 @@ internal static class NodeCommands
                 () => Task.FromResult(LogCommands.Inspect(session.Get(log), session.Terminal.Out))),
             session.Command(
                 "verify",
-                "Check every byte of a node's log. The exit status is 1 if it is damaged",
-                [log],
-                () => Task.FromResult(LogCommands.Verify(session.Get(log), session.Terminal.Out))),
+                "Check a node's log and job stores. The exit status is 1 if something is damaged",
+                [log, data],
+                () => Task.FromResult(VerifyCommand.Run(session.Get(log), session.Get(data), session.Terminal.Out))),
             session.Command(
                 "encryption-key",
                 "Print the keys that decrypt the credentials of routes. A restore into a new cluster needs them",

@@ -1,0 +1,83 @@
+using System.Linq;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+
+namespace TimeMachine.Core.Loop;
+
+/// <summary>Removes the bytes of replaced and deleted rows from a node's files. Merges and recycling do that only as
+/// new writes require it.</summary>
+/// <remarks>A pass erases everything that was removed before it began. A row that is removed just after that waits for
+/// the end of the next pass, so the period is half of the promised time.</remarks>
+internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, long checkpointMs, LogRenewal renewal)
+    : DiskPass(loop, ports, "erasure", erasureMs / 2)
+{
+    /// <summary>The pauses between the stores add up to at most the period divided by this number.</summary>
+    private const int PausesPart = 4;
+
+    /// <summary>The last applied entry of each group when the pass began or the node resumed it.</summary>
+    private Dictionary<GroupId, LogIndex>? _applied;
+
+    private MonoMs _waitEndsAt = MonoMs.Never;
+    private bool _hasBegunRenewal;
+
+    protected override void OnBegun() => _applied = null;
+
+    protected override void VisitStore(GroupReplica replica, IStoreFiles files)
+    {
+        _applied ??= Loop.Core.Replicas.ToDictionary(static each => each.Group, static each => each.Point.Index);
+
+        // A merge must not use floors that a crash could undo. Without any, it uses those of the last checkpoint.
+        var checkpoint = Loop.CheckpointOf(replica.Group);
+        var isAllDurable = checkpoint == replica.Point.Index;
+        if (!isAllDurable && checkpoint <= _applied.GetValueOrDefault(replica.Group))
+        {
+            WaitForCheckpoint();
+            return;
+        }
+
+        _waitEndsAt = MonoMs.Never;
+        var floors = isAllDurable && replica.Machine is JobStateMachine jobs ? jobs.PurgeFilter : default;
+        Ports.Background.Run(BackgroundLane.Merges, () => RunOnStore(replica.Group, files, () =>
+            files.TryErase(floors) ? EndStore : () => Fail("a snapshot or a failed checkpoint still uses its files")));
+    }
+
+    protected override void VisitLog()
+    {
+        if (!_hasBegunRenewal)
+        {
+            _hasBegunRenewal = true;
+            renewal.Begin();
+        }
+
+        if (renewal.IsRunning)
+        {
+            Wait();
+            return;
+        }
+
+        _hasBegunRenewal = false;
+        if (renewal.Failure is { } reason)
+        {
+            Fail(reason);
+        }
+        else
+        {
+            Continue(next: null, Loop.Now);
+        }
+    }
+
+    private void WaitForCheckpoint()
+    {
+        _waitEndsAt = MonoMs.Min(_waitEndsAt, Loop.Now + checkpointMs);
+        if (Loop.Now < _waitEndsAt)
+        {
+            Wait();
+            return;
+        }
+
+        _waitEndsAt = MonoMs.Never;
+        Skip("no checkpoint has ended in time");
+    }
+
+    private void EndStore() => Continue(next: null, Loop.Now + (PeriodMs / PausesPart / Loop.Core.Replicas.Count));
+}

@@ -1,0 +1,21 @@
+using TimeMachine.Storage.JobStore;
+
+namespace TimeMachine.Storage.Files;
+
+/// <summary>The file in a node's data directory that has the progress of its scrubs and erasures.</summary>
+/// <remarks>Format: docs/formats/scrub.md.</remarks>
+public static class ScrubFile
+{
+    private const string Name = "scrub";
+
+    /// <summary>Returns the content; null if the file is missing or damaged.</summary>
+    /// <exception cref="InvalidDataException">The file has a newer format.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static byte[]? Read(IFileSystem files, string directory) =>
+        CheckedFile.Read(files, Path.Combine(directory, Name));
+
+    /// <summary>Replaces the content atomically and durably.</summary>
+    /// <exception cref="StorageFullException">The disk has no room; the previous content remains.</exception>
+    public static void Write(IFileSystem files, string directory, ReadOnlySpan<byte> content) =>
+        CheckedFile.Replace(files, Path.Combine(directory, Name), content);
+}

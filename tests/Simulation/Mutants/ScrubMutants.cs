@@ -1,0 +1,22 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs in the background checks of stored data.</summary>
+internal static class ScrubMutants
+{
+    private const string Pass = "DiskPass.cs";
+    private const string Unnoticed = "damage-unnoticed";
+
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("scrub-reads-only-the-beginning", "Scrubber.cs",
+            "Continue(step.Next, begunAt", "Continue(null, begunAt") { Rule = Unnoticed },
+        new("scrub-skips-every-other-store", Pass,
+            "Group = Progress.Group + 1,", "Group = Progress.Group + 2,") { Rule = Unnoticed },
+        new("scrub-runs-only-once", Pass, "NextAt = DueAt;", "NextAt = MonoMs.Never;") { Rule = Unnoticed },
+        new("failed-scrub-taken-for-damage", Pass,
+            "loop.NoteDiskError(group, failure);", "loop.LoseReplica(group, failure.Message);")
+        {
+            Rule = "lost-without-cause",
+        },
+    ];
+}
