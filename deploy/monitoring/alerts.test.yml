@@ -183,3 +183,27 @@ tests:
             exp_annotations:
               summary: "The cluster has never been backed up"
               description: "Schedule backups: see docs/backup.md."
+  - name: a scrub or an erasure that is overdue raises an alert
+    interval: 1m
+    input_series:
+      - { series: 'timemachine_scrub_period_seconds{instance="good"}', values: '604800x30' }
+      - { series: 'timemachine_scrub_age_seconds{instance="good"}', values: '700000x30' }
+      - { series: 'timemachine_erasure_limit_seconds{instance="good"}', values: '2592000x30' }
+      - { series: 'timemachine_erasure_age_seconds{instance="good"}', values: '1400000x30' }
+      - { series: 'timemachine_scrub_period_seconds{instance="old"}', values: '604800x30' }
+      - { series: 'timemachine_scrub_age_seconds{instance="old"}', values: '1296000x30' }
+      - { series: 'timemachine_erasure_limit_seconds{instance="old"}', values: '2592000x30' }
+      - { series: 'timemachine_erasure_age_seconds{instance="old"}', values: '2678400x30' }
+    alert_rule_test:
+      - alertname: TimeMachineScrubOld
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: old }
+            exp_annotations:
+              summary: "old has not read all its files for 15d 0h 0m 0s"
+      - alertname: TimeMachineErasureLate
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: old }
+            exp_annotations:
+              summary: "old may still store data that was removed 31d 0h 0m 0s ago"

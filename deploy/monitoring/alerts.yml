@@ -144,6 +144,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} damaged vnodes that are not repaired yet"
+      - alert: TimeMachineScrubOld
+        expr: timemachine_scrub_age_seconds > 2 * timemachine_scrub_period_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not read all its files for {{ $value | humanizeDuration }}"
+      - alert: TimeMachineErasureLate
+        expr: timemachine_erasure_age_seconds > timemachine_erasure_limit_seconds
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} may still store data that was removed {{ $value | humanizeDuration }} ago"
       - alert: TimeMachineJobMissed
         expr: increase(timemachine_wheel_missed_total[1h]) > 0
         labels: { severity: critical }
