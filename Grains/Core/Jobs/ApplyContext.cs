@@ -144,7 +144,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public UnixMs RetainedFrom(bool keepsBody)
     {
         var floor = keepsBody ? Jobs.Floors.DeadFloor : Jobs.Floors.FinishedFloor;
-        var from = Time + (keepsBody ? _terms.DeadExtraMs : _terms.FinishedExtraMs);
+        var now = Rules >= FeatureLevel.RetentionClock ? Jobs.Finished.Clock.At(Time) : Time;
+        var from = now + (keepsBody ? _terms.DeadExtraMs : _terms.FinishedExtraMs);
         return from > floor ? from : floor;
     }
 

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>Limits of a vnode's applied state. All replicas of a cluster must share them.</summary>
 public sealed record JobOptions
 {
-    /// <summary>The highest feature level that this node reads. Only this option may differ between nodes.</summary>
+    /// <summary>The highest feature level that this node reads. It may differ between nodes.</summary>
     public FeatureLevel LevelMax { get; init; } = FeatureLevel.Newest;
 
     /// <summary>The most unfinished jobs of a vnode; more creates are refused with VNodeFull.</summary>
@@ -60,6 +60,10 @@ public sealed record JobOptions
     /// and the jobs in a step of a bulk operation, are proportional to it.</summary>
     public int SearchRowsMax { get; init; } = 256;
 
+    /// <summary>The sums of finished jobs move from memory to rows when more minutes than this have changed. It may
+    /// differ between nodes.</summary>
+    public int RecentMinutesMax { get; init; } = 64;
+
     /// <summary>Applies an <see cref="Replication.OldEntry"/>; null if the log cannot have one.</summary>
     internal Action<ApplyContext, ReadOnlyMemory<byte>>? ApplyOldEntry { get; init; }
 
@@ -81,6 +85,7 @@ public sealed record JobOptions
         _ when RequestsNewerMin >= RequestsMax => "RequestsNewerMin must be below RequestsMax.",
         { ClaimLeadMs: < 0 or > 1_000 } => "ClaimLeadMs must be from 0 to 1,000.",
         { SearchRowsMax: < 16 or > 1_024 } => "SearchRowsMax must be from 16 to 1,024.",
+        { RecentMinutesMax: < 0 } => "RecentMinutesMax must not be negative.",
         _ => null,
     };
 }

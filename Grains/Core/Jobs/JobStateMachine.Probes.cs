@@ -19,6 +19,7 @@ public sealed partial class JobStateMachine
         scratch.Probe.Begin();
         scratch.Probe.Has(JobIndex.StateKey);
         scratch.Probe.Has(LaneTable.TotalsKey);
+        scratch.Probe.Has(FinishedJobs.StateKey);
         if (scratch.Probe.TryPeek(RowKeys.Meta, out var meta) && !meta.IsEmpty)
         {
             var reader = new ByteReader(meta.Span);
@@ -56,5 +57,7 @@ public sealed partial class JobStateMachine
         {
             Jobs.Index.Counters.TryFlush();
         }
+
+        Jobs.Finished.ProbeEntry();
     }
 }

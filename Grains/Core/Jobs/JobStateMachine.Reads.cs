@@ -33,6 +33,16 @@ public sealed partial class JobStateMachine
     /// <summary>Returns the jobs and bytes of a database, by its name in UTF-8.</summary>
     public DatabaseUse UseOf(ReadOnlySpan<byte> database) => Jobs.Databases.Of(database);
 
+    /// <summary>Returns how far the floors are from where a clock puts them, in either direction, in ms. It is 0 until
+    /// they have moved once.</summary>
+    public long RetentionLagMs(UnixMs time, long finishedRetentionMs, long deadRetentionMs)
+    {
+        var now = Jobs.Finished.Clock.At(time);
+        var finishedLagMs = now - finishedRetentionMs - Jobs.Floors.FinishedFloor;
+        var deadLagMs = now - deadRetentionMs - Jobs.Floors.DeadFloor;
+        return Jobs.Floors == default ? 0 : Math.Max(Math.Abs(finishedLagMs), Math.Abs(deadLagMs));
+    }
+
     /// <summary>Adds the jobs and bytes of each database to the sums, and returns the number of databases.</summary>
     public int AddUses(Dictionary<byte[], DatabaseUse> sums) => Jobs.Databases.AddTo(sums);
 

@@ -9,7 +9,7 @@ public sealed partial class JobStateMachine
     public bool IsIndexed => Jobs.Index.IsComplete;
 
     /// <summary>The approximate size of the rows that a merge must keep, in bytes.</summary>
-    public long StoredBytes => RowBytes + Jobs.Index.Counters.Bytes;
+    public long StoredBytes => RowBytes + Jobs.Index.Counters.Bytes + Jobs.Finished.StoredBytes;
 
     /// <summary>The bulk operations of all databases, in the order of their starts.</summary>
     public IEnumerable<OperationRow> AllOperations => Operations.All;

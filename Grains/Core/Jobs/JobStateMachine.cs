@@ -61,6 +61,7 @@ public sealed partial class JobStateMachine : IStateMachine
         if (store.TryGet(RowKeys.Meta, out var meta))
         {
             machine.ReadMeta(meta.Span);
+            machine.Jobs.Finished.Load();
             machine.Schedules.Load();
             machine.Jobs.Index.Load();
             machine.Operations.Load();
@@ -99,6 +100,7 @@ public sealed partial class JobStateMachine : IStateMachine
         var commands = probed ?? Decode(payload);
         _vnode.Rules = CommandBatch.RulesOf(payload.Span);
         Invariant.Require(_vnode.Rules <= _vnode.Options.LevelMax);
+        Jobs.Finished.BeginEntry(_vnode.Rules);
         for (var position = 0; position < commands.Count; position++)
         {
             Invariant.Require(commands[position].LevelNeeded <= _vnode.Options.LevelMax);
@@ -114,7 +116,7 @@ public sealed partial class JobStateMachine : IStateMachine
 
     public void WriteCheckpoint()
     {
-        var writer = new ByteWriter(1024);
+        var writer = new ByteWriter(1024 + (Jobs.Finished.RecentCount * MinuteSums.EncodedBytes));
         writer.U8(MetaVersion);
         writer.I64(Applied.Value);
         writer.I64(NumbersAhead);
@@ -129,6 +131,7 @@ public sealed partial class JobStateMachine : IStateMachine
         Jobs.Databases.Write(writer);
         _vnode.LastRestart.Write(writer);
         _store.Put(RowKeys.Meta, writer.Written);
+        Jobs.Finished.WriteCheckpoint();
         Schedules.WriteCheckpoint();
         Jobs.Index.WriteCheckpoint();
         Jobs.Lanes.WriteCheckpoint();
@@ -178,6 +181,13 @@ public sealed partial class JobStateMachine : IStateMachine
         writer.I64(Jobs.Floors.DeadFloor.Value);
         Fences.Write(writer);
         _vnode.LastRestart.Write(writer);
+
+        // Older nodes have no such clock, and must get the same hash.
+        if (Jobs.Finished.Clock != default)
+        {
+            Jobs.Finished.Clock.Write(writer);
+        }
+
         return XxHash128.HashToUInt128(writer.Written) + _vnode.Inserts.Hash;
     }
 }

@@ -15,6 +15,8 @@ internal sealed class RowAudit(ApplyContext vnode)
     /// <exception cref="InvariantViolationException">An index does not match the rows.</exception>
     public UInt128 Run()
     {
+        Jobs.Finished.Done.Audit();
+        Jobs.Finished.Kept.Audit();
         var sum = RecomputeScheduleHash() + vnode.Operations.Hash;
         var waitingCount = 0L;
         var laneMemberCount = 0L;

@@ -161,6 +161,14 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// all time counts, and such a report is refused.</summary>
     public static readonly FeatureLevel OpenAlerts = new(5);
 
+    /// <summary>The sums of finished jobs are rows. Below this level they stay in memory for the whole retention.
+    /// </summary>
+    public static readonly FeatureLevel StoredSums = new(5);
+
+    /// <summary>Retention catches up once the clock is steady, and goes on after it has fallen. Below this level it
+    /// gains at most an hour in ten minutes, and waits for a clock that has fallen.</summary>
+    public static readonly FeatureLevel RetentionClock = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

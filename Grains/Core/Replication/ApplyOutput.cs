@@ -35,6 +35,9 @@ public sealed class ApplyOutput
     /// <summary>How many jobs were read to build the search index, at most.</summary>
     public int IndexedCount { get; set; }
 
+    /// <summary>Whether a floor of finished jobs has stopped early only to keep the entry's work small.</summary>
+    public bool IsRetentionCatchingUp { get; set; }
+
     /// <summary>Empties the lists and resets the counts.</summary>
     public void Clear()
     {
@@ -46,5 +49,6 @@ public sealed class ApplyOutput
         Changes.Clear();
         CreatedCount = 0;
         IndexedCount = 0;
+        IsRetentionCatchingUp = false;
     }
 }

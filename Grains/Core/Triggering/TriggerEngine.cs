@@ -312,6 +312,9 @@ public sealed class TriggerEngine
         _groups.SetVoters(groupId, voterNodes);
     }
 
+    /// <summary>Moves a group's floors of finished jobs again at its next timer, which is within a second.</summary>
+    public void HastenRetention(GroupId groupId, MonoMs now) => _groups.Find(groupId)?.NextFinishedFloorAt = now;
+
     /// <summary>Stops sending a group's jobs. Open attempts continue; their outcomes go to the new leader.</summary>
     public void OnLeadingEnded(GroupId groupId, MonoMs now)
     {

@@ -112,8 +112,8 @@ internal sealed class OldJobState(IRowStore store) : IOldState
 
     private static UInt128 ReadHashOfFinished(ref ByteReader reader)
     {
-        var buckets = new FinishedBuckets();
-        buckets.Read(ref reader);
-        return buckets.Hash;
+        var sums = new MinuteSums();
+        sums.Read(ref reader);
+        return sums.Total.Hash;
     }
 }

@@ -114,7 +114,7 @@ public sealed class CodecTests
     [Fact]
     public void The_rows_of_a_small_vnode_are_pinned()
     {
-        var vnode = new AVnode();
+        var vnode = new AVnode { Level = new FeatureLevel(4) };
         vnode.Create("a");
         vnode.Claim("a");
         vnode.Create("b");

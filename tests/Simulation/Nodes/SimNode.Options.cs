@@ -66,6 +66,7 @@ public sealed partial class SimNode
                     LevelMax = LevelMax,
                     ClaimsMax = _run.Swarm.VNodeClaimsMax,
                     SearchRowsMax = Id.Value % 2 == 0 ? 32 : 16,
+                    RecentMinutesMax = Id.Value % 3,
                 },
             },
             Formation = _incarnation == 1 && !_disk!.Identity.IsFormed ? Formation : null,

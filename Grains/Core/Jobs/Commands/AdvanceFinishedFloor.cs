@@ -6,10 +6,6 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// </summary>
 public sealed record AdvanceFinishedFloor : JobCommand
 {
-    /// <summary>The most that one command raises a floor, in ms. Leaders propose one every ten minutes. So the floors
-    /// catch up within hours after a pause, and a clock that is years ahead for an hour drops few jobs.</summary>
-    private const int StepMsMax = 3_600_000;
-
     public override JobCommandKind Kind => JobCommandKind.AdvanceFinishedFloor;
 
     /// <summary>The new floor of delivered, cancelled and expired jobs.</summary>
@@ -29,17 +25,53 @@ public sealed record AdvanceFinishedFloor : JobCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
+        if (vnode.Rules >= FeatureLevel.RetentionClock)
+        {
+            RaiseByClock(vnode);
+            return vnode.Done();
+        }
+
         var old = vnode.Jobs.Floors;
-        vnode.Jobs.RaiseFloors(new PurgeFilter(Raised(old.FinishedFloor, Floor), Raised(old.DeadFloor, DeadFloor)));
+        vnode.Jobs.RaiseFloors(new PurgeFilter(
+            Raised(old.FinishedFloor, Floor, Time, isBraked: true),
+            Raised(old.DeadFloor, DeadFloor, Time, isBraked: true)));
         return vnode.Done();
     }
 
-    /// <summary>A floor is a whole minute. It never covers the command's own minute, in which jobs may still end.
-    /// </summary>
-    private UnixMs Raised(UnixMs floor, UnixMs wanted)
+    /// <summary>A floor is a whole minute. It never covers the present minute, in which jobs may still end. The brake
+    /// lets a clock that is years ahead for an hour drop few jobs.</summary>
+    private UnixMs Raised(UnixMs floor, UnixMs wanted, UnixMs now, bool isBraked)
     {
-        var bounded = Math.Min(wanted.Value, Time.Value);
-        bounded = floor == default ? bounded : Math.Min(bounded, floor.Value + StepMsMax);
+        var bounded = now.Value - Math.Max(0, Time - wanted);
+        if (isBraked && floor != default)
+        {
+            bounded = Math.Min(bounded, floor.Value + RetentionClock.StepMsMax);
+        }
+
         return new UnixMs(Math.Max(floor.Value, bounded / FinishedBuckets.MinuteMs * FinishedBuckets.MinuteMs));
+    }
+
+    private void RaiseByClock(ApplyContext vnode)
+    {
+        var finished = vnode.Jobs.Finished;
+        var old = finished.Floors;
+        var now = finished.Clock.At(Time);
+        var brakeMs = old == default ? 0 : finished.Clock.BrakeMsAt(Time);
+        var allowed = new PurgeFilter(
+            Raised(old.FinishedFloor, Floor, now, isBraked: brakeMs > 0),
+            Raised(old.DeadFloor, DeadFloor, now, isBraked: brakeMs > 0));
+        var floors = new PurgeFilter(
+            finished.Done.ReachTowards(allowed.FinishedFloor), finished.Kept.ReachTowards(allowed.DeadFloor));
+        vnode.Jobs.RaiseFloors(floors);
+        vnode.Output.IsRetentionCatchingUp |= floors != allowed;
+        finished.Clock = new RetentionClock(Time, ReachedWith(floors, now), brakeMs);
+    }
+
+    /// <summary>A time that the brake has held back is not reached, so a wrong clock leaves no trace. A floor that an
+    /// older version has left in the future counts as the present, so the jobs on it get the usual retention.</summary>
+    private UnixMs ReachedWith(PurgeFilter floors, UnixMs now)
+    {
+        var byFloor = floors.FinishedFloor + (Time - Floor) + FinishedBuckets.MinuteMs;
+        return new UnixMs(Math.Max(floors.DeadFloor.Value, Math.Min(now.Value, byFloor.Value)));
     }
 }

@@ -104,6 +104,10 @@ internal sealed class JobProbe(JobTable jobs)
             case BuildIndex when !Rows.HasMissed:
                 jobs.Index.PeekUnbuilt(BuildIndex.RowsMax).ForEach(key => HasJob(key));
                 break;
+            case AdvanceFinishedFloor:
+                jobs.Finished.Done.ProbeRise();
+                jobs.Finished.Kept.ProbeRise();
+                break;
             case AdvanceLane refill:
                 Lanes.Visit(refill);
                 break;

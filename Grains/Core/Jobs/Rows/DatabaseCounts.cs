@@ -2,13 +2,10 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Counts the jobs and bytes of each database in a vnode. Finished jobs are counted by the hour, so their
-/// bytes may stay for up to an hour after their retention.</summary>
+/// <summary>Counts the jobs and bytes of each database in a vnode. Finished jobs are counted in
+/// <see cref="HourlyBytes"/>, so their bytes stay for a while after their retention.</summary>
 internal sealed class DatabaseCounts
 {
-    private const int DatabasesMax = 1_000_000;
-    private const int HoursMax = 1_000_000;
-    private const long MsPerHour = 3_600_000;
     private readonly Dictionary<byte[], Counts> _databases = new(NameComparer.Instance);
     private readonly Dictionary<byte[], Counts>.AlternateLookup<ReadOnlySpan<byte>> _byName;
 
@@ -21,9 +18,7 @@ internal sealed class DatabaseCounts
         counts.Use += new DatabaseUse(row.IsUnfinished ? sign : 0, bytes);
         if (!row.IsUnfinished)
         {
-            var hours = row.KeepsBody ? counts.Kept : counts.Done;
-            var hour = row.FinishedAt.Value / MsPerHour;
-            hours[hour] = hours.GetValueOrDefault(hour) + bytes;
+            (row.KeepsBody ? counts.Kept : counts.Done).Add(row.FinishedAt, bytes);
         }
     }
 
@@ -34,9 +29,9 @@ internal sealed class DatabaseCounts
     {
         foreach (var (name, counts) in _databases)
         {
-            var bytes = Drop(counts.Done, doneFloor) + Drop(counts.Kept, keptFloor);
+            var bytes = counts.Done.DropBelow(doneFloor) + counts.Kept.DropBelow(keptFloor);
             counts.Use += new DatabaseUse(0, -bytes);
-            if (counts.Use == default && counts.Done.Count == 0 && counts.Kept.Count == 0)
+            if (counts.Use == default && counts.Done.IsEmpty && counts.Kept.IsEmpty)
             {
                 _databases.Remove(name);
             }
@@ -67,19 +62,19 @@ internal sealed class DatabaseCounts
             writer.Bytes(name);
             writer.VarI64(counts.Use.Jobs);
             writer.VarI64(counts.Use.Bytes);
-            Write(writer, counts.Done);
-            Write(writer, counts.Kept);
+            counts.Done.Write(writer);
+            counts.Kept.Write(writer);
         }
     }
 
     public void Read(ref ByteReader reader)
     {
-        for (var count = reader.VarInt(DatabasesMax); count > 0 && !reader.Failed; count--)
+        for (var count = reader.VarInt(); count > 0 && !reader.Failed; count--)
         {
             var name = reader.Bytes(JobKey.PartBytesMax).ToArray();
             var counts = new Counts { Use = new DatabaseUse(reader.VarI64(), reader.VarI64()) };
-            Read(ref reader, counts.Done);
-            Read(ref reader, counts.Kept);
+            counts.Done.Read(ref reader);
+            counts.Kept.Read(ref reader);
             _databases[name] = counts;
         }
     }
@@ -96,43 +91,12 @@ internal sealed class DatabaseCounts
         return counts;
     }
 
-    private static void Write(ByteWriter writer, SortedList<long, long> hours)
-    {
-        writer.VarInt(hours.Count);
-        foreach (var (hour, bytes) in hours)
-        {
-            writer.VarI64(hour);
-            writer.VarI64(bytes);
-        }
-    }
-
-    private static void Read(ref ByteReader reader, SortedList<long, long> hours)
-    {
-        for (var count = reader.VarInt(HoursMax); count > 0 && !reader.Failed; count--)
-        {
-            var hour = reader.VarI64();
-            hours[hour] = reader.VarI64();
-        }
-    }
-
-    private static long Drop(SortedList<long, long> hours, UnixMs floor)
-    {
-        var bytes = 0L;
-        while (hours.Count > 0 && hours.GetKeyAtIndex(0) < floor.Value / MsPerHour)
-        {
-            bytes += hours.GetValueAtIndex(0);
-            hours.RemoveAt(0);
-        }
-
-        return bytes;
-    }
-
     private sealed class Counts
     {
         public DatabaseUse Use { get; set; }
 
-        public SortedList<long, long> Done { get; } = [];
+        public HourlyBytes Done { get; } = new();
 
-        public SortedList<long, long> Kept { get; } = [];
+        public HourlyBytes Kept { get; } = new();
     }
 }

@@ -15,16 +15,16 @@ internal sealed partial class JobTable
         writer.I64(LiveCount);
         writer.I64(_liveBytes);
         writer.U128(_liveHash);
-        _done.Write(writer);
-        _kept.Write(writer);
+        Finished.Done.Recent.Write(writer);
+        Finished.Kept.Recent.Write(writer);
     }
 
     public void ReadTotals(ref ByteReader reader)
     {
-        Floors = new PurgeFilter(new UnixMs(reader.I64()), new UnixMs(reader.I64()));
+        var floors = new PurgeFilter(new UnixMs(reader.I64()), new UnixMs(reader.I64()));
         (LiveCount, _liveBytes, _liveHash) = (reader.I64(), reader.I64(), reader.U128());
-        _done.Read(ref reader);
-        _kept.Read(ref reader);
+        Finished.Done.ReadRecent(floors.FinishedFloor, ref reader);
+        Finished.Kept.ReadRecent(floors.DeadFloor, ref reader);
     }
 
     public void WriteRoutes(ByteWriter writer)

@@ -17,8 +17,6 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     private const int FoundBytesMax = 8 * 1024;
     private readonly Dictionary<JobKey, OpenClaim> _claims = [];
     private readonly Dictionary<RouteKey, (long Unfinished, long InBacklog)> _routes = [];
-    private readonly FinishedBuckets _done = new();
-    private readonly FinishedBuckets _kept = new();
     private readonly ByteWriter _rowWriter = new(1024);
     private readonly ByteWriter _keyWriter = new();
     private readonly ByteWriter _claimWriter = new();
@@ -33,6 +31,8 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     public DatabaseCounts Databases { get; } = new();
 
     public RowProbe Probe { get; } = new(store);
+
+    public FinishedJobs Finished => field ??= new(store, Probe, options);
 
     public JobIndex Index => field ??= new(store, Probe);
 
@@ -51,18 +51,19 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     /// <summary>Collects the changes of the entry that is being applied; null before the first one.</summary>
     public AppliedChanges? Changes { get; set; }
 
-    public PurgeFilter Floors { get; private set; }
+    public PurgeFilter Floors => Finished.Floors;
 
-    public UInt128 Hash => _liveHash + _claimsHash + _done.Hash + _kept.Hash;
+    public UInt128 Hash => _liveHash + _claimsHash + Finished.Total.Hash;
 
     public long LiveCount { get; private set; }
 
-    public long FinishedCount => _done.Count + _kept.Count;
+    public long FinishedCount => Finished.Total.Count;
 
-    public long RowBytes => _liveBytes + _done.Bytes + _kept.Bytes;
+    public long RowBytes => _liveBytes + Finished.Total.Bytes;
 
     /// <summary>The average size of the rows that have a meta.</summary>
-    public long UsualRowBytes => (_liveBytes + _kept.Bytes) / Math.Max(1, LiveCount + _kept.Count);
+    public long UsualRowBytes =>
+        (_liveBytes + Finished.Kept.Total.Bytes) / Math.Max(1, LiveCount + Finished.Kept.Total.Count);
 
     /// <summary>About the size of the largest row among the last thousand lookups.</summary>
     public int LargestRowBytes { get; private set; }
@@ -249,9 +250,8 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public void RaiseFloors(PurgeFilter floors)
     {
-        Floors = floors;
-        _done.DropBelow(floors.FinishedFloor);
-        _kept.DropBelow(floors.DeadFloor);
+        Finished.Done.RaiseFloor(floors.FinishedFloor);
+        Finished.Kept.RaiseFloor(floors.DeadFloor);
         Databases.DropBelow(floors.FinishedFloor, floors.DeadFloor);
     }
 
@@ -305,7 +305,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
         Databases.Add(key, row, sign, bytes);
         if (!row.IsUnfinished)
         {
-            (row.KeepsBody ? _kept : _done).Add(row.FinishedAt, sign, bytes, hash);
+            (row.KeepsBody ? Finished.Kept : Finished.Done).Add(row.FinishedAt, new FinishedSum(sign, bytes, hash));
             return;
         }
 

@@ -10,7 +10,9 @@ public readonly record struct PurgeFilter(UnixMs FinishedFloor, UnixMs DeadFloor
     public bool IsBelowFloor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var isJob = key is [RowSpace.Jobs or RowSpace.Index, ..];
-        return isJob && JobRow.TryReadEnd(value, out var state, out var at) && IsOver(state, at);
+        return isJob
+            ? JobRow.TryReadEnd(value, out var state, out var at) && IsOver(state, at)
+            : FinishedBuckets.IsBelow(key, this);
     }
 
     internal bool IsOver(JobState state, UnixMs finishedAt) =>

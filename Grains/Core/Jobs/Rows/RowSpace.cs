@@ -42,4 +42,7 @@ public static class RowSpace
 
     /// <summary>The ids of overdue schedules.</summary>
     public const byte Overdue = 0x0C;
+
+    /// <summary>The sums of finished jobs, by kind and time.</summary>
+    public const byte Sums = 0x0D;
 }

@@ -87,6 +87,11 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         {
             node.Trigger.OnEffects(replica.Group, core.Term, effects, now);
             Tally.Add(applied.Output);
+            if (applied.Output.IsRetentionCatchingUp)
+            {
+                node.Trigger.HastenRetention(replica.Group, now);
+            }
+
             if (applied.Kind == EntryKind.Configuration)
             {
                 node.Trigger.OnVotersChanged(replica.Group, node.Clock.VotersOf(core.Configuration), now);

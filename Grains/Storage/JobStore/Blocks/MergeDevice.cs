@@ -9,6 +9,10 @@ namespace TimeMachine.Storage.JobStore;
 internal sealed class MergeDevice(TreeFiles files, long segment, string category) : IRandomAccessDevice
 {
     private const int ReadBytes = 112 * 1_024;
+
+    /// <summary>The window is never used for a longer value.</summary>
+    private const int WindowBytesMax = 2 << 20;
+
     private readonly PooledBytes _window = new();
     private BlockWriter? _writer;
     private BlockFile? _reader;
@@ -52,6 +56,11 @@ internal sealed class MergeDevice(TreeFiles files, long segment, string category
             return default;
         }
 
+        if (length > WindowBytesMax)
+        {
+            return ReadLarge(offset, length);
+        }
+
         if (offset < _windowAt || offset + length > _windowAt + _window.Length)
         {
             // If the read fails, the window must not count as that of the old position.
@@ -85,4 +94,15 @@ internal sealed class MergeDevice(TreeFiles files, long segment, string category
     public void Dispose() => Close();
 
     public void ClearContent() => throw new NotSupportedException("ZoneTree clears only its catalogue.");
+
+    /// <summary>A merge holds one value of each segment at a time. An older version may have left a meta row of many
+    /// megabytes in each, and a window that kept it would double that memory.</summary>
+    private Memory<byte> ReadLarge(long offset, int length)
+    {
+        // A buffer of this size belongs to no pool.
+        var buffer = new PooledBytes();
+        _reader ??= files.OpenBlocks(segment, category);
+        var bufferAt = _reader.ReadBlocks(offset, length, buffer);
+        return buffer.Memory.Slice((int)(offset - bufferAt), length);
+    }
 }

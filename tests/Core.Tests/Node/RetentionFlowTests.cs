@@ -1,0 +1,28 @@
+using TimeMachine.Core.Jobs;
+
+namespace TimeMachine.Core.Tests.Node;
+
+public sealed class RetentionFlowTests
+{
+    private const int FloorEveryMs = 15_000;
+
+    [Fact]
+    public void A_leader_moves_a_floor_that_is_catching_up_again_without_the_usual_pause()
+    {
+        var world = new NodeWorld(NodeWorld.Options.Trigger with { FinishedFloorEveryMs = FloorEveryMs });
+        var core = world.Nodes[0].Core;
+        var jobs = (JobStateMachine)core.Find(NodeWorld.VNode(0))!.Machine;
+        world.RunUntil(() => core.Engine.Level == FeatureLevel.Newest);
+        for (var minute = 1; minute <= 3 * FinishedBuckets.PassedMinutesMax; minute++)
+        {
+            jobs.VNode.Jobs.Finished.Done.Add(new UnixMs(minute * FinishedBuckets.MinuteMs), new FinishedSum(1, 1, 1));
+        }
+
+        world.RunUntil(() => jobs.PurgeFilter != default);
+        var firstMoveAt = world.Now;
+        Assert.Equal(2 * FinishedBuckets.PassedMinutesMax, jobs.FinishedCount);
+        world.RunUntil(() => jobs.FinishedCount == 0);
+
+        Assert.InRange(world.Now - firstMoveAt, 0, FloorEveryMs / 3);
+    }
+}
