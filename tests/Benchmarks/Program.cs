@@ -20,6 +20,8 @@ switch (args)
         return await new SlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["growth", .. var rest] when TimerOptions.Parse(rest, GrowthBenchmark.Defaults) is { } timers:
         return await new GrowthBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["scrub", .. var rest] when TimerOptions.Parse(rest, ScrubBenchmark.Defaults) is { } timers:
+        return await new ScrubBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["routes"]:
         return await RouteBenchmark.RunAsync();
     case ["storage", ..] when BenchmarkOptions.Parse(args.AsSpan(1)) is { } options:

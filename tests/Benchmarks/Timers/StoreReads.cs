@@ -29,7 +29,8 @@ internal sealed record StoreReads(double Count, double BlockingCount)
         trial.Result.Notes.Add($"disk reads on the node's thread: {share}");
     }
 
-    private static double Sum(List<string> lines, string suffix) => lines
+    /// <summary>Adds up the series of a metric; NaN if there is none.</summary>
+    public static double Sum(List<string> lines, string suffix) => lines
         .Where(line => line.Split('{', ' ')[0].EndsWith(suffix, StringComparison.Ordinal))
         .Select(static line => line[(line.LastIndexOf('}') + 1)..].Split(' ')[1])
         .Select(static value => double.Parse(value, CultureInfo.InvariantCulture))

@@ -6,10 +6,11 @@ namespace TimeMachine.Benchmarks.Timers;
 internal sealed record TimerOptions
 {
     public const string Usage = """
-               dotnet run -c Release --project tests/Benchmarks -- timeouts|slow-disk|growth [OPTION VALUE]... (Linux)
-                 timeouts   of ten timers, eight are cancelled, one is moved, and one fires
+               dotnet run -c Release --project tests/Benchmarks -- timeouts|slow-disk|growth|scrub [OPTION VALUE]...
+                 timeouts   of ten timers, eight are cancelled, one is moved, and one fires. All four need Linux
                  slow-disk  cancels, and the lateness of another database, with slow reads (needs a C compiler)
                  growth     reads and cancels with a small store, and with a large one
+                 scrub      lateness beside 5 million jobs, while a scrub reads them in --seconds (600), and without
                  --jobs N        stored first (5, 1 and 10 million)   --meta-bytes N  of each job (200, 2000, 200)
                  --limit-mib N   of each node (512, 2048, 2048)       --connections N concurrent callers (64)
                  --seconds N     of each measurement (60, 20, 10)     --warm-up N     seconds before (20, 10, 20)
@@ -55,6 +56,9 @@ internal sealed record TimerOptions
     public bool UsesClient { get; init; }
 
     public IReadOnlyList<string> Systems { get; init; } = AllSystems;
+
+    /// <summary>More settings of each node, as arguments.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
 
     public string? Silo { get; init; }
 

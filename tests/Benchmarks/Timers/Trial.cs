@@ -25,6 +25,7 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
             LimitMib = options.LimitMib,
             ApiKey = RandomNumberGenerator.GetHexString(KeyLength),
         });
+        settings = settings with { Settings = [.. settings.Settings, .. options.Settings] };
         try
         {
             using var cluster = await ChaosCluster.StartAsync(settings, options.HasMachines);
