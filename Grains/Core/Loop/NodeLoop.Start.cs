@@ -26,29 +26,6 @@ public sealed partial class NodeLoop
     private bool _isNoting;
     private bool _hasNoteFailed;
 
-    /// <summary>Reads the identity; an empty disk gets a new one. A disk that lost its identity may hold the only copy
-    /// of some data, so it stays unchanged.</summary>
-    private NodeIdentity ReadIdentity()
-    {
-        if (_disk.ReadIdentity(out var exists) is { } identity)
-        {
-            return identity;
-        }
-
-        if (exists || _disk.HasData)
-        {
-            throw new InvalidDataException(
-                $"'{_options.DataDirectory}' has no identity that can be read, but there is data in it or in "
-                + $"'{_options.LogDirectory}'. Nothing was changed. Check that the volumes of both are mounted, or "
-                + "restore what is missing. Only if other nodes have copies of all vnodes, you may remove both "
-                + "directories: the node then starts as a new one, and the others fill it.");
-        }
-
-        identity = new NodeIdentity(_options.NewTag, IsFormed: false);
-        _disk.WriteIdentity(identity);
-        return identity;
-    }
-
     private NodeCore Recover()
     {
         using var images = _disk.ReadLog();
@@ -75,7 +52,7 @@ public sealed partial class NodeLoop
         var core = new NodeCore(_options.Node, engine, Identity.Tag, _options.Seed);
         foreach (var group in recovered.Groups)
         {
-            CheckHome(group.Replica, NewestConfigurationOf(group) ?? Configuration.Empty);
+            StartChecks.CheckHome(group, _options);
         }
 
         FindKept(recovered.Groups.Select(static group => (group.Group, group.Replica)));
@@ -195,38 +172,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>Returns whether a replica may be the only copy, according to the newest known configuration.</summary>
-    private bool IsAlone(RecoveredGroup group) => NewestConfigurationOf(group) is { } configuration
-        ? configuration.IsOnlyVoter(group.Replica)
-        : IsOfFormation(group.Replica);
-
-    /// <summary>Returns whether a replica was created with the cluster. All later ones begin as learners.</summary>
-    private bool IsOfFormation(ReplicaId replica) =>
-        (replica.Value & uint.MaxValue) <= (ulong)_options.Node.VNodeCount + 1;
-
-    /// <summary>Checks that the disk belongs to this node. A mismatch means that the cluster's plan was lost: peers
-    /// would look for these replicas on another node.</summary>
-    private void CheckHome(ReplicaId replica, Configuration configuration)
-    {
-        if (configuration.TryGet(replica, out var member) && member.Node != _options.Self)
-        {
-            throw new InvalidDataException(
-                $"'{_options.DataDirectory}' is the disk of node {member.Node}, and this is to be node "
-                + $"{_options.Self}: the plan of the cluster is another one than this disk was written under. Nothing "
-                + "was changed.");
-        }
-    }
-
-    private static Configuration? NewestConfigurationOf(RecoveredGroup group)
-    {
-        var bytes = group.BaseConfiguration;
-        foreach (var entry in group.Entries)
-        {
-            bytes = (EntryKind)entry.Kind == EntryKind.Configuration ? entry.Payload : bytes;
-        }
-
-        return Configuration.TryDecode(bytes.Span, out var configuration) ? configuration : null;
-    }
+    private bool IsAlone(RecoveredGroup group) => StartChecks.IsAlone(group, _options);
 
     /// <summary>Creates the first replicas of a new disk. Replicas left by an earlier start that crashed have never
     /// sent a message.</summary>

@@ -42,7 +42,7 @@ public sealed partial class NodeLoop : IDisposable
         var isOpen = false;
         try
         {
-            Identity = ReadIdentity();
+            Identity = StartChecks.ReadIdentity(_disk, options);
             Core = Recover();
             _attempts = new AttemptStarts(Core, _clock, _outlets);
             Passes = new DiskPasses(this, ports, options.Node);

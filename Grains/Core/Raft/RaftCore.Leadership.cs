@@ -152,23 +152,6 @@ public sealed partial class RaftCore
     private long QuorumApplied() =>
         QuorumOf(AppliedIndex.Value, static peer => peer.Applied?.Value ?? long.MaxValue);
 
-    private long QuorumOf(long own, Func<Progress, long> valueOf)
-    {
-        Span<long> values = stackalloc long[Configuration.VotersMax];
-        var count = 0;
-        if (_isSelfVoter)
-        {
-            values[count++] = own;
-        }
-
-        foreach (var peer in _peers)
-        {
-            if (peer.IsVoter)
-            {
-                values[count++] = valueOf(peer);
-            }
-        }
-
-        return Quorum.Reached(values[..count]);
-    }
+    private long QuorumOf(long own, Func<Progress, long> valueOf) =>
+        _peers.QuorumOf(_isSelfVoter ? own : null, valueOf);
 }

@@ -105,18 +105,7 @@ public sealed partial class RaftCore
         }
     }
 
-    private Progress? Find(ReplicaId replica)
-    {
-        foreach (var peer in _peers)
-        {
-            if (peer.Replica == replica)
-            {
-                return peer;
-            }
-        }
-
-        return null;
-    }
+    private Progress? Find(ReplicaId replica) => _peers.Of(replica);
 
     /// <summary>A removed leader leads, without counting itself, until its removal commits (thesis 4.2.2).</summary>
     private void LeaveIfRemoved()

@@ -9,20 +9,9 @@ public sealed partial class RaftCore
     /// <summary>Whether this replica leads, and another heartbeat would show only that it is alive.</summary>
     /// <remarks>A round must have begun since the last wake. A follower that has restarted learns its leader and the
     /// commit index only from a heartbeat, which also detects lost entries.</remarks>
-    internal bool MayLeadQuietly
-    {
-        get
-        {
-            var isSettled = Role == RaftRole.Leader && _round > _roundAtWake && CommitIndex == Log.LastIndex
-                && TransferTarget == ReplicaId.None && _waitingReads.Count == 0;
-            foreach (var peer in _peers)
-            {
-                isSettled &= peer.Round == _round && peer.HasApplied(Log.LastIndex);
-            }
-
-            return isSettled;
-        }
-    }
+    internal bool MayLeadQuietly =>
+        Role == RaftRole.Leader && _round > _roundAtWake && CommitIndex == Log.LastIndex
+        && TransferTarget == ReplicaId.None && _waitingReads.Count == 0 && _peers.AreSettled(_round, Log.LastIndex);
 
     /// <summary>Whether this replica follows a leader on the given node, and needs nothing from it.</summary>
     internal bool MayFollowQuietly(NodeId node) =>

@@ -34,19 +34,7 @@ public sealed partial class RaftCore
 
     /// <summary>Returns the index after which active peers still need entries from this leader. If the log drops those
     /// entries during a long snapshot transfer, the peer needs another snapshot at once and never catches up.</summary>
-    public LogIndex NeededAfter(MonoMs now)
-    {
-        var index = Log.LastIndex;
-        foreach (var peer in _peers)
-        {
-            if (Role == RaftRole.Leader && now - peer.HeardAt <= _options.ElectionMaxMs)
-            {
-                index = Lower(index, peer.State == ProgressState.Replicate ? peer.Match : peer.Next - 1);
-            }
-        }
-
-        return index;
-    }
+    public LogIndex NeededAfter(MonoMs now) => _peers.NeededAfter(Log.LastIndex, now - _options.ElectionMaxMs);
 
     /// <summary>Whether <see cref="OnSnapshotInstalled"/> would discard the log. If not, the log on disk must be kept,
     /// because this replica may have acknowledged entries after the snapshot.</summary>

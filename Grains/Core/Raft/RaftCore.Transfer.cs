@@ -60,16 +60,7 @@ public sealed partial class RaftCore
     /// <summary>Asks the most up-to-date voter to campaign, so that the group need not wait for a timeout.</summary>
     private void OfferLeadership()
     {
-        Progress? best = null;
-        foreach (var peer in _peers)
-        {
-            if (peer.IsVoter && (best is null || peer.Match > best.Match))
-            {
-                best = peer;
-            }
-        }
-
-        if (best is not null)
+        if (_peers.FurthestVoter() is { } best)
         {
             _messages.Add(To(best.Replica, RaftMessageKind.TimeoutNow));
         }

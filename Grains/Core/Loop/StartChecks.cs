@@ -1,0 +1,68 @@
+using System.IO;
+using TimeMachine.Core.Log;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Raft;
+
+namespace TimeMachine.Core.Loop;
+
+/// <summary>Finds out at a start whose disk this is, and which of its replicas have no other copy.</summary>
+internal static class StartChecks
+{
+    /// <summary>Reads the identity; an empty disk gets a new one. A disk that lost its identity may hold the only copy
+    /// of some data, so it stays unchanged.</summary>
+    public static NodeIdentity ReadIdentity(INodeDisk disk, NodeLoopOptions options)
+    {
+        if (disk.ReadIdentity(out var exists) is { } identity)
+        {
+            return identity;
+        }
+
+        if (exists || disk.HasData)
+        {
+            throw new InvalidDataException(
+                $"'{options.DataDirectory}' has no identity that can be read, but there is data in it or in "
+                + $"'{options.LogDirectory}'. Nothing was changed. Check that the volumes of both are mounted, or "
+                + "restore what is missing. Only if other nodes have copies of all vnodes, you may remove both "
+                + "directories: the node then starts as a new one, and the others fill it.");
+        }
+
+        identity = new NodeIdentity(options.NewTag, IsFormed: false);
+        disk.WriteIdentity(identity);
+        return identity;
+    }
+
+    /// <summary>Returns whether a replica may be the only copy, according to the newest known configuration.</summary>
+    public static bool IsAlone(RecoveredGroup group, NodeLoopOptions options) =>
+        NewestConfigurationOf(group) is { } configuration
+            ? configuration.IsOnlyVoter(group.Replica)
+            : IsOfFormation(group.Replica, options);
+
+    /// <summary>Checks that the disk belongs to this node. A mismatch means that the cluster's plan was lost: peers
+    /// would look for these replicas on another node.</summary>
+    public static void CheckHome(RecoveredGroup group, NodeLoopOptions options)
+    {
+        var configuration = NewestConfigurationOf(group) ?? Configuration.Empty;
+        if (configuration.TryGet(group.Replica, out var member) && member.Node != options.Self)
+        {
+            throw new InvalidDataException(
+                $"'{options.DataDirectory}' is the disk of node {member.Node}, and this is to be node "
+                + $"{options.Self}: the plan of the cluster is another one than this disk was written under. Nothing "
+                + "was changed.");
+        }
+    }
+
+    /// <summary>Returns whether a replica was created with the cluster. All later ones begin as learners.</summary>
+    private static bool IsOfFormation(ReplicaId replica, NodeLoopOptions options) =>
+        (replica.Value & uint.MaxValue) <= (ulong)options.Node.VNodeCount + 1;
+
+    private static Configuration? NewestConfigurationOf(RecoveredGroup group)
+    {
+        var bytes = group.BaseConfiguration;
+        foreach (var entry in group.Entries)
+        {
+            bytes = (EntryKind)entry.Kind == EntryKind.Configuration ? entry.Payload : bytes;
+        }
+
+        return Configuration.TryDecode(bytes.Span, out var configuration) ? configuration : null;
+    }
+}
