@@ -18,7 +18,8 @@ internal sealed class ReplicaHandle(NodeHost host, GroupReplica replica)
 
     public ReplicaId Id { get; } = replica.Id;
 
-    /// <summary>False once the replica has ended or was stopped. A handle never opens again.</summary>
+    /// <summary>False once the replica has ended, was stopped or has lost its rows. A handle never opens again.
+    /// </summary>
     public bool IsOpen => _isOpen;
 
     /// <summary>The partition. Only the node's thread may use it, and replaces it when it installs a snapshot.
@@ -31,13 +32,10 @@ internal sealed class ReplicaHandle(NodeHost host, GroupReplica replica)
     /// <inheritdoc cref="NodeOrders.Carry"/>
     public Task<bool> StepAsync(ReconcileStep step) => host.AskLoopAsync(loop => NodeOrders.Carry(loop, step));
 
-    /// <inheritdoc cref="NodeOrders.End"/>
-    public Task<bool> EndAsync(Leftover leftover) => host.AskLoopAsync(loop => NodeOrders.End(loop, leftover));
-
     /// <summary>Reads the replica's status at one moment; null if it is no longer open.</summary>
     /// <param name="node">The name of this node.</param>
     public Task<OpenReplica?> ReadStatusAsync(string node) => host.AskLoopAsync(loop =>
-        loop.Core.Engine.Find(Group) is not { } raft || raft.Self != Id ? null : new OpenReplica
+        loop.Core.Engine.Find(Group) is not { LacksRows: false } raft || raft.Self != Id ? null : new OpenReplica
         {
             Node = node,
             VNode = Group.IsSystem ? null : Group.VNode.Value,

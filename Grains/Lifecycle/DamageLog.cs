@@ -16,6 +16,7 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
         var repair = loss.Repair switch
         {
             ReplicaRepair.FromLog => "Its rows are set aside, and rebuilt from the log.",
+            ReplicaRepair.FromSnapshot => "It goes on voting, and keeps its rows until the leader has sent new ones.",
             ReplicaRepair.FromPeers => "Its rows are kept until the other nodes have rebuilt it.",
             ReplicaRepair.None => "It may be the only copy, so it is stopped and its files stay unchanged.",
             _ => throw new ArgumentOutOfRangeException(nameof(loss), loss.Repair, "not a known repair"),

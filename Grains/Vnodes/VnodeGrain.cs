@@ -6,6 +6,7 @@ using Orleans.Placement;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Loop;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
@@ -64,7 +65,10 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
     public async Task<bool> EndAsync(ulong replica, long term, long commitIndex)
     {
         var leftover = new Leftover(local.Self, _group, new(replica), new(term), new(commitIndex));
-        var isEnded = FindReplica() is { } open && await open.EndAsync(leftover);
+
+        // A replica that lacks rows has no handle.
+        FindReplica();
+        var isEnded = local.Host is { } host && await host.AskLoopAsync(loop => NodeOrders.End(loop, leftover));
         if (isEnded)
         {
             LogEnded(replica, _group.Value);

@@ -81,6 +81,14 @@ public sealed partial class MultiRaft
         slot.Core.SetCampaignAllowed(isAllowed);
     }
 
+    /// <inheritdoc cref="RaftCore.LoseRows"/>
+    public void LoseRows(GroupId group)
+    {
+        var slot = Require(group);
+        Touch(slot);
+        slot.Core.LoseRows();
+    }
+
     /// <summary>Turns a leader into a follower.</summary>
     public void StepDown(GroupId group, MonoMs now)
     {

@@ -15,6 +15,13 @@ public sealed partial class MultiRaft
     /// <summary>Returns a message with as many of its entries as the log has room for.</summary>
     private RaftMessage Fit(RaftCore core, in RaftMessage message)
     {
+        // No checkpoint frees the entries of a replica that lacks rows, so they must leave room for the other groups.
+        // But its leader may need them to commit as far as a snapshot has to reach.
+        if (core.LacksRows && !_log.HasRoomForPeers && message.Commit >= core.AppliedIndex)
+        {
+            return message with { EntryCount = 0, EntriesBytes = default };
+        }
+
         var isWhole = message.EntryCount == 0
             || (!_log.IsFull && TryTakeRoom(message.EntryCount, message.EntriesBytes.Length, _log.EmptyEntryRoomBytes));
         if (isWhole)

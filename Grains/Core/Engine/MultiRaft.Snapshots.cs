@@ -92,7 +92,7 @@ public sealed partial class MultiRaft
         var encoded = arrival.Configuration.Encode();
         var (group, index, term) = (core.Group, arrival.Index, arrival.Term);
         var mustRestart = core.MustRestartLog(index, term);
-        if (index <= core.AppliedIndex || (!mustRestart && index > core.PersistedIndex))
+        if (!core.IsAheadOfRows(index) || (!mustRestart && index > core.PersistedIndex))
         {
             // The replica reaches this index through committed entries, which it has applied or is writing.
             return false;
@@ -222,8 +222,9 @@ public sealed partial class MultiRaft
 
     private void TakeChunk(GroupSlot slot, in RaftMessage message)
     {
-        if (message.Index <= slot.Core.CommitIndex || !Configuration.TryDecode(
-            message.ConfigurationBytes.Span, out var configuration))
+        var core = slot.Core;
+        var isNeeded = core.LacksRows ? core.IsAheadOfRows(message.Index) : message.Index > core.CommitIndex;
+        if (!isNeeded || !Configuration.TryDecode(message.ConfigurationBytes.Span, out var configuration))
         {
             return;
         }

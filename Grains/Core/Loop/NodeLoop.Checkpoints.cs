@@ -75,7 +75,7 @@ public sealed partial class NodeLoop
     {
         if (EndRunning(group, store))
         {
-            LoseReplica(group);
+            LoseRows(group);
         }
     }
 
@@ -106,7 +106,7 @@ public sealed partial class NodeLoop
             catch (RowsDamagedException)
             {
                 // Writing the counters reads their rows.
-                LoseReplica(group);
+                LoseRows(group);
             }
         }
     }
@@ -154,14 +154,19 @@ public sealed partial class NodeLoop
             return false;
         }
 
+        CloseLostRows(group);
         FinishWaitingInstall(group);
         return _stores.GetValueOrDefault(group) == store;
     }
 
-    /// <summary>Closes a store as soon as no checkpoint runs on it, and removes its files.</summary>
-    private void Close(GroupId group, ReplicaId replica, IReplicaStore store)
+    /// <summary>Closes an ended replica's store as soon as no checkpoint runs on it, and removes its files.</summary>
+    private void Close(GroupId group, ReplicaId replica)
     {
-        if (_running.GetValueOrDefault(group) == store)
+        if (!_stores.Remove(group, out var store))
+        {
+            DeleteOnceEnded(group, replica);
+        }
+        else if (_running.GetValueOrDefault(group) == store)
         {
             _running.Remove(group);
             _closing.Add(store, (group, replica));

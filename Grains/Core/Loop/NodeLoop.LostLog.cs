@@ -61,17 +61,17 @@ public sealed partial class NodeLoop
             using var store = _rows.Open(found.Group, found.Replica);
             if (AppliedPoint.TryRead(store.Rows, out var point))
             {
-                CheckHome(found.Replica, point.Configuration);
+                StartChecks.CheckHome(found.Replica, point.Configuration, _options);
                 return point.Configuration.IsOnlyVoter(found.Replica);
             }
         }
         catch (RowsDamagedException)
         {
             // Only the replica's id is known.
-            return IsOfFormation(found.Replica);
+            return StartChecks.IsOfFormation(found.Replica, _options);
         }
 
-        return IsOfFormation(found.Replica);
+        return StartChecks.IsOfFormation(found.Replica, _options);
     }
 
     /// <summary>Stores the new identity and begins a new log. Keeps the old log, which may be another node's.</summary>

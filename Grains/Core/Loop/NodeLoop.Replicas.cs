@@ -24,8 +24,14 @@ public sealed partial class NodeLoop
 
     internal void TakeWanted(ReplicaWanted wanted)
     {
+        if (Core.Engine.Find(wanted.Group) is { LacksRows: true, IsSuperseded: true })
+        {
+            LoseReplica(wanted.Group, "its rows are damaged, and its group was recovered");
+        }
+
         var isOurs = Identity.Owns(wanted.Replica) && !Core.Engine.IsDead(wanted.Replica);
-        var isNew = Core.Find(wanted.Group) is null && _stopped.GetValueOrDefault(wanted.Group) != wanted.Replica;
+        var isNew = Core.Engine.Find(wanted.Group) is null
+            && _stopped.GetValueOrDefault(wanted.Group) != wanted.Replica;
         if (isOurs && isNew && (!IsLogLost || TryBeginNewLog()))
         {
             GiveUpStopped(wanted.Group);
@@ -43,14 +49,7 @@ public sealed partial class NodeLoop
             _awaitingPeers.Remove(group);
             _unreplaced.Add(group.Value);
             _toSetAside.Add(replica);
-            if (_stores.Remove(group, out var store))
-            {
-                Close(group, replica, store);
-            }
-            else
-            {
-                DeleteOnceEnded(group, replica);
-            }
+            Close(group, replica);
         }
     }
 
@@ -77,15 +76,7 @@ public sealed partial class NodeLoop
         }
 
         var isAlone = raft.Configuration.IsOnlyVoter(raft.Self);
-        reason ??= _stores.GetValueOrDefault(group)?.Damage is { Length: > 0 } damage
-            ? damage
-            : "its rows or its entries in the log are damaged";
-        NoteLoss(group, raft.Self, isAlone ? ReplicaRepair.None : ReplicaRepair.FromPeers, reason);
-        if (!isAlone)
-        {
-            _toSetAside.Add(raft.Self);
-        }
-
+        NoteLoss(group, raft.Self, isAlone ? ReplicaRepair.None : ReplicaRepair.FromPeers, reason ?? DamageOf(group));
         if (isAlone)
         {
             _stopped.Add(group, raft.Self);
@@ -96,9 +87,14 @@ public sealed partial class NodeLoop
         }
         else
         {
+            _toSetAside.Add(raft.Self);
             EndReplica(group);
         }
     }
+
+    private string DamageOf(GroupId group) => _stores.GetValueOrDefault(group)?.Damage is { Length: > 0 } damage
+        ? damage
+        : "its rows or its entries in the log are damaged";
 
     /// <summary>Schedules the removal of an ended replica's rows for when its end is durable in the log.</summary>
     /// <remarks>
@@ -149,9 +145,6 @@ public sealed partial class NodeLoop
         DropIncoming(group);
         _outgoing.End(group);
         _checkpoints.Remove(group);
-        if (_stores.Remove(group, out var store))
-        {
-            Close(group, replica, store);
-        }
+        Close(group, replica);
     }
 }

@@ -84,7 +84,7 @@ public sealed partial class NodeLoop
         catch (RowsDamagedException damage) when (snapshot.Install is null)
         {
             // The generation of the current rows is unreadable, so a snapshot could not be distinguished from them.
-            _background.Post(() => LoseIfPresent(snapshot, damage.Message));
+            _background.Post(() => LoseIfPresent(snapshot, arrival, damage.Message));
         }
         catch (Exception failure) when (failure is DiskUnavailableException or RowsDamagedException)
         {
@@ -94,13 +94,15 @@ public sealed partial class NodeLoop
         }
     }
 
-    private void LoseIfPresent(IncomingSnapshot snapshot, string reason)
+    private void LoseIfPresent(IncomingSnapshot snapshot, in ChunkArrival arrival, string reason)
     {
-        snapshot.IsTakingPart = false;
         if (_incoming.GetValueOrDefault(snapshot.Group) == snapshot)
         {
-            LoseReplica(snapshot.Group, reason);
+            LoseRows(snapshot.Group, reason);
+            SetLostRowsAside(snapshot);
         }
+
+        EndPart(snapshot, arrival, isGood: false);
     }
 
     private void EndPart(IncomingSnapshot snapshot, in ChunkArrival arrival, bool isGood)
@@ -199,6 +201,12 @@ public sealed partial class NodeLoop
             return;
         }
 
+        if (Core.Find(group) is null)
+        {
+            // Raft reports the entries after the snapshot again.
+            _toApply.Remove(group);
+        }
+
         if (!Core.InstallSnapshot(snapshot.Last!.Value, store.Rows, Now, _output))
         {
             store.Dispose();
@@ -209,7 +217,7 @@ public sealed partial class NodeLoop
         _incoming.Remove(group);
         _toApply.SkipThrough(group, snapshot.Last.Value.Index);
         _outgoing.End(group);
-        _stores[group].Dispose();
+        _stores.GetValueOrDefault(group)?.Dispose();
         _stores[group] = store;
         _checkpoints[group] = snapshot.Last.Value.Index;
         _background.Run(BackgroundLane.Snapshots, snapshot.Install!.DeleteBefore);

@@ -52,7 +52,7 @@ public sealed partial class NodeLoop
         var core = new NodeCore(_options.Node, engine, Identity.Tag, _options.Seed);
         foreach (var group in recovered.Groups)
         {
-            StartChecks.CheckHome(group, _options);
+            StartChecks.CheckHome(group.Replica, StartChecks.NewestConfigurationOf(group), _options);
         }
 
         FindKept(recovered.Groups.Select(static group => (group.Group, group.Replica)));
@@ -87,6 +87,11 @@ public sealed partial class NodeLoop
         var hasPoint = store is not null && AppliedPoint.TryRead(store.Rows, out _);
         var keptBytes = _options.Node.Engine.EntryBytesMax / 2 / (_options.Node.VNodeCount + 1);
         var judged = ReplicaRecovery.Judge(group, hasPoint ? store!.Rows : null, core.Engine.Arena, keptBytes);
+        if (judged.Verdict == ReplicaVerdict.LacksRows)
+        {
+            core.Engine.Open(judged.Start, restart: null, Now);
+        }
+
         if (judged.Verdict != ReplicaVerdict.Open)
         {
             var mismatch = group.Status == GroupCondition.Ok ? "its rows do not match its log" : "its log is damaged";
@@ -109,7 +114,6 @@ public sealed partial class NodeLoop
         catch (RowsDamagedException found)
         {
             // The state machine reads some rows when it is loaded.
-            core.Engine.Close(group.Group);
             LoseAtStart(core, group, found.Message);
             return;
         }
@@ -132,10 +136,24 @@ public sealed partial class NodeLoop
         }
     }
 
+    /// <summary>The engine has the replica open if its log is intact.</summary>
     private void LoseAtStart(NodeCore core, RecoveredGroup group, string reason)
     {
         _stores.Remove(group.Group, out var store);
         store?.Dispose();
+        if (core.Engine.Find(group.Group) is { } raft)
+        {
+            if (MayRepair(raft, core.Engine.Level))
+            {
+                core.Engine.LoseRows(group.Group);
+                _observer.OnOpened(core, group.Group, group.Entries);
+                NoteLoss(group.Group, group.Replica, ReplicaRepair.FromSnapshot, reason);
+                return;
+            }
+
+            core.Engine.Close(group.Group);
+        }
+
         if (IsAlone(group))
         {
             _stopped.Add(group.Group, group.Replica);
@@ -185,7 +203,7 @@ public sealed partial class NodeLoop
 
         foreach (var (group, replica, configuration) in _options.Formation(Identity))
         {
-            if (Core.Find(group) is null && !_stopped.ContainsKey(group) && !Core.Engine.IsDead(replica))
+            if (Core.Engine.Find(group) is null && !_stopped.ContainsKey(group) && !Core.Engine.IsDead(replica))
             {
                 var isCreated = Create(group, replica, configuration);
                 Invariant.Require(isCreated);

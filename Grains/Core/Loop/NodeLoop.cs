@@ -272,7 +272,7 @@ public sealed partial class NodeLoop : IDisposable
     {
         foreach (var group in _output.Damaged)
         {
-            LoseReplica(group);
+            LoseRows(group);
         }
 
         _output.Damaged.Clear();

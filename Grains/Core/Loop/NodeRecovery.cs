@@ -51,7 +51,7 @@ public static class NodeRecovery
             loop.TakeWanted(new ReplicaWanted(group, order.Replica, engine.Self));
         }
 
-        if (engine.Find(group) is not { } raft || raft.Self != order.Replica)
+        if (engine.Find(group) is not { LacksRows: false } raft || raft.Self != order.Replica)
         {
             return false;
         }

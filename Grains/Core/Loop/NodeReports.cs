@@ -27,7 +27,8 @@ public static class NodeReports
             Dead = [.. engine.DeadReplicas, .. loop.Stopped.Values],
             Kept = loop.ListKept(),
             LacksRoutes = !core.Gate.IsConfirmed(now),
-            UnappliedEntries = engine.Groups.Sum(static raft => raft.CommitIndex - raft.AppliedIndex),
+            UnappliedEntries = engine.Groups.Where(static raft => !raft.LacksRows)
+                .Sum(static raft => raft.CommitIndex - raft.AppliedIndex),
             LatenessMs = core.Trigger.FindLate().DelayMs,
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,

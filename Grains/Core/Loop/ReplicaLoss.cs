@@ -11,6 +11,9 @@ public enum ReplicaRepair
 
     /// <summary>It may be the only copy, so it stops and its files stay unchanged.</summary>
     None = 3,
+
+    /// <summary>It keeps its id and its log, and the group's leader sends it new rows.</summary>
+    FromSnapshot = 4,
 }
 
 /// <summary>A replica that is damaged or lost.</summary>

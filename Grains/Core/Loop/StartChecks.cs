@@ -39,10 +39,9 @@ internal static class StartChecks
 
     /// <summary>Checks that the disk belongs to this node. A mismatch means that the cluster's plan was lost: peers
     /// would look for these replicas on another node.</summary>
-    public static void CheckHome(RecoveredGroup group, NodeLoopOptions options)
+    public static void CheckHome(ReplicaId replica, Configuration? configuration, NodeLoopOptions options)
     {
-        var configuration = NewestConfigurationOf(group) ?? Configuration.Empty;
-        if (configuration.TryGet(group.Replica, out var member) && member.Node != options.Self)
+        if (configuration is not null && configuration.TryGet(replica, out var member) && member.Node != options.Self)
         {
             throw new InvalidDataException(
                 $"'{options.DataDirectory}' is the disk of node {member.Node}, and this is to be node "
@@ -52,10 +51,11 @@ internal static class StartChecks
     }
 
     /// <summary>Returns whether a replica was created with the cluster. All later ones begin as learners.</summary>
-    private static bool IsOfFormation(ReplicaId replica, NodeLoopOptions options) =>
+    public static bool IsOfFormation(ReplicaId replica, NodeLoopOptions options) =>
         (replica.Value & uint.MaxValue) <= (ulong)options.Node.VNodeCount + 1;
 
-    private static Configuration? NewestConfigurationOf(RecoveredGroup group)
+    /// <summary>Returns the newest configuration in a group's log; null if none can be read.</summary>
+    public static Configuration? NewestConfigurationOf(RecoveredGroup group)
     {
         var bytes = group.BaseConfiguration;
         foreach (var entry in group.Entries)

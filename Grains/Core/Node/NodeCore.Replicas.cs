@@ -48,19 +48,23 @@ public sealed partial class NodeCore
     /// <summary>Removes a replica permanently, and fails its open calls.</summary>
     public void Remove(GroupId group, MonoMs now, NodeOutput output)
     {
-        if (TryClose(group, now, output))
-        {
-            Engine.Remove(group);
-        }
+        Close(group, now, output);
+        Engine.Remove(group);
     }
 
     /// <summary>Stops a damaged replica that exists on no other node. Its log and its rows stay as they are.</summary>
     public void Stop(GroupId group, MonoMs now, NodeOutput output)
     {
-        if (TryClose(group, now, output))
-        {
-            Engine.Close(group);
-        }
+        Close(group, now, output);
+        Engine.Close(group);
+    }
+
+    /// <summary>Ends the state machine of a replica whose rows are damaged. Its log stays open in the engine, but
+    /// <see cref="Find"/> returns null until a snapshot is installed.</summary>
+    public void LoseRows(GroupId group, MonoMs now, NodeOutput output)
+    {
+        Close(group, now, output);
+        Engine.LoseRows(group);
     }
 
     /// <inheritdoc cref="CheckpointPolicy.OnBegun"/>
@@ -92,6 +96,11 @@ public sealed partial class NodeCore
     /// </remarks>
     public bool BeginInstall(in ChunkArrival arrival)
     {
+        if (Engine.Find(arrival.Group) is { LacksRows: true })
+        {
+            return true;
+        }
+
         if (Find(arrival.Group) is not { IsDamaged: false } replica || replica.Point.Index >= arrival.Index)
         {
             Engine.OnSnapshotFailed(arrival);
@@ -114,23 +123,26 @@ public sealed partial class NodeCore
     /// the previous rows durable again and call <see cref="FailSnapshot"/>.</returns>
     public bool InstallSnapshot(in ChunkArrival arrival, IRowStore store, MonoMs now, NodeOutput output)
     {
-        var old = Find(arrival.Group);
-        if (old is null || !AppliedPoint.TryRead(store, out var point) || point.Index != arrival.Index
+        if (!AppliedPoint.TryRead(store, out var point) || point.Index != arrival.Index
             || !Engine.OnSnapshotInstalled(arrival))
         {
             return false;
         }
 
-        Retire(old, now, output);
-        Add(arrival.Group, old.Id, store, point);
+        if (Find(arrival.Group) is { } old)
+        {
+            Retire(old, now, output);
+        }
+
+        Add(arrival.Group, Engine.Find(arrival.Group)!.Self, store, point);
         return true;
     }
 
-    private bool TryClose(GroupId group, MonoMs now, NodeOutput output)
+    private void Close(GroupId group, MonoMs now, NodeOutput output)
     {
         if (Find(group) is not { } replica)
         {
-            return false;
+            return;
         }
 
         Retire(replica, now, output);
@@ -138,7 +150,6 @@ public sealed partial class NodeCore
 
         // The group may get a new replica in this turn, which must not inherit the checkpoint request.
         output.Checkpoints.Remove(group);
-        return true;
     }
 
     private void Add(GroupId group, ReplicaId id, IRowStore store, in AppliedPoint point)

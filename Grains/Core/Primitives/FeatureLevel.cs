@@ -169,6 +169,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// gains at most an hour in ten minutes, and waits for a clock that has fallen.</summary>
     public static readonly FeatureLevel RetentionClock = new(5);
 
+    /// <summary>A replica with damaged rows goes on voting, and gets new rows from its leader. Below this level it
+    /// ends, and a new replica replaces it.</summary>
+    public static readonly FeatureLevel Repairs = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

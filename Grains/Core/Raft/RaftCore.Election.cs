@@ -51,8 +51,9 @@ public sealed partial class RaftCore
         ? IsLeaderConfirmed(now)
         : Leader != ReplicaId.None && now - _heardLeaderAt < _options.ElectionMinMs;
 
-    private void ResetElection(MonoMs now) =>
-        _electionAt = now + _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);
+    /// <summary>A replica that lacks rows lets the others campaign first.</summary>
+    private void ResetElection(MonoMs now) => _electionAt = now + (LacksRows ? _options.ElectionMaxMs : 0)
+        + _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);
 
     private void BecomeFollower(Term term, ReplicaId leader, MonoMs now)
     {

@@ -44,8 +44,9 @@ public sealed partial class RaftCore
 
         CommitThrough(Lower(message.Commit, Log.LastIndex));
         var into = _persistedTerm < Term ? _afterPersist : _messages;
-        into.Add(To(message.From, RaftMessageKind.HeartbeatResponse) with
+        into.Add(To(message.From, LacksRows ? RaftMessageKind.RowsWanted : RaftMessageKind.HeartbeatResponse) with
         {
+            Index = LacksRows ? Log.SnapshotIndex : default,
             ReadRound = message.ReadRound,
             Applied = AppliedIndex,
         });

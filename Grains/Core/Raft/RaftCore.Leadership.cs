@@ -15,9 +15,10 @@ public sealed partial class RaftCore
         TransferTarget != ReplicaId.None && _transferEnd < _quorumCheckAt ? _transferEnd : _quorumCheckAt;
 
     /// <summary>Whether this replica leads and a quorum answered heartbeats that were sent within the minimum election
-    /// timeout. The send time counts, because responses may have waited while the process was paused.</summary>
+    /// timeout. The send time counts, because responses may have waited while the process was paused. A leader
+    /// that lacks rows is never confirmed, because it cannot serve its group.</summary>
     public bool IsLeaderConfirmed(MonoMs now) =>
-        Role == RaftRole.Leader
+        Role == RaftRole.Leader && !LacksRows
         && QuorumOf(now.Value, static peer => peer.FollowedAt.Value) >= now.Value - _options.ElectionMinMs;
 
     /// <summary>Whether this replica leads and has read responses from a quorum within the minimum election timeout,
@@ -55,6 +56,10 @@ public sealed partial class RaftCore
         }
 
         ConfirmReads();
+        if (LacksRows)
+        {
+            PassLeadership(now);
+        }
     }
 
     /// <summary>Appends an entry with a copy of the payload, if this replica leads and has room.</summary>
@@ -64,7 +69,7 @@ public sealed partial class RaftCore
     {
         Invariant.Require(kind is EntryKind.Commands or EntryKind.Empty);
         index = default;
-        if (Role != RaftRole.Leader)
+        if (Role != RaftRole.Leader || LacksRows)
         {
             return ProposeStatus.NotLeader;
         }

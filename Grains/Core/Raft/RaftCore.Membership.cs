@@ -68,13 +68,13 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Whether a member responded to this leader very recently, so that a membership change can rely on it. The limit
+    /// Whether a member has rows and responded very recently, so that a membership change can rely on it. The limit
     /// is short: a group of two that loses a member before the change commits never regains a majority.
     /// </summary>
     public bool IsHeard(ReplicaId replica, MonoMs now) =>
         Role == RaftRole.Leader
-        && (replica == Self
-            || (Find(replica) is { } peer && peer.Match.Value > 0
+        && ((replica == Self && !LacksRows)
+            || (Find(replica) is { LacksRows: false } peer && peer.Match.Value > 0
                 && now - peer.HeardAt <= (HeartbeatsHeard + peer.DeferredBeatCount) * _options.HeartbeatMs));
 
     /// <summary>Makes the peers match the configuration. New members begin in the probe state.</summary>

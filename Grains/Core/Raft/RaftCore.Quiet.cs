@@ -10,12 +10,12 @@ public sealed partial class RaftCore
     /// <remarks>A round must have begun since the last wake. A follower that has restarted learns its leader and the
     /// commit index only from a heartbeat, which also detects lost entries.</remarks>
     internal bool MayLeadQuietly =>
-        Role == RaftRole.Leader && _round > _roundAtWake && CommitIndex == Log.LastIndex
+        Role == RaftRole.Leader && !LacksRows && _round > _roundAtWake && CommitIndex == Log.LastIndex
         && TransferTarget == ReplicaId.None && _waitingReads.Count == 0 && _peers.AreSettled(_round, Log.LastIndex);
 
     /// <summary>Whether this replica follows a leader on the given node, and needs nothing from it.</summary>
     internal bool MayFollowQuietly(NodeId node) =>
-        Role == RaftRole.Follower && !IsLost && _persistedTerm == Term && CommitIndex == Log.LastIndex
+        Role == RaftRole.Follower && !IsLost && !LacksRows && _persistedTerm == Term && CommitIndex == Log.LastIndex
         && Configuration.TryGet(Leader, out var leader) && leader.Node == node;
 
     /// <summary>Counts the answered pulses from <paramref name="now"/> on as heartbeats that a member has answered.

@@ -88,6 +88,8 @@ public sealed partial class RaftCore
             return;
         }
 
+        peer.NoteRows(message);
+        SendRows(peer, message);
         peer.OnRoundAnswered(Math.Min(message.ReadRound, _round));
         ConfirmReads();
         TryFinishTransfer(peer);

@@ -47,7 +47,7 @@ public sealed partial class RaftCore
     /// </summary>
     public void OnSnapshotInstalled(LogIndex index, Term term, Configuration configuration)
     {
-        if (index <= AppliedIndex)
+        if (!IsAheadOfRows(index))
         {
             return;
         }
@@ -59,7 +59,10 @@ public sealed partial class RaftCore
 
         CommitThrough(index);
         AppliedIndex = index;
-        _handedToApply = Higher(_handedToApply, index);
+
+        // The host has dropped the entries that it got while the replica lacked rows.
+        _handedToApply = LacksRows ? index : Higher(_handedToApply, index);
+        LacksRows = false;
         if (Role == RaftRole.Follower && Leader != ReplicaId.None)
         {
             AnswerAppend(Leader, CommitIndex);

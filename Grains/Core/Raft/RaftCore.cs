@@ -143,7 +143,7 @@ public sealed partial class RaftCore
             case RaftMessageKind.AppendResponse:
                 TakeAppendResponse(message, now);
                 break;
-            case RaftMessageKind.HeartbeatResponse:
+            case RaftMessageKind.HeartbeatResponse or RaftMessageKind.RowsWanted:
                 TakeHeartbeatResponse(message, now);
                 break;
             case RaftMessageKind.InstallSnapshotResponse:

@@ -35,6 +35,10 @@ public enum RaftMessageKind : byte
 
     /// <summary>Makes the receiver campaign at once (thesis 3.10).</summary>
     TimeoutNow = 11,
+
+    /// <summary>The heartbeat response of a replica that lacks rows. It needs <see cref="FeatureLevel.Repairs"/>.
+    /// </summary>
+    RowsWanted = 12,
 }
 
 /// <summary>A message of one group. All kinds share this struct, and each uses only some of its fields.</summary>
@@ -56,7 +60,7 @@ public record struct RaftMessage
     /// <summary>
     /// AppendEntries: the index before the entries. Vote requests: the candidate's last index. AppendResponse: the
     /// match index, or the rejected index. Heartbeat: the last index that the receiver acknowledged in this term.
-    /// InstallSnapshot: the snapshot's index.
+    /// InstallSnapshot: the snapshot's index. RowsWanted: the index before the sender's first entry.
     /// </summary>
     public LogIndex Index { get; set; }
 

@@ -54,6 +54,11 @@ public static class RaftMessageCodec
                 WriteNumber(writer, message.ReadRound);
                 WriteNumber(writer, message.Applied.Value);
                 break;
+            case RaftMessageKind.RowsWanted:
+                WriteNumber(writer, message.ReadRound);
+                WriteNumber(writer, message.Applied.Value);
+                WriteNumber(writer, message.Index.Value);
+                break;
             case RaftMessageKind.InstallSnapshot:
                 WriteSnapshot(writer, message);
                 break;
@@ -247,6 +252,11 @@ public static class RaftMessageCodec
             case RaftMessageKind.HeartbeatResponse:
                 message.ReadRound = ReadNumber(ref reader);
                 message.Applied = new LogIndex(ReadNumber(ref reader));
+                break;
+            case RaftMessageKind.RowsWanted:
+                message.ReadRound = ReadNumber(ref reader);
+                message.Applied = new LogIndex(ReadNumber(ref reader));
+                message.Index = new LogIndex(ReadNumber(ref reader));
                 break;
             case RaftMessageKind.InstallSnapshot:
                 ReadSnapshot(ref reader, ref message, bytes);

@@ -188,7 +188,7 @@ public sealed partial class LevelGateTests
           Level
         Lane: Control Data
         RaftMessageKind: RequestPreVote PreVoteResponse RequestVote VoteResponse AppendEntries AppendResponse
-          Heartbeat HeartbeatResponse InstallSnapshot InstallSnapshotResponse TimeoutNow
+          Heartbeat HeartbeatResponse InstallSnapshot InstallSnapshotResponse TimeoutNow RowsWanted=5
         RaftMessage: Kind Group From To Term Index LogTerm Commit IsRejected HintIndex HintTerm IsForced
           ReadRound Applied EntriesFirst EntryCount EntriesBytes SnapshotId Offset IsLast ChunkBytes
           ConfigurationBytes

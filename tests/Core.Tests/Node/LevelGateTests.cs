@@ -21,6 +21,7 @@ public sealed partial class LevelGateTests
     {
         ["NodeMessageKind.OpenAttempts"] = NodeMessage.LevelOf(NodeMessageKind.OpenAttempts),
         ["NodeMessageKind.UsageCheck"] = NodeMessage.LevelOf(NodeMessageKind.UsageCheck),
+        ["RaftMessageKind.RowsWanted"] = FeatureLevel.Repairs,
         ["JobCommandKind.BackfillRun"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
         ["BackfillSchedule.Later"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
         ["RestoreJobBlock.ChecksLimits"] =

@@ -20,6 +20,7 @@ public sealed class CodecTests
         { "InstallSnapshot", "01090702000000000000000100000000000009ac020b0c6300000000000000e8070102010003010203" },
         { "InstallSnapshotResponse", "010a0702000000000000000100000000000009ac026300000000000000eb0701" },
         { "TimeoutNow", "010b0702000000000000000100000000000009ac02" },
+        { "RowsWanted", "010c0702000000000000000100000000000009ac02f4030805" },
     };
 
     [Theory]
@@ -130,7 +131,7 @@ public sealed class CodecTests
         var random = new SplitMix64(77);
         for (var round = 0; round < 30_000; round++)
         {
-            var kind = (RaftMessageKind)random.Between(1, 11);
+            var kind = (RaftMessageKind)random.Between(1, 12);
             var bytes = Encode(Example(kind));
             for (var i = random.Between(1, 4); i > 0; i--)
             {
@@ -184,6 +185,7 @@ public sealed class CodecTests
             },
             RaftMessageKind.Heartbeat => message with { Index = new(11), Commit = new(10), ReadRound = 500 },
             RaftMessageKind.HeartbeatResponse => message with { ReadRound = 500, Applied = new(8) },
+            RaftMessageKind.RowsWanted => message with { ReadRound = 500, Applied = new(8), Index = new(5) },
             RaftMessageKind.InstallSnapshot => message with
             {
                 Index = new(11),

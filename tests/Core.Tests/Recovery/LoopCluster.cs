@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
@@ -23,11 +24,15 @@ internal sealed class LoopCluster
 
     private readonly Keeper _keeper = new(new ReconcilerOptions(), seed: 1);
     private readonly KeeperPlan _plan;
+    private readonly LogOptions _log;
+    private readonly FeatureLevel _levelMax;
     private uint _startCount;
     private ulong _token;
 
-    public LoopCluster(int nodeCount = 3)
+    public LoopCluster(int nodeCount = 3, LogOptions? log = null, FeatureLevel? levelMax = null)
     {
+        _log = (log ?? new LogOptions()) with { SegmentBytes = MemoryNodeDisk.SegmentBytes, ReserveBytes = 256 * 1024 };
+        _levelMax = levelMax ?? FeatureLevel.Newest;
         var nodes = Enumerable.Range(1, nodeCount).Select(static node => new NodeId(node)).ToArray();
         _plan = new KeeperPlan(
             ShardPlanner.Plan(nodes, vnodeCount: 1, replicas: 3),
@@ -75,10 +80,11 @@ internal sealed class LoopCluster
             Self = new NodeId(node),
             DataDirectory = "data",
             LogDirectory = "log",
-            Log = new LogOptions { SegmentBytes = MemoryNodeDisk.SegmentBytes, ReserveBytes = 256 * 1024 },
+            Log = _log,
             Node = new NodeOptions
             {
                 VNodeCount = 1,
+                Engine = new EngineOptions { LevelMax = _levelMax },
                 Checkpoints = new CheckpointOptions { AgeMsMax = 1_000 },
                 System = new SystemOptions { SilentMs = 1_000 },
             },
@@ -98,6 +104,10 @@ internal sealed class LoopCluster
 
     public MajorityRecovery Decide() => new(_plan.Target, Generations, Running.Values.Select(
         static node => NodeSurvivors.Decode(NodeRecovery.Describe(node.Loop).Encode())!));
+
+    public ClusterHealth Health() => ClusterHealth.Of(_plan, Reports());
+
+    public bool MayStop(int node) => StopCheck.Of(new NodeId(node), _plan, Reports(), new HashSet<NodeId>()).MayStop;
 
     /// <summary>Stores a decision's generations in the plan, and passes them to the running nodes.</summary>
     public void Fence(MajorityRecovery recovery)

@@ -12,16 +12,23 @@ internal sealed class MemoryRowDisk : IRowDisk
     private readonly Dictionary<(GroupId Group, ReplicaId Replica), MemoryRowStore> _durable = [];
     private readonly List<GroupId> _setAside = [];
 
-    /// <summary>Replicas whose rows are found damaged at the next checkpoint.</summary>
+    /// <summary>Replicas whose rows are found damaged at the next start, checkpoint or outgoing snapshot.
+    /// </summary>
     public HashSet<ReplicaId> Damaged { get; } = [];
+
+    /// <summary>Replicas whose directories cannot take a snapshot until they are set aside.</summary>
+    public HashSet<ReplicaId> Unreadable { get; } = [];
+
+    /// <summary>Whether there is no room for a snapshot.</summary>
+    public bool IsFull { get; set; }
 
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List() => [.. _durable.Keys];
 
     public IReplicaStore Open(GroupId group, ReplicaId replica)
     {
+        Check(replica);
         _durable.TryAdd((group, replica), new MemoryRowStore());
-        return new Store(_durable[(group, replica)].Clone(), rows => _durable[(group, replica)] =
-            Damaged.Contains(replica) ? throw new RowsDamagedException("the test has damaged them") : rows);
+        return new Store(this, (group, replica), _durable[(group, replica)].Clone());
     }
 
     public void Delete(GroupId group, ReplicaId replica) => _durable.Remove((group, replica));
@@ -29,6 +36,8 @@ internal sealed class MemoryRowDisk : IRowDisk
     public void SetAside(GroupId group, ReplicaId replica)
     {
         Delete(group, replica);
+        Damaged.Remove(replica);
+        Unreadable.Remove(replica);
         _setAside.Add(group);
     }
 
@@ -36,10 +45,27 @@ internal sealed class MemoryRowDisk : IRowDisk
 
     public void DeleteSetAside(GroupId group) => _setAside.RemoveAll(other => other == group);
 
-    public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica) =>
-        new Install(_durable[(group, replica)], rows => _durable[(group, replica)] = rows);
+    public IReplicaInstall BeginInstall(GroupId group, ReplicaId replica)
+    {
+        if (Unreadable.Contains(replica))
+        {
+            throw new RowsDamagedException("the test has damaged their directory");
+        }
 
-    private sealed class Store(MemoryRowStore rows, Action<MemoryRowStore> save) : IReplicaStore
+        _durable.TryAdd((group, replica), new MemoryRowStore());
+        return IsFull ? throw new DiskFullException("the test has filled it") : new Install(this, (group, replica));
+    }
+
+    private void Check(ReplicaId replica)
+    {
+        if (Damaged.Contains(replica))
+        {
+            throw new RowsDamagedException("the test has damaged them");
+        }
+    }
+
+    private sealed class Store(MemoryRowDisk disk, (GroupId, ReplicaId Replica) key, MemoryRowStore rows)
+        : IReplicaStore
     {
         private (LogIndex Index, MemoryRowStore Rows) _begun;
 
@@ -48,11 +74,15 @@ internal sealed class MemoryRowDisk : IRowDisk
         public void BeginCheckpoint(LogIndex index, PurgeFilter filter, long jobBytes) =>
             _begun = (index, rows.SetAside());
 
-        public void RunCheckpoint() => save(_begun.Rows);
+        public void RunCheckpoint()
+        {
+            disk.Check(key.Replica);
+            disk._durable[key] = _begun.Rows;
+        }
 
         public LogIndex EndCheckpoint() => _begun.Index;
 
-        public IRowSnapshot Snapshot() => new Copy(new StoreRows(rows.Clone()));
+        public IRowSnapshot Snapshot() => new Copy(new StoreRows(rows.Clone()), () => disk.Check(key.Replica));
 
         public void Dispose()
         {
@@ -60,9 +90,13 @@ internal sealed class MemoryRowDisk : IRowDisk
         }
     }
 
-    private sealed class Copy(StoreRows rows) : IRowSnapshot
+    private sealed class Copy(StoreRows rows, Action check) : IRowSnapshot
     {
-        public bool TryRead(out StoredRow row) => rows.TryRead(out row);
+        public bool TryRead(out StoredRow row)
+        {
+            check();
+            return rows.TryRead(out row);
+        }
 
         public void Dispose()
         {
@@ -70,8 +104,9 @@ internal sealed class MemoryRowDisk : IRowDisk
         }
     }
 
-    private sealed class Install(MemoryRowStore before, Action<MemoryRowStore> save) : IReplicaInstall
+    private sealed class Install(MemoryRowDisk disk, (GroupId, ReplicaId Replica) key) : IReplicaInstall
     {
+        private readonly MemoryRowStore _before = disk._durable[key];
         private readonly MemoryRowStore _rows = new();
 
         public bool IsWhole => Reader.IsWhole;
@@ -82,11 +117,12 @@ internal sealed class MemoryRowDisk : IRowDisk
 
         public IReplicaStore? Finish()
         {
-            save(_rows.Clone());
-            return new Store(_rows, save);
+            disk._durable[key] = _rows.Clone();
+            disk.Damaged.Remove(key.Replica);
+            return new Store(disk, key, _rows);
         }
 
-        public void Revert() => save(before);
+        public void Revert() => disk._durable[key] = _before;
 
         public void DeleteBefore()
         {

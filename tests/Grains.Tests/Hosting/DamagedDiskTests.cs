@@ -60,6 +60,44 @@ public sealed class DamagedDiskTests : IDisposable
         Assert.Equal(0, _cluster[harmed].Loop.DamagedCount);
     }
 
+    [Theory]
+    [InlineData("*.z")]
+    [InlineData("current")]
+    public void At_level_5_a_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files)
+    {
+        _cluster.Log = _cluster.Log with { RetainBytes = 1, RetainMs = 1 };
+        StartAndFill();
+        AwaitCheckpoint(1);
+        _cluster[1].Core.Engine.TryFollow(FeatureLevel.Repairs);
+        for (var job = 0; _cluster[1].Core.Engine.Find(Group)!.Log.SnapshotIndex == default; job++)
+        {
+            _cluster.Create(0, $"large{job}", delayMs: 3_600_000, metaBytes: 20_000);
+        }
+
+        _cluster.Start(2);
+        _cluster.Start(3);
+        _cluster.Grow(2);
+        _cluster.Grow(3);
+        var replica = _cluster[2].Core.Find(Group)!.Id;
+        _cluster.Stop(2);
+        _cluster.Stop(3);
+        foreach (var path in Directory.GetFiles(StoresOf(2).Single(), files, SearchOption.AllDirectories))
+        {
+            File.WriteAllBytes(path, [.. Enumerable.Repeat((byte)0x5A, 5_000)]);
+        }
+
+        Assert.True(_cluster.Start(2).Core.Engine.Find(Group)!.LacksRows);
+
+        Assert.Equal(ErrorCode.None, _cluster.Create(0, "new", delayMs: 3_600_000).Code);
+        _cluster.RunUntil(() => _cluster[2].Loop.DamagedCount == 0
+            && _cluster[2].Core.Find(Group)!.Point.Index == _cluster[1].Core.Find(Group)!.Point.Index);
+        _cluster.RunUntil(() => StoresOf(2).Length == 1);
+        var machine = (JobStateMachine)_cluster[2].Core.Find(Group)!.Machine;
+        Assert.Equal(replica, _cluster[2].Core.Find(Group)!.Id);
+        Assert.Equal(machine.RecomputeContentHash(), machine.ContentHash);
+        Assert.Equal(_cluster[1].Core.Find(Group)!.Machine.ContentHash, machine.ContentHash);
+    }
+
     [Fact]
     public void Damaged_rows_that_nobody_else_has_stop_their_vnode_and_are_left_as_they_are()
     {

@@ -28,7 +28,7 @@ internal sealed class MachineCluster : IDisposable
     public MachineNode this[int node] => _nodes[new NodeId(node)];
 
     /// <summary>The rows of the log that are kept: little, so that who was away needs snapshots.</summary>
-    public LogOptions Log { get; init; } = new()
+    public LogOptions Log { get; set; } = new()
     {
         SegmentBytes = 256 * 1024,
         SlotsMax = 16,

@@ -36,8 +36,7 @@ internal static class ClockMutants
             "&& _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs",
             "", "Heartbeats need no disk, so the group answers no write."),
         new("election-without-a-pause", "RaftCore.Election.cs",
-            "_electionAt = now + _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);",
-            "_electionAt = now + (Role == RaftRole.Follower ? _random.Between(_options.ElectionMinMs, "
-            + "_options.ElectionMaxMs) : 1);"),
+            "+ _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);",
+            "+ (Role == RaftRole.Follower ? _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs) : 1);"),
     ];
 }

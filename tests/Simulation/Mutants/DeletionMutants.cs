@@ -20,7 +20,7 @@ internal static class DeletionMutants
             "try { _disk.TryRead(location, bytes); } catch (System.IO.IOException) { }") { Rule = WithoutCause },
         new("failed-snapshot-costs-the-current-rows", Snapshots,
             "// Only the snapshot's own files are affected.",
-            "_background.Post(() => LoseIfPresent(snapshot, failure.Message));") { Rule = WithoutCause },
+            "_background.Post(() => LoseIfPresent(snapshot, arrival, failure.Message));") { Rule = WithoutCause },
         new("failed-read-taken-for-damage", "Applier.cs",
             "catch (RowsDamagedException)",
             "catch (Exception error) when (error is RowsDamagedException or System.IO.IOException)")

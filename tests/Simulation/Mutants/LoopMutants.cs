@@ -72,8 +72,8 @@ internal static class LoopMutants
             "how far it is.\n            node.Replicas.MarkDamaged(replica, now, output);", "how far it is."),
         new("replica-of-an-earlier-disk-created", Replicas, "Identity.Owns(wanted.Replica) && ", ""),
         new("damaged-replica-goes-on", Replicas,
-            "        else\n        {\n            EndReplica(group);\n        }",
-            "        else\n        {\n            Core.Stop(group, Now, _output);\n        }",
+            "_toSetAside.Add(raft.Self);\n            EndReplica(group);",
+            "_toSetAside.Add(raft.Self);\n            Core.Stop(group, Now, _output);",
             "It comes back under its id at the next start."),
     ];
 

@@ -11,6 +11,7 @@ public static class MutantTable
         .. LogMutants.All,
         .. DiskMutants.All,
         .. DeletionMutants.All,
+        .. RepairMutants.All,
         .. ScrubMutants.All,
         .. JobMutants.All,
         .. TriggerMutants.All,

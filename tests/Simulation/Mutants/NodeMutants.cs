@@ -11,8 +11,8 @@ internal static class NodeMutants
     [
         new("rebuilt-replica-keeps-its-id", "Engine/MultiRaft.cs", "_dead.Add(replica);", "_ = replica;",
             "A damaged replica comes back empty under the id that voted and acknowledged before."),
-        new("damaged-checkpoint-opened", "ReplicaRecovery.cs", "if (point.Index < group.BaseIndex)",
-            "if (point.Index < group.BaseIndex && point.Index.Value < 0)"),
+        new("damaged-checkpoint-opened", "ReplicaRecovery.cs", "= point.Index < group.BaseIndex;",
+            "= point.Index < group.BaseIndex && point.Index.Value < 0;"),
         new("answered-before-commit", "Proposer.cs",
             "replica.Proposed.Add(index, term, CollectionsMarshal.AsSpan(replica.BatchWaiters));",
             "replica.BatchWaiters.ForEach(waiter => AnswerOne(waiter, default, now, output));"),

@@ -21,6 +21,7 @@ internal static class NodeCounters
     public static readonly Counter[] DuplicatesBoundByCause = ByCause(", bound");
     public static readonly Counter DiskReads = Counter.Reach("entries read from disk");
     public static readonly Counter ReplicasLost = Counter.Reach("replicas lost");
+    public static readonly Counter ReplicasRepaired = Counter.Reach("replicas repaired by a snapshot");
     public static readonly Counter ReplicasReplaced = Counter.Reach("lost replicas replaced");
     public static readonly Counter ErrorsSurvived = Counter.Reach("disk errors that a node survived");
     public static readonly Counter ErrorsFatal = Counter.Reach("disk errors that ended a process");

@@ -74,6 +74,7 @@ public sealed class RunJudge : IChecker
             node.CheckSlots();
             node.CheckLevel();
             node.CheckIndexes();
+            node.CheckRepaired();
             CheckLogSize(world, node);
             world.Trace($"node {node.Host.Address}: {node.Core?.Describe(node.Host.Clock.Mono) ?? "down"}");
             foreach (var raft in node.Core?.Engine.Groups ?? [])

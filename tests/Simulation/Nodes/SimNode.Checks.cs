@@ -85,7 +85,7 @@ public sealed partial class SimNode
     /// <summary>Checks that the rows of an opened store match the state machine's content hash.</summary>
     private void CheckStore(NodeCore core, GroupId group)
     {
-        if (_rows!.IsCheckedWhenOpened && core.Find(group)!.Machine is JobStateMachine machine
+        if (_rows!.IsCheckedWhenOpened && core.Find(group)?.Machine is JobStateMachine machine
             && machine.ContentHash != machine.RecomputeContentHash())
         {
             _run.World.Violate("store-hash", $"node {Id} opens other rows of group {group} than it had at "

@@ -22,7 +22,11 @@ public sealed partial class SimNode
                 + $"{replica} of group {group}");
         }
 
-        _deletions.OnLost(replica);
+        if (loss.Repair != ReplicaRepair.FromSnapshot)
+        {
+            _deletions.OnLost(replica);
+        }
+
         _run.World.Trace($"node {Id} lost replica {replica} of group {group}: {loss.Repair}, {loss.Reason}");
         if (loss.Repair == ReplicaRepair.FromLog)
         {
@@ -30,6 +34,7 @@ public sealed partial class SimNode
         }
 
         Lost.Add((group, replica));
+        _lostAtUs = _run.World.NowUs;
         if (!Identity.Owns(replica))
         {
             // The others are dead once the record of their end is synced. A crash before that may bring them back.

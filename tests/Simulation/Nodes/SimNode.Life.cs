@@ -147,7 +147,7 @@ public sealed partial class SimNode
             BaseTerm = raft.Log.SnapshotTerm,
             Entries = facts,
             Applied = raft.AppliedIndex,
-            ContentHash = core.Find(group)!.Machine.ContentHash,
+            ContentHash = core.Find(group)?.Machine.ContentHash,
         });
         using (Host.DiskErrors.Disarm())
         {
@@ -174,7 +174,13 @@ public sealed partial class SimNode
         _run.World.Count(NodeCounters.Snapshots);
         var bytes = snapshot.Offset + snapshot.Bytes.Length;
         _run.World.Trace($"node {Id} installs {bytes} bytes of group {snapshot.Group} at {snapshot.Index}");
-        var hash = _core!.Find(snapshot.Group)!.Machine.ContentHash;
+        var replica = _core!.Find(snapshot.Group)!;
+        var hash = replica.Machine.ContentHash;
+        if (Lost.Remove((snapshot.Group, replica.Id)))
+        {
+            _run.World.Count(NodeCounters.ReplicasRepaired);
+        }
+
         if (!_run.Swarm.LosesMajority)
         {
             _observer.Raft.SnapshotInstalled(_watches[snapshot.Group], snapshot.Index, snapshot.Term, hash);

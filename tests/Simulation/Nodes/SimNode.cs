@@ -81,7 +81,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     /// <summary>The checkers' views of the replicas here.</summary>
     public IReadOnlyDictionary<GroupId, ReplicaWatch> Watches => _watches;
 
-    /// <summary>Replicas of this node's disks that are permanently lost.</summary>
+    /// <summary>Replicas of this node's disks that are permanently lost, or lack rows.</summary>
     public HashSet<(GroupId Group, ReplicaId Replica)> Lost { get; } = [];
 
     /// <summary>Returns whether the disks may have lost a group's replica without the node having noticed it yet.

@@ -194,7 +194,7 @@ internal abstract class DiskPass(NodeLoop loop, LoopPorts ports, string name, lo
 
     private void Lose(GroupId group, string reason)
     {
-        loop.LoseReplica(group, reason);
+        loop.LoseRows(group, reason);
         Continue(next: null, loop.Now + WaitMs);
     }
 }

@@ -95,7 +95,8 @@ internal sealed class OutgoingSnapshots(NodeLoop loop, IBackground background, F
         }
         catch (RowsDamagedException)
         {
-            loop.LoseReplica(read.Group);
+            GiveUp(read);
+            loop.LoseRows(read.Group);
         }
         catch (DiskFullException)
         {
@@ -131,7 +132,8 @@ internal sealed class OutgoingSnapshots(NodeLoop loop, IBackground background, F
         }
         else if (part is null)
         {
-            loop.LoseReplica(read.Group);
+            GiveUp(read);
+            loop.LoseRows(read.Group);
         }
         else
         {

@@ -41,7 +41,7 @@ internal sealed class OpenCalls(MultiRaft engine, ReplicaSet replicas, int calls
             return false;
         }
 
-        if (replicas.Find(group) is { IsDamaged: true })
+        if (replicas.Find(group) is not { IsDamaged: false })
         {
             Refuse(token, replicas.DamagedAnswer(group), output);
             return false;

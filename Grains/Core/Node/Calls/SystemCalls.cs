@@ -13,7 +13,8 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
     public void Serve(ulong token, SystemCommand command, MonoMs now, NodeOutput output)
     {
         var core = node.Engine.Find(GroupId.System);
-        if (core is null || core.Role != RaftRole.Leader || !node.Clock.TryNow(GroupId.System, now, out var time))
+        if (core is not { Role: RaftRole.Leader, LacksRows: false }
+            || !node.Clock.TryNow(GroupId.System, now, out var time))
         {
             OpenCalls.RefuseAsFollower(token, core, output);
             return;

@@ -93,18 +93,17 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
         }
 
         _wasFit = mayLead;
-        foreach (var replica in node.Replicas.InOrder)
+        foreach (var core in node.Engine.Groups)
         {
-            var core = node.Engine.Find(replica.Group)!;
             if (core.IsCampaignAllowed != mayLead)
             {
-                node.Engine.SetCampaignAllowed(replica.Group, mayLead);
+                node.Engine.SetCampaignAllowed(core.Group, mayLead);
             }
 
             var isAlone = core.Configuration.VoterCount <= 1;
             if (!mayLead && core.Role == RaftRole.Leader && !isAlone)
             {
-                node.Engine.StepDown(replica.Group, now);
+                node.Engine.StepDown(core.Group, now);
             }
         }
     }

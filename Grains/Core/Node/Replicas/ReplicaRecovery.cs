@@ -10,13 +10,16 @@ public enum ReplicaVerdict : byte
     /// <summary>Open the replica. It catches up by replaying its log, and from its peers.</summary>
     Open = 1,
 
-    /// <summary>The log or the store is damaged. The id is dead, and only a new replica may replace it.</summary>
+    /// <summary>The log is damaged. The id is dead, and only a new replica may replace it.</summary>
     Retire = 2,
+
+    /// <summary>The log is intact, but the store is damaged or ends before the log begins.</summary>
+    LacksRows = 3,
 }
 
 /// <summary>The state of one replica, recovered from the log and its store.</summary>
 /// <param name="Verdict">Whether to open it.</param>
-/// <param name="Start">Its initial Raft state; default unless it is opened.</param>
+/// <param name="Start">Its initial Raft state; default if it is retired.</param>
 /// <param name="Point">The last entry that its store includes.</param>
 /// <param name="MustRestartLog">Whether the store holds a snapshot that the log has not recorded yet.</param>
 public readonly record struct RecoveredReplica(
@@ -49,9 +52,10 @@ public static class ReplicaRecovery
             return Retired();
         }
 
-        if (point.Index < group.BaseIndex)
+        var lacksRows = point.Index < group.BaseIndex;
+        if (lacksRows)
         {
-            return Retired();
+            point = new AppliedPoint(group.BaseIndex, group.BaseTerm, configuration, ReplicaId.None);
         }
 
         var log = BuildLog(group, configuration, LastEvicted(group, point.Index, keptBytesMax), arena);
@@ -76,7 +80,8 @@ public static class ReplicaRecovery
             Arena = arena,
             Applied = point.Index,
         };
-        return new RecoveredReplica(ReplicaVerdict.Open, start, point, mustRestart);
+        var verdict = lacksRows ? ReplicaVerdict.LacksRows : ReplicaVerdict.Open;
+        return new RecoveredReplica(verdict, start, point, mustRestart);
     }
 
     private static RecoveredReplica Retired() => new(ReplicaVerdict.Retire, default, default, MustRestartLog: false);

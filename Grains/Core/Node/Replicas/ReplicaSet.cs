@@ -57,8 +57,9 @@ internal sealed class ReplicaSet(MultiRaft engine, CheckpointPolicy checkpoints,
     /// <summary>Returns NotLeader so that the caller tries another replica, or VNodeDamaged if there is none.</summary>
     public JobAnswer DamagedAnswer(GroupId group)
     {
-        var isAlone = engine.Find(group) is { } raft && raft.Configuration.IsOnlyVoter(raft.Self);
-        return new JobAnswer(isAlone ? ErrorCode.VNodeDamaged : ErrorCode.NotLeader);
+        var isLast = engine.Find(group) is { } raft
+            && (raft.IsBeyondRepair || raft.Configuration.IsOnlyVoter(raft.Self));
+        return new JobAnswer(isLast ? ErrorCode.VNodeDamaged : ErrorCode.NotLeader);
     }
 
     /// <summary>Marks the replicas whose logs the engine has found damaged.</summary>
@@ -69,6 +70,11 @@ internal sealed class ReplicaSet(MultiRaft engine, CheckpointPolicy checkpoints,
             if (Find(group) is { IsDamaged: false } replica)
             {
                 MarkDamaged(replica, now, output);
+            }
+            else if (Find(group) is null)
+            {
+                // The replica lacks rows.
+                output.Damaged.Add(group);
             }
         }
     }

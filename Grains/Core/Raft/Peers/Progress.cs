@@ -33,8 +33,9 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
     /// <summary>The first index that the next append carries.</summary>
     public LogIndex Next { get; private set; } = next;
 
-    /// <summary>The highest applied index that the peer has reported; null before its first report.</summary>
-    public LogIndex? Applied { get; private set; }
+    /// <summary>The highest applied index that the peer has reported; null before its first report, and while it
+    /// lacks rows. Such a peer applies nothing, and must not slow the group down.</summary>
+    public LogIndex? Applied { get => LacksRows ? null : field; private set; }
 
     /// <summary>When the peer's last response was processed; initially the time of creation.</summary>
     public MonoMs HeardAt { get => Pulsed?.AnsweredAt ?? field; set; } = now;
@@ -61,6 +62,11 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
 
     /// <summary>Whether the match index rose since this flag was last cleared.</summary>
     public bool HasAdvanced { get; set; }
+
+    /// <summary>While the peer lacks rows: the index before the first entry of its log. Otherwise null.</summary>
+    public LogIndex? BaseWithoutRows { get; private set; }
+
+    public bool LacksRows => BaseWithoutRows is not null;
 
     public long InFlightBytes => _inFlight.Bytes;
 
@@ -122,6 +128,15 @@ internal sealed class Progress(Member member, LogIndex next, MonoMs now)
         {
             FollowedAt = timed.SentAt;
             _timed = null;
+        }
+    }
+
+    /// <summary>Records whether the peer lacks rows, unless a later response has arrived first.</summary>
+    public void NoteRows(in RaftMessage response)
+    {
+        if (response.ReadRound >= Round)
+        {
+            BaseWithoutRows = response.Kind == RaftMessageKind.RowsWanted ? response.Index : null;
         }
     }
 

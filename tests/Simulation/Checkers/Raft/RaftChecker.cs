@@ -100,7 +100,10 @@ public sealed partial class RaftChecker(ViolationLog violations, ReachCounters r
             Commit = recovered.BaseIndex,
             Last = watch.Log.Last,
         };
-        CheckContent(watch, recovered.Applied, recovered.ContentHash);
+        if (recovered.ContentHash is { } hash)
+        {
+            CheckContent(watch, recovered.Applied, hash);
+        }
     }
 
     /// <summary>Whether a snapshot, durable before its node ended, says that the group committed another entry at its

@@ -21,6 +21,6 @@ public sealed record RecoveredReplica
     /// <summary>The applied index of the checkpoint that the state machine was loaded from.</summary>
     public LogIndex Applied { get; init; }
 
-    /// <summary>The content hash of that checkpoint.</summary>
-    public UInt128 ContentHash { get; init; }
+    /// <summary>The content hash of that checkpoint; null if the replica lacks rows.</summary>
+    public UInt128? ContentHash { get; init; }
 }

@@ -1,0 +1,47 @@
+using TimeMachine.Core.Raft;
+
+namespace TimeMachine.Core.Loop;
+
+/// <content>Replicas with damaged rows and an intact log. Their files stay in place until a snapshot has replaced them.
+/// See docs/adr/0052-a-damaged-replica-keeps-voting.md.</content>
+public sealed partial class NodeLoop
+{
+    /// <summary>Gives up a replica's rows. If the replica cannot get new ones, it is given up as a whole.</summary>
+    internal void LoseRows(GroupId group, string? reason = null)
+    {
+        if (Core.Engine.Find(group) is not { } raft || !MayRepair(raft, Core.Engine.Level))
+        {
+            LoseReplica(group, reason);
+        }
+        else if (!raft.LacksRows)
+        {
+            NoteLoss(group, raft.Self, ReplicaRepair.FromSnapshot, reason ?? DamageOf(group));
+            Core.LoseRows(group, Now, _output);
+            _outgoing.End(group);
+            CloseLostRows(group);
+        }
+    }
+
+    private static bool MayRepair(RaftCore raft, FeatureLevel level) => level >= FeatureLevel.Repairs
+        && raft is { IsLost: false, IsSuperseded: false } && !raft.Configuration.IsOnlyVoter(raft.Self);
+
+    /// <summary>Closes the store of a replica that lacks rows, once no checkpoint runs on it.</summary>
+    private void CloseLostRows(GroupId group)
+    {
+        var isUnused = Core.Engine.Find(group) is { LacksRows: true } && !_running.ContainsKey(group);
+        if (isUnused && _stores.Remove(group, out var store))
+        {
+            store.Dispose();
+        }
+    }
+
+    /// <summary>Moves rows out of the way whose directory cannot take a snapshot. The leader then sends it again.
+    /// </summary>
+    private void SetLostRowsAside(IncomingSnapshot snapshot)
+    {
+        if (Core.Engine.Find(snapshot.Group) is { LacksRows: true } && !_stores.ContainsKey(snapshot.Group))
+        {
+            _background.Run(BackgroundLane.Snapshots, () => _rows.SetAside(snapshot.Group, snapshot.Replica));
+        }
+    }
+}

@@ -1,0 +1,14 @@
+namespace TimeMachine.Simulation.Mutants;
+
+/// <summary>Deliberate bugs in the repair of a replica that lacks rows.</summary>
+internal static class RepairMutants
+{
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        new("leader-sends-no-rows", "RaftCore.Repair.cs", "_snapshotNeeds.Add(need);", "_ = need;"),
+        new("repair-skips-the-entries-after-the-snapshot", "RaftCore.Snapshot.cs",
+            "LacksRows ? index : Higher(_handedToApply, index);", "Higher(_handedToApply, index);"),
+        new("leader-without-rows-stays", "RaftCore.Repair.cs",
+            "TransferLeadership(successor.Replica, now);", "_ = now;"),
+    ];
+}
