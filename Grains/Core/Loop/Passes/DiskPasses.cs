@@ -70,12 +70,26 @@ public sealed class DiskPasses
     private void Load(IScrubDisk disk)
     {
         var now = _ports.Clock.Sample();
-        var reader = new ByteReader(disk.ReadProgress());
+        var reader = new ByteReader(TryRead(disk));
         var scrub = PassProgress.Read(ref reader, now, unknown: now.Mono - _scrubber.PeriodMs);
         var erasure = PassProgress.Read(ref reader, now, unknown: now.Mono - _eraser.PeriodMs);
         var first = new PassProgress { BegunAt = now.Mono, LastBegunAt = now.Mono, LastEndedAt = now.Mono };
         _scrubber.Resume(reader.Failed ? first with { IsRunning = true } : scrub);
         _eraser.Resume(reader.Failed ? first : erasure);
+    }
+
+    /// <summary>The node needs no progress to run, so a failed read must not prevent its start.</summary>
+    private byte[]? TryRead(IScrubDisk disk)
+    {
+        try
+        {
+            return disk.ReadProgress();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _loop.NoteDiskError(GroupId.System, failure);
+            return null;
+        }
     }
 
     private void SaveIfDue(DiskPass pass)
