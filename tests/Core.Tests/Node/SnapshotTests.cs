@@ -104,6 +104,27 @@ public sealed class SnapshotTests
         Assert.Equal(Form, Convert.ToHexString(Whole(store, 7)));
     }
 
+    [Fact]
+    public void The_meta_row_of_a_long_retention_arrives_without_a_copy_for_each_part()
+    {
+        const int RowBytes = 65 * 1024 * 1024;
+        const int PartBytes = 1024 * 1024;
+        var head = new ByteWriter();
+        head.Raw([1, 1, 2, 0x00, 0x6D]);
+        head.VarInt(RowBytes);
+        var reader = new SnapshotReader(new MemoryRowStore());
+        var part = new byte[PartBytes];
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Equal(ErrorCode.None, reader.Take(head.Written));
+        for (var count = 0; count < 32; count++)
+        {
+            Assert.Equal(ErrorCode.None, reader.Take(part));
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 5 * 32 * PartBytes);
+    }
+
     private static ErrorCode Take(ReadOnlySpan<byte> snapshot) =>
         new SnapshotReader(new MemoryRowStore()).Take(snapshot);
 

@@ -32,6 +32,12 @@ public sealed class SnapshotReader(IRowStore store)
         part.CopyTo(_rest.Reserve(part.Length));
         var all = _rest.Written;
         var error = TakeAll(ref all);
+        if (all.Length == _rest.Length)
+        {
+            // A large row arrives in many parts, and must not be copied for each.
+            return error;
+        }
+
         var kept = all.ToArray();
         _rest.Clear();
         kept.CopyTo(_rest.Reserve(kept.Length));

@@ -11,6 +11,9 @@ internal sealed class DatabaseShare(string name)
     /// <summary>The database's configured limit of claims per node.</summary>
     public int ClaimsMax { get; set; } = int.MaxValue;
 
+    /// <summary>The number of its routes that have a queue. The share is dropped with the last one.</summary>
+    public int QueueCount { get; set; }
+
     public MonoMs? ReadAt { get; set; }
 
     public ClaimCounts Claims { get; } = new();

@@ -50,6 +50,7 @@ internal sealed class RouteQueues(TriggerContext context)
             _databases.Add(name, database);
         }
 
+        database.QueueCount++;
         queue = new RouteQueue(route, database, Options);
         ReadSettings(queue);
         _queues.Add(route, queue);
@@ -182,6 +183,11 @@ internal sealed class RouteQueues(TriggerContext context)
         if (isUsed || isWaiting || context.Routes.TryGet(queue.Key, out _))
         {
             return false;
+        }
+
+        if (--queue.Database.QueueCount == 0)
+        {
+            _databases.Remove(queue.Database.Name);
         }
 
         queue.RetryAt = null;
