@@ -23,7 +23,6 @@ stop_seconds_max=60
 configuration=${TIME_MACHINE_CONFIGURATION:-release}
 built=$root/artifacts/bin/TimeMachine.Cli/$configuration
 compiled=$root/artifacts/publish/TimeMachine.Cli
-log_bytes_max=$((32 * 1024 * 1024))
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
 
 is_terminal() { [[ -t 1 && ${TERM:-dumb} != dumb ]]; }
@@ -301,10 +300,8 @@ start_node() {
     [[ -z $(supervisor_of "$i") ]] || return 0
     [[ -z $(process_of "$i") ]] || fail "node$i runs without its supervisor: stop-cluster.sh ends it"
     (umask 077 && mkdir -p "$directory"/{data,raft} && touch "$directory/node.log")
-    if [[ -f $directory/node.log && $(wc -c < "$directory/node.log") -gt $log_bytes_max ]]; then
-        mv "$directory/node.log" "$directory/node.log.1"
-    fi
-    SUPERVISE_PID_FILE=$directory/node.pid nohup "$root/deploy/supervise.sh" dotnet "$(silo_dll)" \
+    SUPERVISE_PID_FILE=$directory/node.pid SUPERVISE_LOG_FILE=$directory/node.log \
+        nohup "$root/deploy/supervise.sh" dotnet "$(silo_dll)" \
         --config "$data/cluster.json" \
         "--Node:Name=node$i" "--Node:DataDirectory=$directory/data" "--Node:LogDirectory=$directory/raft" \
         "--Listen:SiloPort=$((base_silo + i - 1))" "--Listen:GatewayPort=$((base_gateway + i - 1))" \

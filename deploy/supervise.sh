@@ -8,6 +8,9 @@
 #
 # SUPERVISE_FIRST_MS, SUPERVISE_MOST_MS and SUPERVISE_LIFE_S change the three times. SUPERVISE_PID_FILE names a file
 # that holds the node's process id while it lives.
+#
+# SUPERVISE_LOG_FILE names the file to which this script's output is appended. Every 5 s, if it has more than
+# SUPERVISE_LOG_BYTES (32 MiB), its content moves to the same name with ".1".
 
 set -euo pipefail
 
@@ -20,6 +23,8 @@ first_ms=${SUPERVISE_FIRST_MS:-500}
 most_ms=${SUPERVISE_MOST_MS:-30000}
 life_s=${SUPERVISE_LIFE_S:-60}
 pid_file=${SUPERVISE_PID_FILE:-}
+log_file=${SUPERVISE_LOG_FILE:-}
+log_bytes_max=${SUPERVISE_LOG_BYTES:-33554432}
 child=
 stopping=
 
@@ -54,6 +59,24 @@ wait_for_child() {
     done
     child=
 }
+
+# The node keeps the file open, so it is copied and emptied. A line that is written between the two steps is lost.
+rotate_log() {
+    trap 'kill "$!"; exit 0' TERM
+    while kill -0 $$ 2> /dev/null; do
+        if [[ -f $log_file && $(wc -c < "$log_file") -gt $log_bytes_max ]] && cp -p "$log_file" "$log_file.1"; then
+            : > "$log_file"
+        fi
+        sleep 5 &
+        wait "$!"
+    done
+}
+
+if [[ -n $log_file ]]; then
+    rotate_log &
+    rotator=$!
+    trap 'kill "$rotator" 2> /dev/null || true' EXIT
+fi
 
 delay_ms=$first_ms
 while [[ -z $stopping ]]; do

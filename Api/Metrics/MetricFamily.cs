@@ -99,6 +99,12 @@ internal sealed class MetricFamily
                 _byLabels.Add(labels, series);
             }
 
+            // Many sets of tags can share one series, so they need their own limit.
+            if (!_isObserved && _series.Count >= SeriesMax * 2)
+            {
+                _series.Clear();
+            }
+
             if (isRoom)
             {
                 _byTags[tags] = series;

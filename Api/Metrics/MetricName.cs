@@ -15,6 +15,9 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
     private const string Total = "_total";
     private const string Count = "_count";
 
+    /// <summary>Orleans' tags that name the process of a peer. Each restart of the peer would add series.</summary>
+    private static readonly string[] ProcessTags = ["silo", "Destination"];
+
     public static MetricName Of(Instrument instrument)
     {
         var kind = instrument.GetType().Name.Split('`')[0];
@@ -39,7 +42,10 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
         foreach (var (key, value) in tags)
         {
             var name = NotInName().Replace(WordStart().Replace(key, "_"), "_").ToLowerInvariant();
-            labels[name] = Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
+            if (!ProcessTags.Contains(key))
+            {
+                labels[name] = Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
+            }
         }
 
         return string.Join(

@@ -29,6 +29,11 @@ internal sealed partial class SampleLoop(
 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
+        if (zones.IsOutdated)
+        {
+            LogOldZones(zones.Version, TimeZoneData.BuiltIn.Version);
+        }
+
         using var timer = new PeriodicTimer(Every, time);
         var isLeaving = false;
         do
@@ -77,6 +82,12 @@ internal sealed partial class SampleLoop(
 
         static string TextOf(UnixMs time) => time == default ? "never" : new LocalMs(time.Value).ToString() + "Z";
     }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Node:TimeZoneFile has the time-zone data {Version}, which is older than the built-in {BuiltIn}. Schedules may "
+        + "run at wrong times. Remove the setting on all nodes, or update the file.")]
+    private partial void LogOldZones(string version, string builtIn);
 
     [LoggerMessage(LogLevel.Warning, "Time-zone data {Version} moved schedule {Schedule} from {Before} to {After}.")]
     private partial void LogMoved(string version, JobKey schedule, string before, string after);

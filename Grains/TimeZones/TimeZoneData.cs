@@ -21,6 +21,9 @@ internal sealed class TimeZoneData : ITimeZones
 
     public string Version { get; }
 
+    /// <summary>Whether this is a file with an earlier IANA release than the built-in data.</summary>
+    public bool IsOutdated => string.CompareOrdinal(_source.TzdbVersion, BuiltIn.Version) < 0;
+
     /// <summary>The ids that name a city or an island, without old names such as Canada/Pacific.</summary>
     public IEnumerable<string> Places => _source.ZoneLocations?.Select(static place => place.ZoneId) ?? [];
 

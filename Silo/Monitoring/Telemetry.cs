@@ -13,6 +13,7 @@ internal static class Telemetry
 {
     private const string Prefix = "OTEL_";
     private const string OwnMeter = "TimeMachine";
+    private const string OrleansMeter = "Microsoft.Orleans";
 
     /// <summary>OpenTelemetry's default limit of series per instrument.</summary>
     private const int SeriesDefault = 2_000;
@@ -43,7 +44,7 @@ internal static class Telemetry
         {
             AddOptions(builder.Services, Metrics);
             telemetry.WithMetrics(metrics => metrics
-                .AddMeter(OwnMeter, "Microsoft.Orleans", "System.Runtime")
+                .AddMeter(OwnMeter, OrleansMeter, "System.Runtime")
                 .AddView(instrument => ViewOf(instrument, settings.Node.RouteMetricsMax))
                 .AddOtlpExporter(Metrics.Name, configure: null));
         }
@@ -72,10 +73,17 @@ internal static class Telemetry
     /// both. The limit is twice the series of all routes, because OpenTelemetry keeps those of deleted routes.
     /// </summary>
     private static MetricStreamConfiguration? ViewOf(Instrument instrument, int routesMax) =>
-        instrument.Meter.Name != OwnMeter ? null : new MetricStreamConfiguration
+        instrument.Meter.Name switch
         {
-            Name = "timemachine_" + instrument.Name,
-            CardinalityLimit = Math.Max(SeriesDefault, 2 * routesMax * (instrument.Name == Attempts ? 8 : 1)),
+            OwnMeter => new MetricStreamConfiguration
+            {
+                Name = "timemachine_" + instrument.Name,
+                CardinalityLimit = Math.Max(SeriesDefault, 2 * routesMax * (instrument.Name == Attempts ? 8 : 1)),
+            },
+
+            // As in /metrics: these tags name the process of a peer, so each of its restarts would add series.
+            OrleansMeter => new MetricStreamConfiguration { ExcludedTagKeys = ["silo", "Destination"] },
+            _ => null,
         };
 
     private static IEnumerable<KeyValuePair<string, string?>> Variables() =>

@@ -39,6 +39,19 @@ public sealed class MetricsTextTests : IDisposable
     }
 
     [Fact]
+    public void The_restarts_of_a_peer_add_no_series()
+    {
+        var counter = _meter.CreateCounter<long>("sent");
+
+        for (var generation = 0; generation < 5_000; generation++)
+        {
+            counter.Add(1, new("silo", $"S10.0.0.2:11111:{generation}"), new("kind", "a"));
+        }
+
+        Assert.EndsWith("counter\na_meter_sent_total{kind=\"a\"} 5000\n", Text(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_histogram_counts_each_value_in_all_buckets_that_it_fits_into()
     {
         var histogram = _meter.CreateHistogram(

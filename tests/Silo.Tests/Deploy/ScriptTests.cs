@@ -128,6 +128,24 @@ public sealed partial class ScriptTests
         Assert.False(File.Exists(file));
     }
 
+    [Fact]
+    public async Task A_supervisor_rotates_the_log_while_its_node_runs()
+    {
+        const string Node = "echo 0123456789; until [[ -s $0.1 && ! -s $0 ]]; do sleep 0.05; done; echo new";
+        var file = Path.GetTempFileName();
+        using var supervisor = new ChildProcess(
+            "bash",
+            ["-c", "exec \"$0\" bash -c \"$1\" \"$2\" >> \"$2\"", Path.Combine(Folder, "supervise.sh"), Node, file],
+            new Dictionary<string, string> { ["SUPERVISE_LOG_FILE"] = file, ["SUPERVISE_LOG_BYTES"] = "10" });
+
+        Assert.Equal(0, await supervisor.StatusAsync());
+
+        Assert.Equal("0123456789\n", await File.ReadAllTextAsync(file + ".1", TestContext.Current.CancellationToken));
+        Assert.Equal("new\n", await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken));
+        File.Delete(file);
+        File.Delete(file + ".1");
+    }
+
     [Theory]
     [InlineData("xterm", "  a hint", "status 3")]
     [InlineData("dumb", "  starting", "  1 of 2", "  2 of 2", "  a hint", "status 3")]
