@@ -132,6 +132,7 @@ internal static class ApiProcess
         builder.Services.AddHostedService<CertificateWatch>();
         builder.Services.AddTimeMachineApi(api);
         builder.UseOrleansClient(cluster.Apply);
+        SteadyClock.AddTo(builder.Services);
         var app = builder.Build();
         app.MapTimeMachine();
         app.Services.GetRequiredService<MetricsEndpoint>().Map(app);

@@ -9,7 +9,7 @@ using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Silo.Configuration;
-using TimeMachine.Silo.Links;
+using TimeMachine.Silo.Membership;
 using TimeMachine.Silo.Monitoring;
 using TimeMachine.Silo.Sql;
 
@@ -27,12 +27,9 @@ internal static class SiloHost
     /// </summary>
     /// <exception cref="BadSettingsException">A file that the settings name is invalid.</exception>
     public static WebApplication Build(
-        SiloSettings settings,
-        SqlDatabase sql,
-        ClusterSecret secret,
-        Action<NodeStartProblem, string> cannotStart,
-        TimeProvider time)
+        SiloSettings settings, SqlEntry entry, Action<NodeStartProblem, string> cannotStart, TimeProvider time)
     {
+        var (sql, secret, generation) = entry;
         var builder = CreateBuilder(settings);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopMax);
         AddLogging(builder.Logging, settings.Console);
@@ -41,6 +38,8 @@ internal static class SiloHost
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<MetricsEndpoint>();
         Telemetry.Add(builder, settings);
+        builder.Services.AddSingleton<ILocalSiloDetails>(new LocalSilo(settings, generation));
+        SteadyClock.AddTo(builder.Services);
         builder.Host.UseOrleans(silo =>
         {
             var links = OrleansSetup.Add(silo, settings, sql, secret);

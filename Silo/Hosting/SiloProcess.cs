@@ -250,7 +250,10 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             await FindAddressAsync(nameof(listen.SiloAddress), listen.SiloAddress, starting, cancellation);
         var sql = new SqlDatabase(settings.Sql);
         starting.Reason = WaitsForSql;
-        return await StartAsync(token => StartOnceAsync(sql, starting, cannotStart, token), time, OnAway, cancellation);
+        return await StartAsync(JoinAsync, time, OnAway, cancellation);
+
+        Task<WebApplication> JoinAsync(CancellationToken token) =>
+            SteppedJoin.RunAsync(() => StartOnceAsync(sql, starting, cannotStart, token), time, logger);
 
         // Log only the message: the exception's data may hold the connection string.
         void OnAway(int attempt, TimeSpan pause, Exception error)
@@ -292,7 +295,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     {
         var secret = await new SqlStart(settings, sql, logger, time)
             .PrepareAsync(reason => NoteWait(starting, reason), cancellation);
-        var app = SiloHost.Build(settings, sql, secret, cannotStart, time);
+        var generation = await new SqlGenerations(sql, settings.Cluster.Id)
+            .TakeAsync(SiloAddress.AllocateNewGeneration(), cancellation);
+        var app = SiloHost.Build(settings, new SqlEntry(sql, secret, generation), cannotStart, time);
         try
         {
             _closing = app.Services.GetRequiredService<NodeClosing>();

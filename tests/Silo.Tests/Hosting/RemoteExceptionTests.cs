@@ -43,7 +43,7 @@ public sealed class RemoteExceptionTests
     {
         var settings = SettingsReader.Read(place.Args(), new Dictionary<string, string>());
         var secret = new ClusterSecret(new byte[SqlSecrets.SecretBytes]) { RouteKeys = [new byte[32]] };
-        return SiloHost.Build(
-            settings, new SqlDatabase(settings.Sql), secret, (_, reason) => Assert.Fail(reason), TimeProvider.System);
+        var entry = new SqlEntry(new SqlDatabase(settings.Sql), secret, Generation: 1);
+        return SiloHost.Build(settings, entry, (_, reason) => Assert.Fail(reason), TimeProvider.System);
     }
 }
