@@ -54,6 +54,10 @@ internal static class ApiProcess
     public static async Task<int> RunAsync(WebApplication app)
     {
         var stopping = app.Lifetime.ApplicationStopping;
+        var status = Stopped;
+
+        // The host has logged the error.
+        ServiceFailures.Watch(app.Services, _ => status = Failed);
         try
         {
             await app.RunAsync();
@@ -62,7 +66,7 @@ internal static class ApiProcess
             stopping.IsCancellationRequested && error is OperationCanceledException or OrleansException or DbException)
         {
             // The process was stopped while it searched for the cluster. During a try, Orleans throws the try's error.
-            return Stopped;
+            return status;
         }
         catch (AggregateException error) when (error.InnerExceptions.OfType<IOException>().Any())
         {
@@ -70,7 +74,7 @@ internal static class ApiProcess
             return Failed;
         }
 
-        return Stopped;
+        return status;
     }
 
     /// <summary>Adds the sources with the lowest priority: log levels, the cluster's file, a node's variables.

@@ -4,6 +4,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Delivery.Http;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Sealing;
 
@@ -50,7 +51,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     public void Send(in SendRequest attempt, IAttemptLink link)
     {
         var report = new AttemptReport(attempt, link, _time);
-        _ = Task.Run(() => RunAsync(report));
+        Task.Run(() => RunAsync(report)).EndProcessOnFailure();
     }
 
     public void Dispose() => _connections.Dispose();

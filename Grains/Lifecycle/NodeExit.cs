@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Replication;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Lifecycle;
@@ -47,7 +48,7 @@ internal sealed partial class NodeExit(
     public void Fail(Exception error)
     {
         LogFailed(error);
-        Environment.FailFast($"The node ends: {error.Message}", error);
+        FatalErrors.End(error);
     }
 
     [LoggerMessage(LogLevel.Critical, "Node {Node} cannot start ({Problem}): {Reason}")]

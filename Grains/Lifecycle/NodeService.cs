@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
 
@@ -49,7 +50,7 @@ internal sealed partial class NodeService(
 
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        _ = Task.Run(RunAsync, CancellationToken.None);
+        Task.Run(RunAsync, CancellationToken.None).EndProcessOnFailure(CancellationToken.None);
         return Task.CompletedTask;
     }
 
@@ -66,7 +67,7 @@ internal sealed partial class NodeService(
         {
             LogStopped(local.Name);
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error)
         {
             exit.Fail(error);
         }

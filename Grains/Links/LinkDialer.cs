@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using TimeMachine.Grains.Failures;
 
 namespace TimeMachine.Grains.Links;
 
@@ -24,7 +25,7 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
     public void Start(IPAddress address, Func<Task<LinkOffer?>> askAsync)
     {
         var ending = _ending.Token;
-        Task.Run(() => KeepAsync(address, askAsync, ending), ending).Ignore();
+        Task.Run(() => KeepAsync(address, askAsync, ending), ending).EndProcessOnFailure(ending);
     }
 
     public void Dispose()

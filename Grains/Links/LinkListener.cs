@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Links;
@@ -146,7 +147,7 @@ internal sealed partial class LinkListener : IDisposable
             limit.Dispose();
             stream.Write(expected.Offer.Receipt);
             socket.SendTimeout = SendMsMax;
-            _ = ReadAllAsync(stream, expected.Take);
+            ReadAllAsync(stream, expected.Take).EndProcessOnFailure();
             while (plain.Pump())
             {
                 Watch()?.Lend(socket, plain.Pump);
@@ -198,9 +199,9 @@ internal sealed partial class LinkListener : IDisposable
             }
             while (frames.Count == 0 || take(frames));
         }
-        catch (Exception error)
+        catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // Nobody awaits this task. Its link ends, because no further read begins.
+            // The link ends, because no further read begins.
             LogEnded(_log, error.Message);
         }
     }

@@ -3,6 +3,7 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.Vnodes;
@@ -66,7 +67,7 @@ internal sealed partial class JobRouter : IThreadPoolWorkItem
             }
             else
             {
-                _ = SendByGrainAsync(send);
+                SendByGrainAsync(send).EndProcessOnFailure();
             }
         }
 

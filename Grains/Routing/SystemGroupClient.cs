@@ -6,6 +6,7 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Routing;
@@ -42,7 +43,7 @@ internal sealed partial class SystemGroupClient(
             _isProving = true;
         }
 
-        _ = ProveAllAsync();
+        ProveAllAsync().EndProcessOnFailure();
         return call.Task;
     }
 

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Offline;
@@ -55,6 +56,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         using var stop = new CancellationTokenSource();
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Ask);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Ask);
+        using var failures = new ProcessFailures(FatalErrors.End);
         PrivateFiles.Begin();
         return CheckMachine() ?? (TryAddFirstKey() ? await RunUntilClosedAsync(stop) : Failed);
 
@@ -300,6 +302,11 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         var app = SiloHost.Build(settings, new SqlEntry(sql, secret, generation), cannotStart, time);
         try
         {
+            ServiceFailures.Watch(app.Services, error =>
+            {
+                LogFailed(error, settings.Node.Name);
+                cannotStart(NodeStartProblem.Failed, error.Message);
+            });
             _closing = app.Services.GetRequiredService<NodeClosing>();
             app.Services.GetRequiredService<PortHandover>().From = starting;
             await PrepareJoinAsync(app.Services.GetRequiredService<IMembershipTable>(), starting, cancellation);

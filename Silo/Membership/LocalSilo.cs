@@ -15,9 +15,7 @@ internal sealed class LocalSilo(SiloSettings settings, int generation) : ILocalS
 
     public SiloAddress SiloAddress { get; } = AddressOf(settings, settings.Listen.SiloPort, generation);
 
-    /// <summary>Orleans expects null if there is no gateway.</summary>
-    public SiloAddress GatewayAddress { get; } =
-        settings.Listen.GatewayPort == 0 ? null! : AddressOf(settings, settings.Listen.GatewayPort, generation: 0);
+    public SiloAddress GatewayAddress { get; } = AddressOf(settings, settings.Listen.GatewayPort, generation: 0);
 
     private static SiloAddress AddressOf(SiloSettings settings, int port, int generation) =>
         SiloAddress.New(IPAddress.Parse(settings.Listen.SiloAddress), port, generation);

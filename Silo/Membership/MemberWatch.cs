@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Configuration;
+using TimeMachine.Grains.Failures;
 
 namespace TimeMachine.Silo.Membership;
 
@@ -52,7 +53,7 @@ internal sealed partial class MemberWatch(
     private Task StartAsync(CancellationToken cancellation)
     {
         var stopping = _stopping.Token;
-        Task.Run(() => RunAsync(stopping), stopping).Ignore();
+        Task.Run(() => RunAsync(stopping), stopping).EndProcessOnFailure(stopping);
         return Task.CompletedTask;
     }
 

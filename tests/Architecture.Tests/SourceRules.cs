@@ -28,6 +28,7 @@ internal static class SourceRules
             ["other types in a file are tiny"] = TinyTypes,
             ["no unchecked sync"] = UncheckedSync,
             ["no empty catch"] = EmptyCatch,
+            ["no discarded task in a node"] = DiscardedTasks,
             ["nothing unfinished"] = Unfinished,
             ["no regions"] = Regions,
             ["a public type has a summary"] = UndocumentedTypes,
@@ -93,6 +94,17 @@ internal static class SourceRules
         from node in file.Root.DescendantNodes().OfType<CatchClauseSyntax>()
         where node.Block.Statements.Count == 0
         select file.At(node, "an empty catch");
+
+    // Its failure would end nothing and log nothing. Only a message to a grain may be lost, with Ignore.
+    private static IEnumerable<string> DiscardedTasks(SourceFile file) =>
+        from call in file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>()
+        where file.IsUnder("Grains") || file.IsUnder("Silo") || (file.IsUnder("Api") && !file.IsUnder("Api/Clients"))
+        let name = call.Expression.ToString()
+        let isStart = name is "Task.Run" or "Task.Factory.StartNew"
+        let isDiscarded = call.Parent is AssignmentExpressionSyntax assignment && assignment.Left.ToString() == "_"
+        let isIgnored = call.Parent is MemberAccessExpressionSyntax { Name.Identifier.Text: "Ignore" }
+        where (isStart && isIgnored) || (isDiscarded && (isStart || name.EndsWith("Async", StringComparison.Ordinal)))
+        select file.At(call, "a task without EndProcessOnFailure");
 
     private static IEnumerable<string> Unfinished(SourceFile file)
     {
