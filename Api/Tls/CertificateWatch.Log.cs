@@ -10,7 +10,11 @@ public sealed partial class CertificateWatch
         + "The old ones stay in use.")]
     private partial void LogBad(string certificate, string problem);
 
-    [LoggerMessage(LogLevel.Warning, "The {Certificate} certificate expires on {ExpiresAt:yyyy-MM-dd}, in {DaysLeft} "
-        + "days. Replace its files; no restart is needed.")]
-    private partial void LogOld(string certificate, DateTimeOffset expiresAt, double daysLeft);
+    [LoggerMessage(LogLevel.Warning, "{Part} {Certificate} certificate expires on {ExpiresAt:yyyy-MM-dd}, in "
+        + "{DaysLeft} days. {Remedy}.")]
+    private partial void LogOld(
+        string part, string certificate, DateTimeOffset expiresAt, double daysLeft, string remedy);
+
+    [LoggerMessage(LogLevel.Error, "New connections between nodes are at risk: {Problem}.")]
+    private partial void LogRefused(string problem);
 }

@@ -23,7 +23,7 @@ public sealed partial class CertificateWatch : BackgroundService
         {
             var meter = meters.Create(ApiMeter.Name);
             meter.CreateObservableGauge(
-                "certificate_remaining_seconds", Measure, "s", "The time until the certificate expires.");
+                "certificate_remaining_seconds", Measure, "s", "The time until a part of the chain expires.");
             DeprecatedMetrics.AddCertificateDays(meter, Measure);
         }
     }
@@ -74,11 +74,24 @@ public sealed partial class CertificateWatch : BackgroundService
     private void WarnIfOld(Watched watched)
     {
         var now = _clock.GetUtcNow();
-        var daysLeft = (watched.Files.Current.ExpiresAt - now).TotalDays;
-        if (daysLeft < WarningDays && !(now - watched.WarnedAt < WarnEvery))
+        if ((now - watched.WarnedAt)?.Duration() < WarnEvery)
+        {
+            return;
+        }
+
+        var part = watched.Files.Current.Chain.FirstToEnd;
+        var daysLeft = (part.End - now).TotalDays;
+        if (watched.Files.FindRefusal(now) is { } refusal)
         {
             watched.WarnedAt = now;
-            LogOld(watched.Files.Name, watched.Files.Current.ExpiresAt, Math.Floor(daysLeft));
+            LogRefused(refusal);
+        }
+        else if (daysLeft < WarningDays)
+        {
+            watched.WarnedAt = now;
+            var subject = $"{part.Prefix}the";
+            var capitalized = char.ToUpperInvariant(subject[0]) + subject[1..];
+            LogOld(capitalized, watched.Files.Name, part.End, Math.Floor(daysLeft), part.Remedy);
         }
     }
 

@@ -8,6 +8,10 @@ namespace TimeMachine.Api.Tls;
 public sealed class TlsFiles
 {
     private const string Begin = "-----BEGIN CERTIFICATE-----";
+
+    /// <summary>A restart must be over before the certificate expires.</summary>
+    private static readonly TimeSpan RefusalNotice = TimeSpan.FromHours(1);
+    private static readonly TimeSpan WarningNotice = TimeSpan.FromDays(14);
     private readonly string _section;
     private readonly IReadOnlyList<(string Key, string Path)> _files;
     private string[] _texts;
@@ -24,6 +28,10 @@ public sealed class TlsFiles
 
     /// <summary>The last valid content of the files.</summary>
     public TlsIdentity Current { get; private set; }
+
+    /// <summary>Whether the last <see cref="Refresh"/> has failed. The process could not start with these files.
+    /// </summary>
+    public bool AreBad { get; private set; }
 
     /// <summary>Reads the three files for Orleans connections.</summary>
     /// <exception cref="InvalidDataException">A certificate or key is missing, or they do not match. The message names
@@ -58,6 +66,37 @@ public sealed class TlsFiles
     /// <summary>Reloads the files, and returns whether <see cref="Current"/> has changed.</summary>
     /// <exception cref="InvalidDataException">The files are invalid, and <see cref="Current"/> is kept.</exception>
     public bool Refresh()
+    {
+        try
+        {
+            var hasChanged = Reload();
+            AreBad = false;
+            return hasChanged;
+        }
+        catch (InvalidDataException)
+        {
+            AreBad = true;
+            throw;
+        }
+    }
+
+    /// <summary>Says why nodes refuse the certificate, now or within an hour; null if they accept it.</summary>
+    public string? FindRefusal(DateTimeOffset now)
+    {
+        var identity = Current;
+        if (identity.Chain.IsForeign)
+        {
+            return $"the {Name} certificate is not from an authority in Tls:AuthorityFile. Add its authority there, "
+                + "or its intermediates to Tls:CertificateFile";
+        }
+
+        return identity.Authorities.Count == 0 ? null : identity.Chain.FindProblem(Name, now, RefusalNotice);
+    }
+
+    /// <summary>Says which part of the chain is not valid, or expires within 14 days; null for none.</summary>
+    public string? FindWarning(DateTimeOffset now) => Current.Chain.FindProblem(Name, now, WarningNotice);
+
+    private bool Reload()
     {
         var texts = Read();
         if (texts.SequenceEqual(_texts))

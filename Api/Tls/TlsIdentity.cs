@@ -8,7 +8,8 @@ namespace TimeMachine.Api.Tls;
 /// <param name="Authorities">The trusted authorities; empty if peers need no certificate.</param>
 public sealed record TlsIdentity(SslStreamCertificateContext Own, X509Certificate2Collection Authorities)
 {
-    /// <summary>When this process's certificate expires, or one of its intermediates if that is earlier.</summary>
-    public DateTimeOffset ExpiresAt => Own.IntermediateCertificates.Append(Own.TargetCertificate)
-        .Min(static certificate => certificate.NotAfter.ToUniversalTime());
+    /// <summary>When the first part of the chain expires: the certificate, an intermediate or its authority.</summary>
+    public DateTimeOffset ExpiresAt => Chain.FirstToEnd.End;
+
+    internal CertificateChain Chain { get; } = new(Own, Authorities);
 }

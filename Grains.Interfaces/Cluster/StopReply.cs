@@ -8,7 +8,8 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.stop-reply")]
 public sealed record StopReply : Reply
 {
-    /// <summary>Whether every vnode and the system group keep a majority without the node.</summary>
+    /// <summary>Whether every vnode and the system group keep a majority without the node, and it could return.
+    /// </summary>
     [Id(0)]
     public bool MayStop { get; init; }
 

@@ -18,7 +18,11 @@ namespace TimeMachine.Grains.Lifecycle;
 [Immovable]
 [Reentrant]
 internal sealed class NodeGrain(
-    LocalNode local, Readiness readiness, LocalAttempts attempts, NodeServiceOptions options) : Grain, INodeGrain
+    LocalNode local,
+    Readiness readiness,
+    LocalAttempts attempts,
+    NodeServiceOptions options,
+    IEnumerable<CertificateCheck> certificates) : Grain, INodeGrain
 {
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
         local.CheckHomeAsync(this.GetPrimaryKeyString());
@@ -31,7 +35,8 @@ internal sealed class NodeGrain(
         }
 
         var report = await host.ReportAsync(readiness.IsLeaving);
-        return (report with { TimeZoneVersion = options.TimeZones.Version }).Encode();
+        var worst = certificates.Select(static check => check()).MaxBy(static problem => problem?.Harm);
+        return (report with { TimeZoneVersion = options.TimeZones.Version, Certificate = worst }).Encode();
     }
 
     public async Task<NodeDescription?> DescribeAsync()

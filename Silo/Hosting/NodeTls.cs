@@ -1,6 +1,8 @@
 using Orleans.Configuration;
 using TimeMachine.Api;
 using TimeMachine.Api.Tls;
+using TimeMachine.Core.Cluster;
+using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Hosting;
@@ -13,7 +15,7 @@ internal static class NodeTls
     {
         var files = Load(() => TlsFiles.Load(settings));
         var tls = new MutualTls(files);
-        services.AddSingleton(files);
+        Watch(services, files);
         services.AddOptions<SiloConnectionOptions>().Configure<ILoggerFactory>((connections, logs) =>
         {
             var refused = new RefusedLinks(logs.CreateLogger<RefusedLinks>(), TimeProvider.System);
@@ -37,8 +39,35 @@ internal static class NodeTls
         }
 
         var files = Load(() => TlsFiles.Load(settings));
-        services.AddSingleton(files);
+        Watch(services, files);
         return files;
+    }
+
+    private static void Watch(IServiceCollection services, TlsFiles files)
+    {
+        services.AddSingleton(files);
+        services.AddSingleton<CertificateCheck>(provider =>
+        {
+            var time = provider.GetRequiredService<TimeProvider>();
+            return () => FindProblem(files, time.GetUtcNow());
+        });
+    }
+
+    private static CertificateProblem? FindProblem(TlsFiles files, DateTimeOffset now)
+    {
+        if (files.FindRefusal(now) is { } refusal)
+        {
+            return new CertificateProblem(CertificateHarm.NoConnection, refusal);
+        }
+
+        if (files.AreBad)
+        {
+            return new CertificateProblem(
+                CertificateHarm.NoStart,
+                $"the files of the {files.Name} certificate cannot be used. The node's log says why. Correct them");
+        }
+
+        return files.FindWarning(now) is { } warning ? new CertificateProblem(CertificateHarm.None, warning) : null;
     }
 
     private static TlsFiles Load(Func<TlsFiles> load)

@@ -3,7 +3,8 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 /// <summary>Whether a node may be stopped now.</summary>
 internal readonly struct StopCheckResponse(StopReply check)
 {
-    /// <summary>True if every vnode and the system group keep a majority without the node.</summary>
+    /// <summary>True if every vnode and the system group keep a majority without the node, and it could return.
+    /// </summary>
     public bool MayStop => check.MayStop;
 
     /// <summary>The result, for people.</summary>

@@ -54,6 +54,9 @@ public sealed record NodeReport
     /// <summary>The version of the node's time-zone data; empty if it is not reported.</summary>
     public string TimeZoneVersion { get; init; } = "";
 
+    /// <summary>Null if the node's certificates need no attention, or if it has none.</summary>
+    public CertificateProblem? Certificate { get; init; }
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -83,6 +86,12 @@ public sealed record NodeReport
             ReportLists.Write(writer, CutFrom, node => writer.VarInt(node.Value));
             writer.Bool(IsDiskSlow);
             writer.Bytes(System.Text.Encoding.UTF8.GetBytes(TimeZoneVersion));
+        }
+
+        if (Level >= FeatureLevel.CertificateReports)
+        {
+            writer.U8((byte)(Certificate?.Harm ?? CertificateHarm.None));
+            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Certificate?.Text ?? ""));
         }
 
         return writer.Written.ToArray();
@@ -126,6 +135,13 @@ public sealed record NodeReport
                 IsDiskSlow = reader.Bool(),
                 TimeZoneVersion = reader.AtEnd ? "" : System.Text.Encoding.UTF8.GetString(reader.Bytes()),
             };
+        }
+
+        if (report.Level >= FeatureLevel.CertificateReports)
+        {
+            var harm = (CertificateHarm)reader.U8();
+            var text = System.Text.Encoding.UTF8.GetString(reader.Bytes());
+            report = report with { Certificate = text.Length == 0 ? null : new CertificateProblem(harm, text) };
         }
 
         return reader.Failed ? null : report;

@@ -173,6 +173,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// ends, and a new replica replaces it.</summary>
     public static readonly FeatureLevel Repairs = new(5);
 
+    /// <summary>A node reports problems of its certificates. Below this level it only logs them.</summary>
+    public static readonly FeatureLevel CertificateReports = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

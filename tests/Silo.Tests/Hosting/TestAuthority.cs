@@ -65,6 +65,16 @@ internal sealed class TestAuthority : IDisposable
         return settings;
     }
 
+    /// <summary>Returns a second certificate of this root as PEM, with the same name and key.</summary>
+    public string Renew()
+    {
+        using var key = _authority.GetECDsaPrivateKey()!;
+        var request = new CertificateRequest(_authority.SubjectName, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        using var renewed = request.CreateSelfSigned(Begin, End);
+        return renewed.ExportCertificatePem();
+    }
+
     public void Dispose()
     {
         _authority.Dispose();

@@ -2158,7 +2158,7 @@ class StateCounts(TypedDict):
 class StopCheck(TypedDict):
     """Whether a node may be stopped now."""
     may_stop: 'bool'
-    """True if every vnode and the system group keep a majority without the node."""
+    """True if every vnode and the system group keep a majority without the node, and it could return."""
     reason: 'str'
     """The result, for people."""
     endangered_vnodes: 'list[int]'

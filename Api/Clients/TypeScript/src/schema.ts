@@ -4855,7 +4855,7 @@ export interface components {
         };
         /** @description Whether a node may be stopped now. */
         StopCheck: {
-            /** @description True if every vnode and the system group keep a majority without the node. */
+            /** @description True if every vnode and the system group keep a majority without the node, and it could return. */
             may_stop: boolean;
             /**
              * @description The result, for people.

@@ -50,6 +50,7 @@ public sealed record ClusterHealth
         var leaders = copies.Groups.Select(LeaderOf).OfType<ReplicaReport>();
         return health.With(problems
             .Concat(DelayProblems.Find(nodes, reports))
+            .Concat(CertificateProblems.Find(nodes, reports))
             .Concat(FindZoneProblem(plan, leaders))
             .Concat(TimeZoneProblems.Find(nodes, reports)));
 

@@ -2,7 +2,8 @@ using System.Linq;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>Whether a node may be stopped now: every group keeps a majority of up-to-date voters without it.</summary>
+/// <summary>Whether a node may be stopped now: every group keeps a majority of up-to-date voters without it, and
+/// it could return.</summary>
 /// <remarks>A missing report proves nothing, so it counts against the stop. The result holds until another node stops
 /// or fails.</remarks>
 public sealed record StopCheck
@@ -20,7 +21,7 @@ public sealed record StopCheck
     /// <summary>The result in a sentence, without a full stop.</summary>
     public string Reason { get; private init; } = "";
 
-    public bool MayStop => Endangered.Count == 0;
+    public bool MayStop { get; private init; }
 
     /// <summary>Checks one node, which need not run.</summary>
     /// <param name="node">The node that is to stop.</param>
@@ -32,7 +33,8 @@ public sealed record StopCheck
         var copies = new Copies(plan, reports);
         var held = reports.Of(node)?.Replicas.Select(static replica => replica.Group).ToHashSet();
         var endangered = copies.Groups.Where(IsEndangered).ToList();
-        var isUnavoidable = endangered.Count > 0 && endangered.TrueForAll(IsAtItsBest);
+        var obstacle = CertificateProblems.FindObstacle(node, plan, reports);
+        var isUnavoidable = obstacle is null && endangered.Count > 0 && endangered.TrueForAll(IsAtItsBest);
         var missed = plan.Nodes.Where(other => other.Node != node
             && (leaving.Contains(other.Node) || (other.IsIn && reports.Of(other.Node) is null)));
         var full = plan.Nodes.Where(other => IsFuller(other.Node));
@@ -40,10 +42,12 @@ public sealed record StopCheck
         var cause = CauseOf(isUnavoidable, [.. missed], [.. full], isCut);
         return new StopCheck
         {
+            MayStop = endangered.Count == 0 && obstacle is null,
             Endangered = endangered,
             IsOutageUnavoidable = isUnavoidable,
             LeaderCount = reports.Leaders.Count(leader => leader.Node == node),
-            Reason = endangered.Count == 0 ? "every vnode and the system group keep their majority"
+            Reason = obstacle is not null ? $"the cluster would lose a node that cannot return: {obstacle}"
+                : endangered.Count == 0 ? "every vnode and the system group keep their majority"
                 : $"{NameOf(endangered)} would have no majority: {cause}",
         };
 
