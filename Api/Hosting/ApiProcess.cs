@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.Configuration.Json;
 using Microsoft.Extensions.Configuration.Memory;
+using TimeMachine.Api.Connections;
 using TimeMachine.Api.Logging;
 using TimeMachine.Api.Tls;
 
@@ -137,6 +138,7 @@ internal static class ApiProcess
         builder.Services.AddTimeMachineApi(api);
         builder.UseOrleansClient(cluster.Apply);
         SteadyClock.AddTo(builder.Services);
+        DescriptorReserve.AddTo(builder.Services);
         var app = builder.Build();
         app.MapTimeMachine();
         app.Services.GetRequiredService<MetricsEndpoint>().Map(app);

@@ -63,6 +63,7 @@ internal static class SiloHost
         builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
             provider => provider.GetRequiredService<NodeClosing>());
         AddEndpointServices(builder.Services, settings);
+        DescriptorReserve.AddTo(builder.Services);
         var app = builder.Build();
         MapEndpoints(app, settings);
         return app;

@@ -51,6 +51,57 @@ public sealed class DescriptorTests
         idle.ForEach(socket => socket.Dispose());
     }
 
+    [Fact]
+    public async Task Connections_leave_some_descriptors_free_and_all_ports_work_after_them()
+    {
+        const int DescriptorsMax = 600;
+        using var place = new NodePlace();
+        using var probe = new NodeProbe(place.Url);
+        var dll = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
+        var args = place.Args("--Listen:ConnectionsMax=4000", "--Api:ConnectionsMax=4000");
+        using var node = new ChildProcess(
+            "bash",
+            ["-c", $"ulimit -n {DescriptorsMax} && exec dotnet \"$@\"", "bash", dll, .. args],
+            new Dictionary<string, string>());
+        await probe.WaitForAsync("/readyz", () => node.HasEnded);
+
+        // The ports' queues hold the connections that the node does not accept. REST keeps idle ones the longest.
+        var idle = new List<Socket>();
+        foreach (var port in Enumerable.Repeat(place.Ports[2], 450).Concat(place.Ports).Concat(place.Ports))
+        {
+            idle.Add(await ConnectAsync(port));
+        }
+
+        for (var poll = new Poll(); CountDescriptors(node) < DescriptorsMax - 20;)
+        {
+            await poll.PauseAsync("the node still accepts connections");
+        }
+
+        // The probe still has its connection.
+        await probe.WaitForAsync("/readyz", () => node.HasEnded);
+        Assert.InRange(CountDescriptors(node), 0, DescriptorsMax - 1);
+        idle.ForEach(socket => socket.Dispose());
+        using var later = new NodeProbe(place.Url);
+        await later.WaitForAsync("/readyz", () => node.HasEnded);
+        foreach (var port in place.Ports.Take(2))
+        {
+            using var socket = await ConnectAsync(port);
+            socket.Shutdown(SocketShutdown.Send);
+            await AssertClosedByNodeAsync(socket);
+        }
+    }
+
+    private static int CountDescriptors(ChildProcess node) =>
+        Directory.GetFileSystemEntries($"/proc/{node.Id}/fd").Length;
+
+    /// <summary>A connection that stays in the port's queue is never closed.</summary>
+    private static async Task AssertClosedByNodeAsync(Socket socket)
+    {
+        var error = await Record.ExceptionAsync(() => socket.ReceiveAsync(new byte[1])
+            .WaitAsync(TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken));
+        Assert.True(error is null or SocketException, $"{error}");
+    }
+
     /// <summary>Connects. A node that closes the connection at once has refused it.</summary>
     private static async Task<Socket> ConnectAsync(int port)
     {
