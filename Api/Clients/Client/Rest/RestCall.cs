@@ -43,7 +43,7 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
                 : Choose(start);
             var sentAt = Elapsed;
             var (response, error) = await (gatherer?.TryAsync(node, request, _key!, cancellationToken)
-                ?? connection.TryAsync(Nodes[node], request, _key, cancellationToken)).ConfigureAwait(false);
+                ?? TryAloneAsync(node, cancellationToken)).ConfigureAwait(false);
             NoteHealth(node, error, Elapsed - sentAt);
             error ??= request.FindError?.Invoke(response!, _safeUntil is not null);
             if (error is null)
@@ -68,6 +68,33 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
             }
         }
     }
+
+    private Task<(RestResponse? Response, RequestError? Error)> TryAloneAsync(int node, CancellationToken token) =>
+        _failureCount == 0 ? connection.TryAsync(Nodes[node], request, _key, token) : RepeatAsync(node, token);
+
+    private async Task<(RestResponse? Response, RequestError? Error)> RepeatAsync(int node, CancellationToken token)
+    {
+        var slots = connection.Repeats[node];
+        if (!await slots.TryTakeAsync(token).ConfigureAwait(false))
+        {
+            return (null, NoSlot(node));
+        }
+
+        try
+        {
+            // The cluster may have forgotten the key during the wait.
+            return Elapsed > _safeUntil
+                ? (null, NoSlot(node))
+                : await connection.TryAsync(Nodes[node], request, _key, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            slots.Release();
+        }
+    }
+
+    private RequestError NoSlot(int node) =>
+        new() { Message = $"{Nodes[node]} did not respond in time to {RepeatSlots.Count} other repeated requests." };
 
     private int Choose(TimeSpan at) => Nodes.Choose(node => MayTry(node, at));
 

@@ -25,6 +25,7 @@ internal sealed class RestConnection : IDisposable
     {
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
         Nodes = new NodeAddresses(options.Urls, Time);
+        Repeats = [.. options.Urls.Select(_ => new RepeatSlots(_tryTimeout, Time))];
         _tokens = options is { BearerToken: null, TokenProvider: { } provider } ? new TokenCache(provider, Time) : null;
         Gatherer = (options.Gather ?? options.Handler is null) ? new Gatherer(this, options.GatherClock) : null;
         _http = HttpOf(options.Handler ?? DefaultHandler(options, isTraced: true), options);
@@ -32,6 +33,9 @@ internal sealed class RestConnection : IDisposable
     }
 
     public NodeAddresses Nodes { get; }
+
+    /// <summary>The slots of each node.</summary>
+    public IReadOnlyList<RepeatSlots> Repeats { get; }
 
     /// <summary>Null if gathering is turned off.</summary>
     public Gatherer? Gatherer { get; }

@@ -2,8 +2,9 @@ import { TimeMachineError } from './errors.js';
 import { Gatherer } from './gatherer.js';
 import { responseMarks } from './marks.js';
 import { defaultHeadersOf, fetchOf, urlsOf } from './network.js';
+import { RepeatSlots, repeatsMax } from './repeat-slots.js';
 import type { TokenCache, TokenProvider } from './tokens.js';
-import { parse, tryOnce } from './tries.js';
+import { parse, tryOnce, type Outcome, type Try } from './tries.js';
 import { Warnings, warnsOfChange } from './warnings.js';
 
 /** The settings of a client. */
@@ -61,10 +62,12 @@ export class Retries {
   readonly #fetch?: typeof fetch;
   readonly #gatherer?: Gatherer;
   readonly #warnings: Warnings;
+  readonly #slots: RepeatSlots[];
   #node: number;
 
   constructor(private readonly options: Options, private readonly tokens?: TokenCache) {
     this.#urls = urlsOf(options);
+    this.#slots = this.#urls.map(() => new RepeatSlots());
     this.#fetch = fetchOf(options);
     this.#warnings = new Warnings(options.onWarning);
     this.#node = Math.floor(Math.random() * this.#urls.length);
@@ -125,7 +128,7 @@ export class Retries {
       const sentAt = performance.now();
       const alone = { ...shared, url: this.#urls[node] + pathname + search };
       const gatherer = rules.mayGather && failureCount === 0 ? this.#gatherer : undefined;
-      const error = await (gatherer?.send(node, alone) ?? tryOnce(alone));
+      const error = await (failureCount > 0 ? this.#tryAgain(node, alone, safeUntil) : gatherer?.send(node, alone) ?? tryOnce(alone));
       if (error instanceof Response) {
         this.#node = node;
         return error;
@@ -151,6 +154,20 @@ export class Retries {
       await pause(notBefore[node] - performance.now(), request.signal);
       if (performance.now() > safeUntil) throw error;
     }
+  }
+
+  async #tryAgain(node: number, request: Try & { signal: AbortSignal }, safeUntil: number): Promise<Outcome> {
+    const slots = this.#slots[node];
+    if (await slots.tryTake(this.options.tryTimeoutMs ?? 10_000, request.signal)) {
+      try {
+        // The cluster may have forgotten the key during the wait.
+        if (performance.now() <= safeUntil) return await tryOnce(request);
+      } finally {
+        slots.release();
+      }
+    }
+    request.signal.throwIfAborted();
+    return new TimeMachineError(`${this.#urls[node]} did not respond in time to ${String(repeatsMax)} other repeated requests.`);
   }
 
   async #initOf(request: Request, template: string): Promise<RequestInit> {
