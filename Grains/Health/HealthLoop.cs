@@ -42,6 +42,8 @@ internal sealed class HealthLoop(
             static health => health.UnderReplicated.Count(static group => !group.IsSystem));
         Gauge("cluster_system_group_leaderless", "1 if this node finds no leader of the system group.",
             static health => health.Leaderless.Count(static group => group.IsSystem));
+        Gauge("cluster_replicas_differ", "1 if replicas differ, and no majority shows which is right.",
+            static health => health.Problems.Count(static problem => problem.Code == ContentProblems.Code));
         meter.CreateObservableGauge<long>(
             "backup_age_seconds",
             () => local.Plan is { BackedUpAtMs: > 0 and var atMs }

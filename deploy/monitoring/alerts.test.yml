@@ -207,3 +207,16 @@ tests:
           - exp_labels: { severity: warning, instance: old }
             exp_annotations:
               summary: "old may still store data that was removed 31d 0h 0m 0s ago"
+  - name: replicas that differ raise one alert for their cluster
+    interval: 1m
+    input_series:
+      - { series: 'timemachine_cluster_replicas_differ{job="good", instance="node1"}', values: '0x30' }
+      - { series: 'timemachine_cluster_replicas_differ{job="bad", instance="node1"}', values: '1x30' }
+      - { series: 'timemachine_cluster_replicas_differ{job="bad", instance="node2"}', values: '1x30' }
+    alert_rule_test:
+      - alertname: TimeMachineReplicasDiffer
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: bad }
+            exp_annotations:
+              summary: "Replicas differ, and no majority shows which is right: the health names them"

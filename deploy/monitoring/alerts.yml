@@ -144,6 +144,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} damaged vnodes that are not repaired yet"
+      - alert: TimeMachineReplicasDiffer
+        expr: max by (job) (timemachine_cluster_replicas_differ) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Replicas differ, and no majority shows which is right: the health names them"
       - alert: TimeMachineScrubOld
         expr: timemachine_scrub_age_seconds > 2 * timemachine_scrub_period_seconds
         for: 15m

@@ -57,6 +57,9 @@ public sealed record NodeReport
     /// <summary>Null if the node's certificates need no attention, or if it has none.</summary>
     public CertificateProblem? Certificate { get; init; }
 
+    /// <summary>The groups whose replica on the node differs from a voter, without a majority for either.</summary>
+    public IReadOnlyList<GroupId> Disputed { get; init; } = [];
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -92,6 +95,11 @@ public sealed record NodeReport
         {
             writer.U8((byte)(Certificate?.Harm ?? CertificateHarm.None));
             writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Certificate?.Text ?? ""));
+        }
+
+        if (Level >= FeatureLevel.Comparisons)
+        {
+            ReportLists.Write(writer, Disputed, group => writer.VarInt(group.Value));
         }
 
         return writer.Written.ToArray();
@@ -142,6 +150,12 @@ public sealed record NodeReport
             var harm = (CertificateHarm)reader.U8();
             var text = System.Text.Encoding.UTF8.GetString(reader.Bytes());
             report = report with { Certificate = text.Length == 0 ? null : new CertificateProblem(harm, text) };
+        }
+
+        if (report.Level >= FeatureLevel.Comparisons)
+        {
+            var disputed = ReportLists.Read(ref reader, static (ref ByteReader item) => new GroupId(item.VarInt()));
+            report = report with { Disputed = disputed };
         }
 
         return reader.Failed ? null : report;

@@ -272,7 +272,7 @@ public sealed partial class NodeLoop : IDisposable
     {
         foreach (var group in _output.Damaged)
         {
-            LoseRows(group);
+            LoseRows(group, Core.Find(group)?.Damage);
         }
 
         _output.Damaged.Clear();

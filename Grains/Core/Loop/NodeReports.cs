@@ -32,6 +32,7 @@ public static class NodeReports
             LatenessMs = core.Trigger.FindLate().DelayMs,
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,
+            Disputed = core.ListDisputed(),
         };
     }
 

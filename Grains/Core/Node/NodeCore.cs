@@ -25,6 +25,7 @@ public sealed partial class NodeCore
     private readonly Releases _releases;
     private readonly MemoryWaits _memoryWaits;
     private readonly BlockedLanes _blockedLanes;
+    private readonly Comparisons _comparisons;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
 
@@ -51,6 +52,7 @@ public sealed partial class NodeCore
         _quotas = new Quotas(_node, limitedWrites, Fitness.Contacts);
         _memoryWaits = new MemoryWaits(_node);
         _blockedLanes = new BlockedLanes(_node);
+        _comparisons = new Comparisons(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
@@ -71,6 +73,7 @@ public sealed partial class NodeCore
             _memoryWaits,
             new BulkOperations(_node),
             _quotas,
+            _comparisons,
             Fitness,
             _handovers);
     }
@@ -188,6 +191,9 @@ public sealed partial class NodeCore
 
     /// <inheritdoc cref="SystemLeader.SilentMs"/>
     public long SilentMs(NodeId node, MonoMs now) => _systemLeader.SilentMs(node, now);
+
+    /// <inheritdoc cref="Comparisons.ListDisputed"/>
+    public List<GroupId> ListDisputed() => _comparisons.ListDisputed();
 
     /// <inheritdoc cref="Quotas.UnfinishedOf"/>
     public long UnfinishedOf(byte[] name) => _quotas.UnfinishedOf(name);

@@ -37,6 +37,12 @@ public enum NodeMessageKind : byte
 
     /// <summary>A node lists the nodes whose messages reach it; see ContactList.</summary>
     Contacts = 11,
+
+    /// <summary>A replica asks a voter of its group for its content hashes. It has no body.</summary>
+    HashRequest = 12,
+
+    /// <summary>The voter's hashes; see ContentMarks.</summary>
+    HashResponse = 13,
 }
 
 /// <summary>A message between nodes outside Raft. It may be lost or duplicated. For permits, <paramref name="Group"/>
@@ -57,6 +63,7 @@ public readonly record struct NodeMessage(
         NodeMessageKind.UsageCheck => FeatureLevel.UsageChecks,
         NodeMessageKind.PullDemand or NodeMessageKind.PullSupply => FeatureLevel.Pull,
         NodeMessageKind.Contacts => FeatureLevel.Contacts,
+        NodeMessageKind.HashRequest or NodeMessageKind.HashResponse => FeatureLevel.Comparisons,
         _ => throw new InvariantViolationException($"a message of kind {kind} has no level"),
     };
 
@@ -102,7 +109,7 @@ public readonly record struct NodeMessage(
         }
 
         message = new NodeMessage(kind, from, group, replica, bytes.Slice(start, length)) { Level = level };
-        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.Contacts;
+        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.HashResponse;
         return isKnown ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 }

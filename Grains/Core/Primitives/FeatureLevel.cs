@@ -176,6 +176,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A node reports problems of its certificates. Below this level it only logs them.</summary>
     public static readonly FeatureLevel CertificateReports = new(5);
 
+    /// <summary>Replicas compare their content hashes. Below this level they do not.</summary>
+    public static readonly FeatureLevel Comparisons = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

@@ -170,7 +170,7 @@ public sealed partial class LevelGateTests
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
         NodeRecord: Node Name Incarnation IsRetired AdmittedAt
         NodeMessageKind: PermitRequest PermitResponse ForwardOutcomes FenceRequest FenceResponse DatabaseUsage
-          OpenAttempts=1 UsageCheck=2 PullDemand=3 PullSupply=3 Contacts=4
+          OpenAttempts=1 UsageCheck=2 PullDemand=3 PullSupply=3 Contacts=4 HashRequest=5 HashResponse=5
         NodeMessage: Kind From Group Replica Body Level
         PermitRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands

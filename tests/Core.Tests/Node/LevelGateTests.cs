@@ -81,6 +81,8 @@ public sealed partial class LevelGateTests
         ["NodeMessageKind.PullDemand"] = NodeMessage.LevelOf(NodeMessageKind.PullDemand),
         ["NodeMessageKind.PullSupply"] = NodeMessage.LevelOf(NodeMessageKind.PullSupply),
         ["NodeMessageKind.Contacts"] = NodeMessage.LevelOf(NodeMessageKind.Contacts),
+        ["NodeMessageKind.HashRequest"] = NodeMessage.LevelOf(NodeMessageKind.HashRequest),
+        ["NodeMessageKind.HashResponse"] = NodeMessage.LevelOf(NodeMessageKind.HashResponse),
         ["ClaimJob.AwaitsReceipt"] = new ClaimJob { LeaseMs = 1, AwaitsReceipt = true }.LevelNeeded,
         ["JobCommandKind.ExtendNotedClaim"] = new ExtendClaim { Note = new("w") }.LevelNeeded,
         ["ExtendClaim.Note"] = new ExtendClaim { Note = new("w") }.LevelNeeded,

@@ -237,8 +237,12 @@ internal sealed class MachineCluster : IDisposable
         RunUntil(() => LeaderOf(group) is { } leader
             && leader.Core.Engine.Find(group)!.TryGetProgress(replica, out var match, out _)
             && match == leader.Core.Engine.Find(group)!.Log.LastIndex);
-        Change(group, new ConfigurationChange(ConfigurationChangeKind.Promote, replica, new NodeId(node)));
+        Promote(node, group, replica);
     }
+
+    /// <summary>Makes a learner a voter.</summary>
+    public void Promote(int node, GroupId group, ReplicaId replica) =>
+        Change(group, new ConfigurationChange(ConfigurationChangeKind.Promote, replica, new NodeId(node)));
 
     /// <summary>Makes a replica of a node a learner of a group.</summary>
     public ReplicaId AddLearner(int node, GroupId group)

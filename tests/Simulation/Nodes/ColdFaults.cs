@@ -4,12 +4,15 @@ using TimeMachine.Simulation.Runner;
 
 namespace TimeMachine.Simulation.Nodes;
 
-/// <summary>Flips bits in the cold files of running nodes, where the group can afford to lose a replica.</summary>
+/// <summary>Flips bits in the cold files of running nodes and makes replicas diverge, where the group can afford to
+/// lose a replica.</summary>
 internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, ClusterDriver driver) : IEventTarget
 {
     private const long EveryUs = 1_000_000;
-    private const int FlipOneIn = 40;
+    private const int FlipOneIn = 25;
+    private static readonly Counter Erased = Counter.Reach("seconds of nodes after a complete erasure");
     private SplitMix64 _draws = new(run.World.Seed);
+    private int _harmCount;
 
     /// <inheritdoc/>
     public int Address => -20;
@@ -27,7 +30,8 @@ internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, Clust
     public void OnEvent(in SimEvent simEvent)
     {
         var working = nodes.Where(IsWorking).ToList();
-        working.ForEach(node => node.Cold.Age(node.Core!, EveryUs));
+        working.ForEach(node => node.Cold.Age(node.Core!, EveryUs, driver.IsCalm));
+        run.World.Count(Erased, working.Count(static node => node.Loop!.Passes.ErasureCount > 0));
         var isInTime = run.World.NowUs + ColdFiles.UnnoticedUsMax < run.Swarm.FaultsEndUs;
         if (isInTime && working.Count > 0 && _draws.Chance(1, FlipOneIn))
         {
@@ -45,7 +49,16 @@ internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, Clust
     {
         var replicas = node.Core!.Replicas;
         var replica = replicas[(int)_draws.Below(replicas.Count)];
-        if (!replica.IsDamaged && !node.MayHaveLost(replica.Group) && driver.CanLoseDisk(node.Host.Address))
+        if (replica.IsDamaged || node.MayHaveLost(replica.Group) || !driver.CanLoseDisk(node.Host.Address))
+        {
+            return;
+        }
+
+        if (node.Core.Engine.Level >= FeatureLevel.Comparisons && ++_harmCount % 2 == 0)
+        {
+            node.Cold.Diverge(replica.Group, replica.Id);
+        }
+        else
         {
             node.Cold.FlipIn(replica.Group, replica.Id, (int)_draws.Below(int.MaxValue));
         }

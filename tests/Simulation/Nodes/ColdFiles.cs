@@ -1,3 +1,4 @@
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
@@ -9,16 +10,20 @@ using TimeMachine.Simulation.Kernel;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>The files of a node that only its scrubs read, and the bits that flip there. Checks the rule
-/// <c>damage-unnoticed</c>: a node that runs for several periods finds each flipped bit.</summary>
+/// <c>damage-unnoticed</c>: a node that runs for several periods finds each flipped bit. Also makes replicas
+/// diverge, and checks the rule <c>divergence-unnoticed</c>.</summary>
 internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : IScrubDisk
 {
     public const long UnnoticedUsMax = 120_000_000;
+
+    private const long DivergedUsMax = 60_000_000;
 
     /// <summary>The size of a store that is only in memory. A step reads one page.</summary>
     private const int PageCount = 6;
 
     private const int PageBytes = 4_096;
     private static readonly Counter Flipped = Counter.Reach("bits flipped in cold files");
+    private static readonly Counter Diverged = Counter.Reach("replicas diverged");
     private static readonly Counter Wiped = Counter.Reach("slots of the log wiped");
     private readonly Dictionary<GroupId, Flip> _flips = [];
     private readonly HashSet<GroupId> _touched = [];
@@ -46,6 +51,32 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
         }
     }
 
+    /// <summary>Gives a replica other content hashes than its peers have. Its rows stay right, because the other
+    /// checkers rely on them: see <see cref="Falsify"/>.</summary>
+    public void Diverge(GroupId group, ReplicaId replica)
+    {
+        _flips[group] = new Flip(replica, Page: null, static () => true);
+        _touched.Add(group);
+        world.Count(Diverged);
+        world.Trace($"the replica of group {group} on node {host.Address} diverges");
+    }
+
+    /// <summary>Changes the hashes that a diverged replica sends or receives, so that both sides see a difference.
+    /// </summary>
+    public ReadOnlyMemory<byte> Falsify(ReadOnlyMemory<byte> bytes)
+    {
+        if (_flips.Count == 0 || NodeMessage.TryDecode(bytes, out var message) != ErrorCode.None
+            || message.Kind != NodeMessageKind.HashResponse
+            || _flips.GetValueOrDefault(message.Group) is not { Page: null })
+        {
+            return bytes;
+        }
+
+        var right = ContentMarks.Decode(message.Body.Span)!;
+        var wrong = right.Marks.Select(mark => mark with { Hash = mark.Hash ^ (UInt128.One << host.Address) });
+        return (message with { Body = (right with { Marks = [.. wrong] }).Encode() }).Encode(new ByteWriter());
+    }
+
     /// <summary>Called when a replica's files were deleted, set aside or replaced.</summary>
     public void OnRemoved(GroupId group, ReplicaId replica)
     {
@@ -62,16 +93,22 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
         _progress = null;
     }
 
-    /// <summary>Counts time in which the node has run with working disks.</summary>
-    public void Age(NodeCore core, long us)
+    /// <summary>Counts time in which the node has run with working disks. A comparison also needs a majority without
+    /// this node, which is certain only if <paramref name="isCalm"/>.</summary>
+    public void Age(NodeCore core, long us, bool isCalm)
     {
         foreach (var (group, flip) in _flips.ToList())
         {
             var isInUse = core.Find(group) is { IsDamaged: false } replica && replica.Id == flip.Replica;
-            flip.UnnoticedUs += isInUse ? us : 0;
+            var mayFind = flip.Page is not null || (isCalm && core.Engine.Find(group)?.Configuration.VoterCount >= 3);
+            flip.UnnoticedUs += isInUse && mayFind ? us : 0;
             if (!flip.IsThere())
             {
                 _flips.Remove(group);
+            }
+            else if (flip is { Page: null, UnnoticedUs: > DivergedUsMax })
+            {
+                world.Violate("divergence-unnoticed", $"node {host.Address} still uses wrong rows of group {group}");
             }
             else if (flip.UnnoticedUs > UnnoticedUsMax)
             {
@@ -84,7 +121,11 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
     public IStoreFiles FilesOf(GroupId group, ReplicaId replica, IStoreFiles? real) =>
         new StoreFiles(host.DiskErrors, real, () => PageOfFlip(group, replica));
 
-    public byte[]? ReadProgress() => _progress;
+    public byte[]? ReadProgress()
+    {
+        host.DiskErrors.Meet(DiskUses.Identity);
+        return _progress;
+    }
 
     public void WriteProgress(byte[] progress)
     {
@@ -108,7 +149,8 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
     private int? PageOfFlip(GroupId group, ReplicaId replica) =>
         _flips.TryGetValue(group, out var flip) && flip.Replica == replica ? flip.Page : null;
 
-    private sealed record Flip(ReplicaId Replica, int Page, Func<bool> IsThere)
+    /// <summary>Without a page, the bit has flipped in memory, so all checksums are right.</summary>
+    private sealed record Flip(ReplicaId Replica, int? Page, Func<bool> IsThere)
     {
         public long UnnoticedUs { get; set; }
     }

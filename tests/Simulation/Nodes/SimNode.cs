@@ -133,7 +133,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
                 _run.World.CommonClock.NoteReading(message.SentUs);
             }
 
-            var error = isBatch ? _loop.TakeBatch(message.Bytes) : _loop.TakeMessage(message.Bytes);
+            var error = isBatch ? _loop.TakeBatch(message.Bytes) : _loop.TakeMessage(Cold.Falsify(message.Bytes));
             if (error == ErrorCode.None)
             {
                 CheckKind(message);
@@ -223,7 +223,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
 
     /// <inheritdoc/>
     public void SendMessage(in NodeEnvelope message) =>
-        _run.Network.Send(Host, message.To.Value, MessageLane, message.Bytes);
+        _run.Network.Send(Host, message.To.Value, MessageLane, Cold.Falsify(message.Bytes).ToArray());
 
     /// <summary>Ends the process at an armed point, whatever it was about to do.</summary>
     internal void CrashIf(CrashPoint point)

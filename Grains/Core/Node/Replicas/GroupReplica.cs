@@ -46,6 +46,9 @@ public sealed class GroupReplica(
     /// <summary>Whether the replica was found damaged. It is then no longer read, applied to or checkpointed.</summary>
     public bool IsDamaged { get; set; }
 
+    /// <summary>Describes damage that the store does not know of, for the log; otherwise null.</summary>
+    internal string? Damage { get; set; }
+
     internal RowWait ApplyRows { get; } = new(FetchPriority.Due);
 
     internal RowWait CheckpointRows { get; } = new(FetchPriority.Due);
