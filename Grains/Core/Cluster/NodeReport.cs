@@ -60,6 +60,9 @@ public sealed record NodeReport
     /// <summary>The groups whose replica on the node differs from a voter, without a majority for either.</summary>
     public IReadOnlyList<GroupId> Disputed { get; init; } = [];
 
+    /// <summary>The groups whose replica on the node has no usable rows.</summary>
+    public IReadOnlyList<GroupId> Damaged { get; init; } = [];
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -102,6 +105,11 @@ public sealed record NodeReport
             ReportLists.Write(writer, Disputed, group => writer.VarInt(group.Value));
         }
 
+        if (Level >= FeatureLevel.Repairs)
+        {
+            ReportLists.Write(writer, Damaged, group => writer.VarInt(group.Value));
+        }
+
         return writer.Written.ToArray();
     }
 
@@ -121,7 +129,7 @@ public sealed record NodeReport
             ClockSkewMs = reader.VarI64(),
             Replicas = ReportLists.Read(ref reader, ReplicaReport.Read),
             Dead = ReportLists.Read(ref reader, static (ref ByteReader item) => new ReplicaId(item.U64())),
-            Kept = ReportLists.Read(ref reader, static (ref ByteReader item) => new GroupId(item.VarInt())),
+            Kept = ReadGroups(ref reader),
         };
 
         // The report of version 0.1.0 ends here.
@@ -154,10 +162,17 @@ public sealed record NodeReport
 
         if (report.Level >= FeatureLevel.Comparisons)
         {
-            var disputed = ReportLists.Read(ref reader, static (ref ByteReader item) => new GroupId(item.VarInt()));
-            report = report with { Disputed = disputed };
+            report = report with { Disputed = ReadGroups(ref reader) };
+        }
+
+        if (report.Level >= FeatureLevel.Repairs)
+        {
+            report = report with { Damaged = ReadGroups(ref reader) };
         }
 
         return reader.Failed ? null : report;
     }
+
+    private static List<GroupId> ReadGroups(ref ByteReader reader) =>
+        ReportLists.Read(ref reader, static (ref ByteReader item) => new GroupId(item.VarInt()));
 }

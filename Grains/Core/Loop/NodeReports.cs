@@ -33,6 +33,7 @@ public static class NodeReports
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,
             Disputed = core.ListDisputed(),
+            Damaged = [.. loop.Stopped.Keys, .. engine.Groups.Where(raft => raft.LacksRows).Select(raft => raft.Group)],
         };
     }
 

@@ -105,7 +105,8 @@ internal sealed class LoopCluster
     public MajorityRecovery Decide() => new(_plan.Target, Generations, Running.Values.Select(
         static node => NodeSurvivors.Decode(NodeRecovery.Describe(node.Loop).Encode())!));
 
-    public ClusterHealth Health() => ClusterHealth.Of(_plan, Reports());
+    public ClusterHealth Health() => ClusterHealth.Of(
+        _plan, new ClusterReports(Reports().All.Select(static report => NodeReport.Decode(report.Encode())!)));
 
     public bool MayStop(int node) => StopCheck.Of(new NodeId(node), _plan, Reports(), new HashSet<NodeId>()).MayStop;
 

@@ -107,6 +107,7 @@ public sealed class RepairTests
         _cluster.Run(500);
 
         Assert.Equal([VNode], _cluster.Health().UnderReplicated);
+        Assert.StartsWith($"These replicas are damaged: vnode 0 on n{_second}.", DamageIn(_cluster));
         Assert.Equal((false, true), (_cluster.MayStop(_third), _cluster.MayStop(_second)));
         _cluster.Kill(_third);
         Assert.True(_cluster.Create("new").IsOk);
@@ -150,6 +151,17 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void The_health_names_a_damaged_vnode_that_has_a_single_copy()
+    {
+        var cluster = new LoopCluster(nodeCount: 1);
+
+        cluster[1].LoseRows(VNode);
+
+        Assert.Equal(HealthStatus.Red, cluster.Health().Status);
+        Assert.StartsWith("These replicas are damaged: vnode 0 on n1.", DamageIn(cluster));
+    }
+
+    [Fact]
     public void Below_level_5_a_new_replica_replaces_the_damaged_one()
     {
         var cluster = AnOldCluster(new FeatureLevel(4));
@@ -185,6 +197,9 @@ public sealed class RepairTests
         var create = cluster.Request(JobRequestKind.Create, id) with { DelayMs = 3_600_000, Content = content };
         Assert.Equal(ErrorCode.None, cluster.Call(VNode, create).Code);
     }
+
+    private static string DamageIn(LoopCluster cluster) =>
+        cluster.Health().Problems.Single(static problem => problem.Code == "replicas_damaged").Message;
 
     private RaftCore Raft(int node, GroupId? group = null) => _cluster[node].Core.Engine.Find(group ?? VNode)!;
 

@@ -49,6 +49,7 @@ public sealed record ClusterHealth
         var problems = health.FindProblems(plan, [.. full.Select(static node => node.Name)]);
         var leaders = copies.Groups.Select(LeaderOf).OfType<ReplicaReport>();
         return health.With(problems
+            .Concat(DamageProblems.Find(nodes, reports))
             .Concat(ContentProblems.Find(nodes, reports))
             .Concat(DelayProblems.Find(nodes, reports))
             .Concat(CertificateProblems.Find(nodes, reports))
