@@ -123,6 +123,9 @@ public static partial class ErrorCodes
     /// <summary>The same route was tested too often just now.</summary>
     public const string TooManyTests = "E053";
 
+    /// <summary>The database has routes, schedules or unfinished jobs.</summary>
+    public const string DatabaseInUse = "E054";
+
     /// <summary>No such key of the REST interface.</summary>
     public const string ApiKeyNotFound = "E060";
 

@@ -69,6 +69,8 @@ public static class ErrorMessages
             (507, "The jobs of the database take as many bytes as its job_bytes_max allows. Raise it" + InItsRecord),
         [ErrorCodes.TooManyTests] =
             (429, "The route was tested less than a second ago, or too many tests are being sent. Nothing was sent."),
+        [ErrorCodes.DatabaseInUse] =
+            (409, "The database has routes, schedules or unfinished jobs. Delete them first."),
         [ErrorCodes.ApiKeyNotFound] = (404, "There is no such key."),
         [ErrorCodes.ApiKeyExists] =
             (409, "There is a key of this name. Choose another name, or delete that key first."),

@@ -33,6 +33,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(CountResponse))]
 [JsonSerializable(typeof(CreatedKeyResponse))]
 [JsonSerializable(typeof(DatabaseChangeResponse))]
+[JsonSerializable(typeof(DatabaseDeletionResponse))]
 [JsonSerializable(typeof(DatabasePageResponse))]
 [JsonSerializable(typeof(DatabaseResponse))]
 [JsonSerializable(typeof(DatabaseSpecRequest))]

@@ -26,6 +26,12 @@ public interface IClusterGrain : IGrainWithIntegerKey
     [Alias("remove")]
     public Task<ClusterReply> RemoveAsync(string node);
 
+    /// <summary>Forgets a node that was removed and has stopped. Its name is free again, and its disk can no longer
+    /// start in this cluster.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("forget")]
+    public Task<ClusterReply> ForgetAsync(string node);
+
     /// <summary>Finds the vnodes without a leader or with too few replicas, and other problems.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("check-health")]

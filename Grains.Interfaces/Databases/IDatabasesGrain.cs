@@ -21,4 +21,10 @@ public interface IDatabasesGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:10")]
     [Alias("put")]
     public Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null);
+
+    /// <summary>Deletes the limits of a database, so that it is no longer listed. Refused while it has routes,
+    /// schedules or unfinished jobs. Finished jobs stay until their retention ends.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("delete")]
+    public Task<DatabaseReply> DeleteAsync(string name, RequestOptions? options = null);
 }

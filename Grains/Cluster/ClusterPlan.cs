@@ -29,7 +29,7 @@ public sealed record ClusterPlan
     [Id(4)]
     public bool IsFormed { get; init; }
 
-    /// <summary>All nodes that were ever in the plan, ordered by id.</summary>
+    /// <summary>All nodes that have been in the plan and are not forgotten, ordered by id.</summary>
     [Id(5)]
     public List<PlannedNode> Nodes { get; init; } = [];
 
@@ -62,6 +62,21 @@ public sealed record ClusterPlan
     [Id(31)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long BackedUpAtMs { get; init; }
+
+    /// <summary>The ids of forgotten nodes, ascending. Old disks may still have them, so none is used again.</summary>
+    [Id(32)]
+    [JsonIgnore]
+    public int[] ForgottenIds { get => field ?? []; init; }
+
+    /// <summary>The stored form of <see cref="ForgottenIds"/>, which is left out while it is empty.</summary>
+    [JsonInclude]
+    [JsonPropertyName(nameof(ForgottenIds))]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal int[]? StoredForgottenIds
+    {
+        get => ForgottenIds.Length > 0 ? ForgottenIds : null;
+        init => ForgottenIds = value ?? [];
+    }
 
     /// <summary>Finds a node by its name; null if the plan has none.</summary>
     public PlannedNode? Find(string name) =>

@@ -35,6 +35,10 @@ internal interface IPlanGrain : IGrainWithIntegerKey
     [Alias("remove")]
     public Task<ErrorReply?> RemoveAsync(string node);
 
+    /// <summary>See <see cref="PlanChange.Forget"/>.</summary>
+    [Alias("forget")]
+    public Task<ErrorReply?> ForgetAsync(int id, int checkedRevision);
+
     /// <summary>See <see cref="PlanChange.Configure"/>.</summary>
     [Alias("configure")]
     public Task<ErrorReply?> ConfigureAsync(int vnodeCount, int replicaTarget);

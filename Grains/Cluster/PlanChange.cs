@@ -99,6 +99,15 @@ public static class PlanChange
         return error is null ? next : plan;
     }
 
+    /// <summary>Drops a removed node and its name. Refused if the plan has changed since the caller has checked that
+    /// the node is in no group: it may have joined again.</summary>
+    public static ClusterPlan Forget(ClusterPlan plan, int id, int checkedRevision, out ErrorReply? error)
+    {
+        var isRefused = plan.Revision != checkedRevision && !plan.ForgottenIds.Contains(id);
+        error = isRefused ? new ErrorReply(ErrorCodes.PlanConflict, "The plan has just changed. Try again.") : null;
+        return isRefused ? plan : plan.Apply(content => content.Forget([id]));
+    }
+
     public static ClusterPlan Configure(ClusterPlan plan, int vnodeCount, int replicaTarget, out ErrorReply? error)
     {
         error = null;

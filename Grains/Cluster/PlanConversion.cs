@@ -16,6 +16,7 @@ internal static class PlanConversion
         Level = plan.Level,
         Generations = plan.Generations,
         BackedUpAtMs = plan.BackedUpAtMs,
+        ForgottenIds = plan.ForgottenIds,
         Nodes = plan.Nodes.ConvertAll(static node => new PlanNode(node.Id, node.Name, node.IsIn, node.Zone)
         {
             Disk = node.Disk,
@@ -35,6 +36,7 @@ internal static class PlanConversion
         Level = plan.Level,
         Generations = plan.Generations,
         BackedUpAtMs = plan.BackedUpAtMs,
+        ForgottenIds = plan.ForgottenIds,
         Nodes = [.. plan.Nodes.Select(ToStored)],
     };
 

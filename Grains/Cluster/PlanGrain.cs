@@ -50,6 +50,9 @@ internal sealed class PlanGrain(
     public Task<ErrorReply?> RemoveAsync(string node) =>
         ChangeAsync((ClusterPlan plan, out ErrorReply? error) => PlanChange.Remove(plan, node, out error));
 
+    public Task<ErrorReply?> ForgetAsync(int id, int checkedRevision) => ChangeAsync(
+        (ClusterPlan plan, out ErrorReply? error) => PlanChange.Forget(plan, id, checkedRevision, out error));
+
     public Task<ErrorReply?> ConfigureAsync(int vnodeCount, int replicaTarget) => ChangeAsync(
         (ClusterPlan plan, out ErrorReply? error) =>
             PlanChange.Configure(plan, vnodeCount, replicaTarget, out error));

@@ -1,16 +1,20 @@
 using Orleans.Concurrency;
+using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Forms;
 using TimeMachine.Grains.Health;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Routing;
 using ClusterReports = TimeMachine.Core.Cluster.ClusterReports;
+using Departures = TimeMachine.Core.Cluster.Departures;
 
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Describes the cluster from the nodes' reports, and forwards changes to the plan.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSurvey health) : Grain, IClusterGrain
+internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSurvey health, ISystemGroup systemGroup)
+    : Grain, IClusterGrain
 {
     public async Task<ClusterView> DescribeAsync()
     {
@@ -46,6 +50,8 @@ internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSur
 
     public async Task<ClusterReply> RemoveAsync(string node) => new() { Error = await PlanGrain().RemoveAsync(node) };
 
+    public async Task<ClusterReply> ForgetAsync(string node) => new() { Error = await TryForgetAsync(node) };
+
     public async Task<HealthReply> CheckHealthAsync() => local.Plan is null
         ? new HealthReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) }
         : HealthForms.ReplyOf(await health.CheckAsync());
@@ -62,6 +68,41 @@ internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSur
             : new ErrorReply(
                 ErrorCodes.PlanConflict, $"Recording a backup needs feature level {FeatureLevel.BackupTimes}."),
     };
+
+    /// <summary>The system group forgets first. If the plan then stays as it is, the node is like one that has never
+    /// joined, and the request can be repeated.</summary>
+    private async Task<ErrorReply?> TryForgetAsync(string node)
+    {
+        if (local.Level < FeatureLevel.Removals)
+        {
+            return Conflict($"Forgetting a node needs feature level {FeatureLevel.Removals}.");
+        }
+
+        var plan = await PlanGrain().ReadAsync();
+        if (plan?.Find(node) is not { } planned)
+        {
+            return new ErrorReply(ErrorCodes.NodeNotFound, $"The plan has no node of the name '{node}'.");
+        }
+
+        if (planned.IsIn || AddressOf(node) is not null)
+        {
+            return Conflict($"'{node}' is in the cluster or is running. Remove it and stop it first.");
+        }
+
+        var id = new NodeId(planned.Id);
+        var groups = Departures.GroupsHolding(id, plan.VNodeCount, await survey.ReportsAsync(plan));
+        if (groups.Count > 0)
+        {
+            return Conflict($"'{node}' may still be a member of {groups.Count} group(s). Try again later.");
+        }
+
+        var answer = await systemGroup.AskAsync(new ForgetNode { Node = id });
+        return answer.Code == ErrorCode.NodeActive
+            ? Conflict($"'{node}' is still leaving the cluster. Try again later.")
+            : Replies.ErrorOf(answer) ?? await PlanGrain().ForgetAsync(planned.Id, plan.Revision);
+    }
+
+    private static ErrorReply Conflict(string message) => new(ErrorCodes.PlanConflict, message);
 
     private NodeStops Stops() => new(survey);
 

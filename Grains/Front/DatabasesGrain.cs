@@ -96,6 +96,32 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, NodeServiceOption
         };
     }
 
+    public async Task<DatabaseReply> DeleteAsync(string name, RequestOptions? options = null)
+    {
+        var error = RequestRules.Check(options) ?? NameRules.Check("db", name)
+            ?? (systemGroup.Level < FeatureLevel.Removals
+                ? Replies.NeedsLevel("A database can be deleted", FeatureLevel.Removals)
+                : null);
+        if (error is not null)
+        {
+            return new DatabaseReply { Error = error, Name = name ?? "" };
+        }
+
+        // Jobs can outlive their route if it was deleted by force. The command itself checks the routes.
+        if ((await systemGroup.UseAsync(name)).Jobs > 0)
+        {
+            return new DatabaseReply { Error = Replies.ErrorOf(ErrorCode.DatabaseInUse), Name = name };
+        }
+
+        var answer = await systemGroup.AskAsync(new DeleteDatabase
+        {
+            RequestId = RequestIds.RequestIdOf(options, 0, options?.VersionTry ?? 0, "database", "delete", name),
+            Name = name,
+            IfMatch = RequestIds.IfMatchOf(options),
+        });
+        return new DatabaseReply { Error = Replies.ErrorOf(answer), Name = name };
+    }
+
     private Database DatabaseOf(DatabaseTable databases, Core.Catalog.Database record) =>
         new(
             DatabaseForms.SpecOf(record),

@@ -122,8 +122,18 @@ internal sealed partial class NodeOpener(
     /// node numbers that it assigns may already be in use.</summary>
     private static async Task CheckKnownAsync(NodeHost host, ClusterPlan plan)
     {
-        var unknown = (await host.ListMembersAsync())
-            .Select(static member => member.Node.Value)
+        var members = await host.ListMembersAsync();
+        var tag = (await host.ReadStateAsync()).Mark.Tag;
+
+        // A starting node has checked this in its copy of the plan, unless it has lost that or has another name.
+        var own = members.FindAll(member => member.Replica.Value >> 32 == tag);
+        if (own.Exists(member => plan.ForgottenIds.Contains(member.Node.Value)))
+        {
+            throw new InvalidDataException(
+                "This disk belongs to a node that the cluster has forgotten. Start the node with empty directories.");
+        }
+
+        var unknown = members.Select(static member => member.Node.Value).Except(plan.ForgottenIds)
             .FirstOrDefault(node => !plan.Nodes.Exists(known => known.Id == node));
         if (unknown != 0)
         {

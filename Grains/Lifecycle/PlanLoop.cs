@@ -30,6 +30,14 @@ internal sealed class PlanLoop(
     private void Adopt(ClusterPlan plan)
     {
         exit.EndIfTooOld(plan.Level);
+        if (plan.ForgottenIds.Contains(local.Self.Value))
+        {
+            exit.Refuse(new InvalidOperationException(
+                $"The cluster has forgotten the node with the id {local.Self.Value}, which '{local.Name}' has. Start "
+                + "this node with empty directories."));
+            return;
+        }
+
         if (PlanMerge.FindContested(local.Plan!, plan) is { } node)
         {
             // The links and the node's thread keep their ids for the life of the process.

@@ -63,6 +63,16 @@ internal sealed partial class PeerLinks(
             _peers.GetOrAdd(new NodeId(node.Id), _ => new Peer(node.Name, grains.RaftLog(node.Name)));
         }
 
+        foreach (var (id, peer) in _peers)
+        {
+            // A new node may take the name. The node's thread closes a link that is still open.
+            peer.IsForgotten = plan.ForgottenIds.Contains(id.Value);
+            if (peer is { IsForgotten: true, Silo: null })
+            {
+                _peers.TryRemove(id, out _);
+            }
+        }
+
         _all = [.. _peers.Values.Where(peer => peer.Name != local.Name)];
     }
 
@@ -141,6 +151,7 @@ internal sealed partial class PeerLinks(
     {
         var members = local.Membership.CurrentSnapshot;
         var silo = ReferenceEquals(members, peer.Members) ? peer.Silo : members.Find(peer.Name);
+        silo = peer.IsForgotten ? null : silo;
         peer.Members = members;
         if (!Equals(silo, peer.Silo))
         {
@@ -162,6 +173,9 @@ internal sealed partial class PeerLinks(
     /// <summary>Another node. Only this node's thread changes it.</summary>
     private sealed class Peer(string name, IRaftLogGrain log)
     {
+        /// <summary>Whether the plan has dropped the node. The thread that adopts a plan sets this.</summary>
+        public bool IsForgotten { get; set; }
+
         public string Name => name;
 
         public IRaftLogGrain Log => log;

@@ -83,7 +83,10 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             // Without the disk's identity, the node starts as a new one.
             var isUsed = ClusterCopy.IsUsed(directory);
             var copy = isUsed ? ClusterCopy.Read(directory) : null;
-            return new StartingNode(settings.Sql, isUsed, copy, settings.Encryption.ReadKeys(), (Draw(), Draw()));
+            return new StartingNode(settings.Sql, isUsed, copy, settings.Encryption.ReadKeys(), (Draw(), Draw()))
+            {
+                Name = settings.Node.Name,
+            };
         }
         catch (InvalidDataException newer)
         {

@@ -21,6 +21,8 @@ internal sealed record StartingNode(
 {
     private const string Unchanged = "Nothing was changed.";
 
+    public string Name { get; init; } = "";
+
     /// <summary>Returns whether the database has lost rows that other nodes may be about to write. If they run, they
     /// know more than this disk: the members and the secrets.</summary>
     public bool ShouldWait(SqlContent found) =>
@@ -72,6 +74,12 @@ internal sealed record StartingNode(
             return $"The SQL database holds another cluster. {Unchanged} Correct {SqlSettings.Section}:"
                 + $"{nameof(SqlSettings.ConnectionString)} or TimeMachine:Cluster:Id. Each cluster needs its own "
                 + "database or schema.";
+        }
+
+        if (Copy?.Plan.Find(Name) is { } own && found.Plan?.ForgottenIds.Contains(own.Id) == true)
+        {
+            return $"This disk belongs to the node '{Name}' with the id {own.Id}, which the cluster has forgotten. "
+                + $"{Unchanged} To add a new node, start it with empty directories.";
         }
 
         if (IsDiskUsed && found.Plan is null && (Copy is null || !Settings.Rebuild))

@@ -12,6 +12,7 @@ internal sealed partial class ClusterEndpoints(IGrainFactory grains)
             .RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/join", JoinAsync).WithName("joinCluster").RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/remove", RemoveAsync).WithName("removeFromCluster").RequireScope(ApiScope.ClusterAdmin);
+        api.MapPost("/cluster/forget", ForgetAsync).WithName("forgetNode").RequireScope(ApiScope.ClusterAdmin);
         MapDeprecated(api);
     }
 
@@ -58,6 +59,15 @@ internal sealed partial class ClusterEndpoints(IGrainFactory grains)
     private async Task<ApiResult<DoneResponse>> RemoveAsync(RemovedNodeRequest body, ApiCall call) =>
         NameRules.Check("node_id", body.NodeId)
             ?? Done(await grains.Cluster().RemoveAsync(call.AuditedId = body.NodeId!));
+
+    /// <summary>Forget a removed node</summary>
+    /// <remarks>The node must be removed and stopped. It is no longer listed, its name is free again, and its disk can
+    /// no longer start in this cluster. Replace <c>NAME</c> by the node's name.</remarks>
+    [Body("""{"node_id":"NAME"}""")]
+    [Errors(ErrorCodes.PlanConflict, ErrorCodes.NodeNotFound)]
+    private async Task<ApiResult<DoneResponse>> ForgetAsync(RemovedNodeRequest body, ApiCall call) =>
+        NameRules.Check("node_id", body.NodeId)
+            ?? Done(await grains.Cluster().ForgetAsync(call.AuditedId = body.NodeId!));
 
     public static ApiResult<DoneResponse> Done(ClusterReply reply) => new(new DoneResponse("ok"), reply.Error);
 }

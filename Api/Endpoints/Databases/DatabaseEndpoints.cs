@@ -10,6 +10,7 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
         api.MapGet("/database", ListAsync).WithName("listDatabases").RequireScope(ApiScope.ClusterRead);
         api.MapGet("/database/{db}", GetAsync).WithName("getDatabase").RequireScope(ApiScope.Read);
         api.MapPut("/database/{db}", PutAsync).WithName("putDatabase").RequireScope(ApiScope.ClusterAdmin);
+        api.MapDelete("/database/{db}", DeleteAsync).WithName("deleteDatabase").RequireScope(ApiScope.ClusterAdmin);
     }
 
     /// <summary>List the databases</summary>
@@ -56,7 +57,24 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
         var reply = await grains.Databases().PutAsync(database, call.Options);
         return new(new DatabaseChangeResponse("ok", reply.Name, reply.Version), reply.Error, reply.IsNew);
     }
+
+    /// <summary>Delete an empty database</summary>
+    /// <remarks>Deletes the limits of a database that has no routes, schedules or unfinished jobs, so that it is no
+    /// longer listed. Finished jobs stay until their retention ends. The key needs the scope <c>cluster:admin</c>.
+    /// </remarks>
+    [TakesVersion]
+    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.DatabaseInUse)]
+    private async Task<ApiResult<DatabaseDeletionResponse>> DeleteAsync(string db, ApiCall call)
+    {
+        var reply = await grains.Databases().DeleteAsync(db, call.Options);
+        return new(new DatabaseDeletionResponse("ok", reply.Name), reply.Error);
+    }
 }
+
+/// <summary>The database was deleted.</summary>
+/// <param name="Status" example="ok">Always <c>ok</c>.</param>
+/// <param name="Db" example="demo">The name of the database.</param>
+internal sealed record DatabaseDeletionResponse(string Status, string Db);
 
 /// <summary>The result of a change.</summary>
 /// <param name="Status" example="ok">Always <c>ok</c>.</param>

@@ -72,6 +72,13 @@ public sealed class DatabaseTable
         MayKeepDelivered |= database.KeepsDelivered;
     }
 
+    /// <summary>Removes the record of a database that has no routes.</summary>
+    internal void Remove(string name)
+    {
+        Invariant.Require(RoutesOf(name) == 0);
+        _entries = _entries.Remove(name);
+    }
+
     internal bool KeepsDelivered(RouteKey route) =>
         MayKeepDelivered && _entries.GetValueOrDefault(route.Database).Record is { KeepsDelivered: true };
 

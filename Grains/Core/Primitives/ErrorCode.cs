@@ -126,6 +126,9 @@ public enum ErrorCode : ushort
     /// <summary>The route was tested too often in a short time.</summary>
     TooManyTests = 53,
 
+    /// <summary>The database has routes, schedules or unfinished jobs.</summary>
+    DatabaseInUse = 54,
+
     /// <summary>No such API key.</summary>
     ApiKeyNotFound = 60,
 

@@ -161,6 +161,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// all time counts, and such a report is refused.</summary>
     public static readonly FeatureLevel OpenAlerts = new(5);
 
+    /// <summary>An empty database can be deleted, and a removed node can be forgotten. Below this level both are
+    /// refused.</summary>
+    public static readonly FeatureLevel Removals = new(5);
+
     /// <summary>The sums of finished jobs are rows. Below this level they stay in memory for the whole retention.
     /// </summary>
     public static readonly FeatureLevel StoredSums = new(5);

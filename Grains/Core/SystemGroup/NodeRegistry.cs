@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <summary>All nodes that were ever admitted. One thread writes; any thread may read.</summary>
+/// <summary>All nodes that were admitted and are not forgotten. One thread writes; any thread may read.</summary>
 public sealed class NodeRegistry
 {
     private ImmutableSortedDictionary<int, NodeRecord> _nodes = ImmutableSortedDictionary<int, NodeRecord>.Empty;
@@ -52,4 +52,6 @@ public sealed class NodeRegistry
         TryGet(node, out var record) && !record.IsRetired && record.Incarnation == incarnation;
 
     internal void Put(NodeRecord record) => _nodes = _nodes.SetItem(record.Node.Value, record);
+
+    internal void Remove(NodeId node) => _nodes = _nodes.Remove(node.Value);
 }

@@ -23,6 +23,8 @@ public enum SystemCommandKind : byte
     CreateKey = 14,
     DeleteKey = 15,
     Restart = 16,
+    DeleteDatabase = 17,
+    ForgetNode = 18,
 }
 
 /// <summary>A change of the system group's state. Each kind has a file in <c>Commands</c> with its data, its encoding,
@@ -80,6 +82,8 @@ public abstract record SystemCommand
             SystemCommandKind.CreateKey => CreateKey.Read(ref reader),
             SystemCommandKind.DeleteKey => DeleteKey.Read(ref reader),
             SystemCommandKind.Restart => RestartSystem.Read(ref reader),
+            SystemCommandKind.DeleteDatabase => DeleteDatabase.Read(ref reader),
+            SystemCommandKind.ForgetNode => ForgetNode.Read(ref reader),
             _ => null,
         };
         return command is null || reader.Failed ? null : command with { RequestId = request, Time = time };

@@ -63,6 +63,14 @@ public sealed partial class SystemStateMachine
         _rows.Put(_rows.DatabaseKeyOf(database.Name));
     }
 
+    /// <summary>The caller advances the table's revision.</summary>
+    internal void Remove(Database database)
+    {
+        DatabaseCount--;
+        Routes.Databases.Remove(database.Name);
+        _rows.Delete(_rows.DatabaseKeyOf(database.Name));
+    }
+
     internal void Put(ApiKey key)
     {
         Routes.Keys.Add(key);
@@ -88,6 +96,12 @@ public sealed partial class SystemStateMachine
         _rows.Value.Bool(record.IsRetired);
         _rows.Value.VarI64(record.AdmittedAt.Value);
         _rows.Put(_rows.NodeKeyOf(record.Node));
+    }
+
+    internal void Remove(NodeRecord record)
+    {
+        Nodes.Remove(record.Node);
+        _rows.Delete(_rows.NodeKeyOf(record.Node));
     }
 
     /// <summary>The level is stored in the meta row, at the next checkpoint.</summary>

@@ -22,7 +22,12 @@ internal sealed class DatabaseCommands(Session session)
     {
         var databases = new DatabaseCommands(session);
         return Symbols.Group(
-            "database", "List databases, and set their limits", databases.List(), databases.Get(), databases.Set());
+            "database",
+            "List databases, set their limits, and delete them",
+            databases.List(),
+            databases.Get(),
+            databases.Set(),
+            databases.Delete());
     }
 
     private Command List() => session.ListCommand(
@@ -48,6 +53,15 @@ internal sealed class DatabaseCommands(Session session)
             [_shared.Database, .. _limits, reset],
             () => SetAsync(Field.Read(session, _limits), session.Get(reset)!));
     }
+
+    private Command Delete() => session.Command(
+        "delete",
+        "Delete a database that has no routes, schedules or unfinished jobs",
+        [_shared.Database, _shared.IfVersion],
+        () => session.ShowAsync(new(HttpMethod.Delete, Path)
+        {
+            Options = new() { IfVersion = session.Get(_shared.IfVersion) },
+        }));
 
     // The REST interface replaces all limits, so the current ones are sent again.
     private async Task<int> SetAsync(Dictionary<string, string> body, string[] reset)

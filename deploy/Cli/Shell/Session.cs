@@ -148,6 +148,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         var body = response.Read(CliJson.Default.JsonElement);
         string[] fields = (request.Path.Split('/', '?')[1], request.Method == HttpMethod.Get) switch
         {
+            ("database", _) when request.Method == HttpMethod.Delete => ["status"],
             ("job" or "route" or "database", _) => ["version", "cursor", "ms"],
             ("schedule", _) => ["version", "cursor", "times", "status"],
             ("count", _) => ["exact", "cursor", "lanes"],

@@ -18,6 +18,7 @@ public sealed class OpenApiTests : IAsyncLifetime
         ["configureCluster"] = """{"vnodes":64,"replicas":2}""",
         ["joinCluster"] = """{"node_id":"node3"}""",
         ["removeFromCluster"] = """{"node_id":"node3"}""",
+        ["forgetNode"] = """{"node_id":"node3"}""",
     };
 
     private ApiHost _host = null!;

@@ -24,6 +24,7 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
         ["configureCluster"] = (409, "E030"),
         ["joinCluster"] = (404, "E032"),
         ["removeFromCluster"] = (404, "E032"),
+        ["forgetNode"] = (404, "E032"),
         ["checkNodeStop"] = (404, "E032"),
         ["drainNode"] = (404, "E032"),
         ["endDrain"] = (404, "E032"),

@@ -45,6 +45,10 @@ internal sealed class ThreeNodes : IClusterGrain
 
     public Task<ClusterReply> RemoveAsync(string node) => Store(PlanChange.Remove(_plan, node, out var error), error);
 
+    public Task<ClusterReply> ForgetAsync(string node) => _plan.Find(node) is { IsIn: false } removed
+        ? Store(PlanChange.Forget(_plan, removed.Id, _plan.Revision, out var error), error)
+        : Store(_plan, new ErrorReply(ErrorCodes.NodeNotFound, "The plan has no such removed node."));
+
     public Task<HealthReply> CheckHealthAsync() => Task.FromResult(new HealthReply
     {
         Status = HealthColor.Red,

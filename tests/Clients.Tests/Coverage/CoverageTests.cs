@@ -13,11 +13,13 @@ public sealed class CoverageTests
         ("Operators set limits and keys.",
         [
             "listDatabases", "getDatabase", "putDatabase", "createKey", "listKeys", "getKey", "deleteKey", "whoAmI",
+            "deleteDatabase",
         ]),
         ("Operators run the cluster.",
         [
             "listNodes", "listServers", "configureCluster", "joinCluster", "removeFromCluster", "checkClusterHealth",
             "checkNodeStop", "drainNode", "endDrain", "recoverCluster", "readBackup", "recordBackup", "restoreBackup",
+            "forgetNode",
         ]),
         ("People sign in with tm or the console. An application knows its issuer.", ["getSignIn"]),
         ("These are for probes.", ["health", "live", "ready"]),

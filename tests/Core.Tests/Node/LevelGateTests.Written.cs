@@ -140,7 +140,7 @@ public sealed partial class LevelGateTests
         CancelResult: None Won Stopped Erased
         SystemCommandKind: PutRoute MarkRouteDeleting FinishRouteDelete UndoRouteDelete PauseRoute ResumeRoute
           AdmitNode RetireNode GrantPermits PatchRoute PutDatabase RaiseLevel
-          RestoreRoute CreateKey=1 DeleteKey=1 Restart=3
+          RestoreRoute CreateKey=1 DeleteKey=1 Restart=3 DeleteDatabase=5 ForgetNode=5
         SystemCommand: RequestId Time
         WriteRoute: Route RoutesMax
         EditRoute: Fields IfMatch
@@ -152,6 +152,8 @@ public sealed partial class LevelGateTests
         PutDatabase: Database IfMatch
         CreateKey: ApiKey
         DeleteKey: KeyId
+        DeleteDatabase: Name IfMatch
+        ForgetNode: Node
         AdmitNode: Name Node Incarnation SilentMs LevelMax
         RetireNode: Name
         RaiseLevel: Level NewestAdmission

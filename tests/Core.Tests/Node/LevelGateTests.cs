@@ -66,6 +66,8 @@ public sealed partial class LevelGateTests
         ["JobCommandKind.AdvanceOperation"] = new AdvanceOperation().LevelNeeded,
         ["SystemCommandKind.CreateKey"] = new CreateKey { ApiKey = null! }.LevelNeeded,
         ["SystemCommandKind.DeleteKey"] = new DeleteKey { KeyId = "" }.LevelNeeded,
+        ["SystemCommandKind.DeleteDatabase"] = new DeleteDatabase { Name = "" }.LevelNeeded,
+        ["SystemCommandKind.ForgetNode"] = new ForgetNode().LevelNeeded,
         ["JobCommandKind.Restart"] = new RestartVNode().LevelNeeded,
         ["SystemCommandKind.Restart"] = new RestartSystem().LevelNeeded,
         ["ClaimJob.OnDead"] = new ClaimJob { OnDead = new OnDeadTerms(default, 1) }.LevelNeeded,

@@ -184,6 +184,8 @@ public sealed class SystemCodecTests
         },
         new RetireNode { Name = "a" },
         new DeleteKey { KeyId = "a" },
+        new DeleteDatabase { Name = "a", IfMatch = new(4) },
+        new ForgetNode { Node = new NodeId(2) },
         new RestartSystem { NumbersFrom = new LogIndex(1) },
     ];
 

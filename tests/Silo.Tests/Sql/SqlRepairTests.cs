@@ -126,6 +126,17 @@ public sealed class SqlRepairTests
     }
 
     [Fact]
+    public void The_disk_of_a_forgotten_node_does_not_start_but_that_of_another_does()
+    {
+        var forgotten = Known with { Plan = PlanChange.Forget(Known.Plan!, id: 2, Known.Plan!.Revision, out _) };
+
+        var refusal = (Starting(Copy) with { Name = "b" }).Decide(forgotten).Refusal;
+
+        Assert.Contains("empty directories", refusal, StringComparison.Ordinal);
+        Assert.Null((Starting(Copy) with { Name = "a" }).Decide(forgotten).Refusal);
+    }
+
+    [Fact]
     public void A_used_disk_never_founds_a_cluster()
     {
         var withoutSetting = Starting(Copy) with { Settings = new SqlSettings() };

@@ -1,3 +1,4 @@
+using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
@@ -84,6 +85,34 @@ internal sealed class RecordSteps(Tenant tenant)
         {
             RequireKey(id, isAccepted: false);
             Cluster.World.Count(KeyJudged);
+        }
+    }
+
+    /// <summary>An empty database is deleted, and one with a route is not. A member is never forgotten.</summary>
+    public async Task RemoveRecordsAsync()
+    {
+        if (Cluster.Doors[0].Level < FeatureLevel.Removals)
+        {
+            return;
+        }
+
+        var empty = new DatabaseSpec { Name = tenant.NewName($"{tenant.Database}-empty"), JobsMax = 1 };
+        var put = tenant.NewOptions();
+        tenant.Expect(await tenant.InsistAsync(node => node.Databases.PutAsync(empty, put)));
+        var delete = tenant.NewOptions();
+        if ((await tenant.InsistAsync(node => node.Databases.DeleteAsync(empty.Name, delete))).IsOk)
+        {
+            var read = tenant.Expect(await tenant.InsistAsync(node => node.Databases.GetAsync(empty.Name)));
+            tenant.Require(read.Version == 0, "front-removal", "a deleted database has its limits");
+        }
+
+        var refused = tenant.NewOptions();
+        var own = await tenant.InsistAsync(node => node.Databases.DeleteAsync(tenant.Database, refused));
+        tenant.Require(!own.IsOk, "front-removal", "a database with a route was deleted");
+        if (Cluster.IsCalm && Cluster.Nodes[0].Core is { } member)
+        {
+            var forgotten = await Cluster.Doors[0].AskAsync(new ForgetNode { Node = member.Self });
+            tenant.Require(!forgotten.IsOk, "front-removal", "a running member was forgotten");
         }
     }
 

@@ -285,6 +285,14 @@ class DatabaseChange(TypedDict):
     """The current version of the limits."""
 
 
+class DatabaseDeletion(TypedDict):
+    """The database was deleted."""
+    status: 'str'
+    """Always `ok`."""
+    db: 'str'
+    """The name of the database."""
+
+
 class DatabaseLimits(TypedDict):
     """The limits of a database."""
     routes_max: NotRequired['int | None']
@@ -3276,6 +3284,22 @@ class Api:
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             body))
 
+    def delete_database(
+        self,
+        db: str,
+        *,
+        if_match: str | None = None,
+        if_none_match: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> DatabaseDeletion:
+        """Delete an empty database"""
+        return cast("DatabaseDeletion", self._send(
+            "DELETE", "/database/{db}",
+            {"db": db},
+            {},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
+            None))
+
     def create_key(
         self,
         body: KeySpec,
@@ -3398,6 +3422,18 @@ class Api:
         """Remove a node from the cluster"""
         return cast("Done", self._send(
             "POST", "/cluster/remove",
+            {},
+            {},
+            {},
+            body))
+
+    def forget_node(
+        self,
+        body: RemovedNode,
+    ) -> Done:
+        """Forget a removed node"""
+        return cast("Done", self._send(
+            "POST", "/cluster/forget",
             {},
             {},
             {},
@@ -3603,6 +3639,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /database": ["cursor", "databases"],
     "GET /database/{db}": ["allow_networks", "claims_max", "db", "dead_retention_ms", "effective", "finished_retention_ms", "job_bytes_max", "jobs_max", "keep_delivered", "request_bytes_max", "routes_max", "usage", "version"],
     "PUT /database/{db}": ["db", "version"],
+    "DELETE /database/{db}": ["db"],
     "POST /key": ["created_at", "expires_at", "key", "name", "scopes", "source"],
     "GET /key": ["keys"],
     "GET /key/{id}": ["created_at", "expires_at", "name", "scopes", "source"],
@@ -3614,6 +3651,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/configure": ["status"],
     "POST /cluster/join": ["status"],
     "POST /cluster/remove": ["status"],
+    "POST /cluster/forget": ["status"],
     "GET /cluster/servers": ["servers"],
     "GET /cluster/health": ["down_nodes", "leaderless_vnodes", "problems", "under_replicated_vnodes"],
     "GET /cluster/nodes/{id}/may-stop": ["drained", "endangered_vnodes", "leaders", "may_stop", "memberships", "outage_unavoidable", "reason", "system_group_endangered"],

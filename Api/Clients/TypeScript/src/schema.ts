@@ -920,7 +920,11 @@ export interface paths {
          */
         put: operations["putDatabase"];
         post?: never;
-        delete?: never;
+        /**
+         * Delete an empty database
+         * @description Deletes the limits of a database that has no routes, schedules or unfinished jobs, so that it is no longer listed. Finished jobs stay until their retention ends. The key needs the scope `cluster:admin`.
+         */
+        delete: operations["deleteDatabase"];
         options?: never;
         head?: never;
         patch?: never;
@@ -1108,6 +1112,26 @@ export interface paths {
          * @description Its replicas and leaders move to the other nodes, without an interruption. Replace `NAME` by the node's name.
          */
         post: operations["removeFromCluster"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/cluster/forget": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Forget a removed node
+         * @description The node must be removed and stopped. It is no longer listed, its name is free again, and its disk can no longer start in this cluster. Replace `NAME` by the node's name.
+         */
+        post: operations["forgetNode"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1815,6 +1839,19 @@ export interface components {
              * @example 65536
              */
             version: number;
+        };
+        /** @description The database was deleted. */
+        DatabaseDeletion: {
+            /**
+             * @description Always `ok`.
+             * @example ok
+             */
+            status: string;
+            /**
+             * @description The name of the database.
+             * @example demo
+             */
+            db: string;
         };
         /** @description The limits of a database. */
         DatabaseLimits: {
@@ -9323,6 +9360,76 @@ export interface operations {
             };
         };
     };
+    deleteDatabase: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description The version that the change requires: the `ETag` in quotes, a list, or `*` for any. */
+                "If-Match"?: string;
+                /** @description `*`: the change is made only if nothing of this name exists. */
+                "If-None-Match"?: string;
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DatabaseDeletion"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E054 Database in use */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     listKeys: {
         parameters: {
             query?: never;
@@ -9823,6 +9930,73 @@ export interface operations {
         };
     };
     removeFromCluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node_id": "NAME"
+                 *     }
+                 */
+                "application/json": components["schemas"]["RemovedNode"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Done"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E032 Node not found */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E030 Plan conflict */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    forgetNode: {
         parameters: {
             query?: never;
             header?: never;

@@ -22,8 +22,11 @@ public sealed record PlanContent
 
     public bool IsFormed { get; init; }
 
-    /// <summary>All nodes that were ever in the plan, ordered by id.</summary>
+    /// <summary>All nodes that have been in the plan and are not forgotten, ordered by id.</summary>
     public IReadOnlyList<PlanNode> Nodes { get; init; } = [];
+
+    /// <summary>The ids of forgotten nodes, ascending. Old disks may still have them, so none is used again.</summary>
+    public int[] ForgottenIds { get; init; } = [];
 
     /// <summary>The placement of the vnodes, in the format of docs/formats/shard-map.md.</summary>
     public byte[] ShardMap { get; init; } = [];
@@ -64,8 +67,30 @@ public sealed record PlanContent
     public PlanContent ConfirmFormed() => IsFormed ? this : this with { IsFormed = true, Revision = Revision + 1 };
 
     /// <summary>Adds a node under the next id. Its name must be new.</summary>
-    public PlanContent AddNode(string name, bool isIn, string? zone = null) =>
-        (this with { Nodes = [.. Nodes, new(Nodes.Max(static node => node.Id) + 1, name, isIn, zone)] }).PlaceVNodes();
+    public PlanContent AddNode(string name, bool isIn, string? zone = null)
+    {
+        var id = Math.Max(Nodes.Max(static node => node.Id), ForgottenIds.LastOrDefault()) + 1;
+        return (this with { Nodes = [.. Nodes, new(id, name, isIn, zone)] }).PlaceVNodes();
+    }
+
+    /// <summary>Drops the nodes with some ids for good, and raises the feature level that this needs.</summary>
+    public PlanContent Forget(IReadOnlyCollection<int> ids)
+    {
+        var forgotten = ForgottenIds.Union(ids).ToHashSet();
+        if (forgotten.Count == ForgottenIds.Length)
+        {
+            return this;
+        }
+
+        var next = this with
+        {
+            Nodes = [.. Nodes.Where(node => !forgotten.Contains(node.Id))],
+            ForgottenIds = [.. forgotten.Order()],
+            Level = Math.Max(Level, FeatureLevel.Removals.Value),
+            Revision = Revision + 1,
+        };
+        return next.ListMembers().Length == ListMembers().Length ? next : next.PlaceVNodes();
+    }
 
     /// <summary>Lets a known node join or leave.</summary>
     public PlanContent WithMembership(string name, bool isIn)

@@ -25,7 +25,7 @@ public static class PlanRepair
         }
 
         var (leading, other) = IsCopyLeading(stored, copy) ? (copy, stored) : (stored, copy);
-        var merged = other.Nodes.Aggregate(leading, WithNode);
+        var merged = other.Nodes.Aggregate(leading.Forget(other.ForgottenIds), WithNode);
         merged = merged.RaiseLevel(new FeatureLevel((ushort)other.Level));
         merged = other.IsFormed ? merged.ConfirmFormed() : merged;
         merged = WithGenerations(merged, other.Generations);
@@ -37,10 +37,14 @@ public static class PlanRepair
     }
 
     /// <summary>Returns a node of a plan whose id or name belongs to another node in the other plan; null if there is
-    /// none. Of several, it returns the one that registered first.</summary>
-    public static PlanNode? FindContested(PlanContent plan, PlanContent other) => plan.Nodes
-        .Where(node => other.Nodes.Any(rival => (rival.Id == node.Id) != (rival.Name == node.Name)))
-        .MinBy(static node => node.RegisteredAtMs);
+    /// none. Of several, it returns the one that registered first. A forgotten node has given up its name.</summary>
+    public static PlanNode? FindContested(PlanContent plan, PlanContent other)
+    {
+        var rivals = other.Nodes.ExceptBy(plan.ForgottenIds, static rival => rival.Id).ToList();
+        return plan.Nodes.ExceptBy(other.ForgottenIds, static node => node.Id)
+            .Where(node => rivals.Exists(rival => (rival.Id == node.Id) != (rival.Name == node.Name)))
+            .MinBy(static node => node.RegisteredAtMs);
+    }
 
     private static bool IsCopyLeading(PlanContent stored, PlanContent copy)
     {
@@ -49,6 +53,12 @@ public static class PlanRepair
         {
             var order = (ours.RegisteredAtMs, ours.Id).CompareTo((theirs.RegisteredAtMs, theirs.Id));
             return (order != 0 ? order : string.CompareOrdinal(ours.Name, theirs.Name)) < 0;
+        }
+
+        // Only a running cluster forgets a node, so the plan that knows more of them is the later one.
+        if (copy.ForgottenIds.Length != stored.ForgottenIds.Length)
+        {
+            return copy.ForgottenIds.Length > stored.ForgottenIds.Length;
         }
 
         return copy.Revision >= stored.Revision && !IsSameRevision(stored, copy);
@@ -77,10 +87,11 @@ public static class PlanRepair
         };
     }
 
-    /// <summary>Adds a node unless its id or its name is taken.</summary>
+    /// <summary>Adds a node unless it is forgotten, or its id or its name is taken.</summary>
     private static PlanContent WithNode(PlanContent plan, PlanNode node)
     {
-        if (plan.Nodes.Any(known => known.Id == node.Id || known.Name == node.Name))
+        if (plan.ForgottenIds.Contains(node.Id)
+            || plan.Nodes.Any(known => known.Id == node.Id || known.Name == node.Name))
         {
             return plan;
         }

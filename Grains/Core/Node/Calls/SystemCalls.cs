@@ -55,7 +55,7 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
     {
         var (call, kind) = _proposed.Take(token);
         var isHeldKind = kind is SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting
-                or SystemCommandKind.PatchRoute or SystemCommandKind.PutDatabase
+                or SystemCommandKind.PatchRoute or SystemCommandKind.PutDatabase or SystemCommandKind.DeleteDatabase
                 or SystemCommandKind.RestoreRoute or SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey
             || (kind == SystemCommandKind.PutRoute && !answer.IsNew);
         if (!isHeldKind || !answer.IsOk)

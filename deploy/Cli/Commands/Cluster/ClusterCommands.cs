@@ -39,6 +39,7 @@ internal sealed partial class ClusterCommands(Session session)
             cluster.Wait(),
             cluster.Join(),
             cluster.Remove(),
+            cluster.Forget(),
             ScaleCommand.Create(session),
             RecoverCommand.Create(session),
             cluster.Configure());
@@ -101,6 +102,14 @@ internal sealed partial class ClusterCommands(Session session)
             return await Waiting.UntilAsync(
                 $"{node} has no replicas",
                 cluster => cluster.Find(node) is null or { IsPlanned: false, ReplicaCount: 0 });
+        });
+
+    private Command Forget() => session.Command(
+        "forget", "Forget a node that was removed and has stopped, and free its name", [_node], async () =>
+        {
+            var node = await ChangeNodeAsync("/cluster/forget");
+            session.Note($"{node} is forgotten. Its old directories can no longer start in this cluster.");
+            return ExitStatus.Done;
         });
 
     private async Task<string> ChangeNodeAsync(string path)
