@@ -1,8 +1,14 @@
+using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Loop;
+
 namespace TimeMachine.Grains.Hosting;
 
-/// <content>Old rows that wait for their replacement.</content>
+/// <content>Replicas that have left their groups, and old rows that wait for their replacement.</content>
 public sealed partial class NodeHost
 {
-    /// <inheritdoc cref="Core.Loop.NodeLoop.DeleteKept"/>
+    /// <inheritdoc cref="NodeOrders.End"/>
+    internal Task<bool> EndAsync(Leftover leftover) => AskLoopAsync(loop => NodeOrders.End(loop, leftover));
+
+    /// <inheritdoc cref="NodeLoop.DeleteKept"/>
     internal void DeleteKept(GroupId group) => _machine.Post(loop => loop.DeleteKept(group));
 }

@@ -35,7 +35,7 @@ internal sealed class NodeGrain(
         }
 
         var report = await host.ReportAsync(readiness.IsLeaving);
-        var worst = certificates.Select(static check => check()).MaxBy(static problem => problem?.Harm);
+        var worst = certificates.Select(static check => check().Worst).MaxBy(static problem => problem?.Harm);
         return (report with { TimeZoneVersion = options.TimeZones.Version, Certificate = worst }).Encode();
     }
 

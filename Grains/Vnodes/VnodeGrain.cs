@@ -6,7 +6,6 @@ using Orleans.Placement;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Encoding;
-using TimeMachine.Core.Loop;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
@@ -68,7 +67,7 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
 
         // A replica that lacks rows has no handle.
         FindReplica();
-        var isEnded = local.Host is { } host && await host.AskLoopAsync(loop => NodeOrders.End(loop, leftover));
+        var isEnded = local.Host is { } host && await host.EndAsync(leftover);
         if (isEnded)
         {
             LogEnded(replica, _group.Value);

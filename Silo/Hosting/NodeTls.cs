@@ -1,7 +1,6 @@
 using Orleans.Configuration;
 using TimeMachine.Api;
 using TimeMachine.Api.Tls;
-using TimeMachine.Core.Cluster;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Silo.Configuration;
 
@@ -49,25 +48,16 @@ internal static class NodeTls
         services.AddSingleton<CertificateCheck>(provider =>
         {
             var time = provider.GetRequiredService<TimeProvider>();
-            return () => FindProblem(files, time.GetUtcNow());
+            return () => StateOf(files, time.GetUtcNow());
         });
     }
 
-    private static CertificateProblem? FindProblem(TlsFiles files, DateTimeOffset now)
+    private static CertificateState StateOf(TlsFiles files, DateTimeOffset now)
     {
-        if (files.FindRefusal(now) is { } refusal)
-        {
-            return new CertificateProblem(CertificateHarm.NoConnection, refusal);
-        }
-
-        if (files.AreBad)
-        {
-            return new CertificateProblem(
-                CertificateHarm.NoStart,
-                $"the files of the {files.Name} certificate cannot be used. The node's log says why. Correct them");
-        }
-
-        return files.FindWarning(now) is { } warning ? new CertificateProblem(CertificateHarm.None, warning) : null;
+        var badFiles = files.AreBad
+            ? $"the files of the {files.Name} certificate cannot be used. The node's log says why. Correct them"
+            : null;
+        return new CertificateState(files.FindRefusal(now), badFiles, files.FindWarning(now));
     }
 
     private static TlsFiles Load(Func<TlsFiles> load)

@@ -1,4 +1,3 @@
-using TimeMachine.Benchmarks.Load;
 using TimeMachine.Chaos;
 using TimeMachine.Chaos.Memory;
 

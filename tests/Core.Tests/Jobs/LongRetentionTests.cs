@@ -1,6 +1,5 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Rows;

@@ -1,4 +1,3 @@
-using TimeMachine.Core.Primitives;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 

@@ -22,6 +22,8 @@ internal static class DisasterMutants
         {
             Rule = "plan-change-lost",
         },
-        new("merge-drops-a-new-node", "PlanRepair.cs", "other.Nodes.Aggregate(leading, WithNode);", "leading;"),
+        new("merge-drops-a-new-node", "PlanRepair.cs",
+            "other.Nodes.Aggregate(leading.Forget(other.ForgottenIds), WithNode);",
+            "leading.Forget(other.ForgottenIds);"),
     ];
 }
