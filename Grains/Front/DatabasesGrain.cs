@@ -15,7 +15,8 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Validates the records of databases, and stores them in the system group.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class DatabasesGrain(ISystemGroup systemGroup, NodeServiceOptions node) : Grain, IDatabasesGrain
+internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches, NodeServiceOptions node)
+    : Grain, IDatabasesGrain
 {
     public async Task<DatabaseReply> GetAsync(string name)
     {
@@ -107,10 +108,13 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, NodeServiceOption
             return new DatabaseReply { Error = error, Name = name ?? "" };
         }
 
-        // Jobs can outlive their route if it was deleted by force. The command itself checks the routes.
-        if ((await systemGroup.UseAsync(name)).Jobs > 0)
+        // Jobs and schedules can outlive a route that was deleted by force. The command itself checks the routes.
+        // The usage includes schedules, but leaves out vnodes that do not respond. The search needs all of them.
+        var isInUse = (await systemGroup.UseAsync(name)).Jobs > 0;
+        error = isInUse ? Replies.ErrorOf(ErrorCode.DatabaseInUse) : await searches.CheckNoJobsAsync(name);
+        if (error is not null)
         {
-            return new DatabaseReply { Error = Replies.ErrorOf(ErrorCode.DatabaseInUse), Name = name };
+            return new DatabaseReply { Error = error, Name = name };
         }
 
         var answer = await systemGroup.AskAsync(new DeleteDatabase

@@ -11,6 +11,8 @@ namespace TimeMachine.Grains.Front;
 /// whole limit. Thread-safe.</summary>
 internal sealed class Searches(IVNodes vnodes, TimeProvider time)
 {
+    private static readonly TimeSpan CheckTime = TimeSpan.FromSeconds(5);
+
     /// <summary>Further searches of a database are refused with Overloaded.</summary>
     private const int PerDatabaseMax = 16;
 
@@ -91,6 +93,25 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
             return new Forecaster(database, routes, vnodes.Count, now).RunAsync(spec, search);
         });
+    }
+
+    /// <summary>Returns null if each vnode has confirmed that a database has no unfinished job; otherwise the error.
+    /// </summary>
+    public async Task<ErrorReply?> CheckNoJobsAsync(string database)
+    {
+        var unfinished = new JobFilter { Database = database, States = StateSet.Unfinished };
+        var reply = await RunAsync(database, invalid: null, async search =>
+        {
+            var parts = await search.CountAsync(new VNodeQuery(QueryKind.Count, unfinished), CheckTime, enough: 1);
+            if (parts.Any(static part => part.Counts.Sum() > 0))
+            {
+                throw new QueryRefusedException(ErrorCode.DatabaseInUse);
+            }
+
+            var isExact = parts.All(static part => part.IsExact);
+            return isExact ? new CountReply() : throw new QueryRefusedException(ErrorCode.Overloaded);
+        });
+        return reply.Error;
     }
 
     /// <summary>Returns the refusal of a count by reason while some nodes cannot read it; otherwise null.</summary>

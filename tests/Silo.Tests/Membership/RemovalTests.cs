@@ -71,6 +71,26 @@ public sealed class RemovalTests
         Assert.DoesNotContain("gone", listed, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_database_is_not_deleted_while_a_vnode_cannot_count_its_jobs()
+    {
+        using var firstPlace = new NodePlace();
+        using var secondPlace = new NodePlace("node2");
+        string[] common = [$"--Sql:ConnectionString=Data Source={firstPlace.Path}/cluster.db", "--Node:Replicas=1"];
+        await using var first = new RunningNode(firstPlace, common);
+        await first.WaitForNewestLevelAsync();
+        await first.Probe.SendPatientlyAsync(HttpMethod.Put, "/database/kept", """{"jobs_max":7}""");
+        await using (var second = new RunningNode(secondPlace, common))
+        {
+            await second.WaitUntilReadyAsync();
+            await first.Probe.WaitForAsync("/cluster/nodes/node2/may-stop", static () => false, "fewer than 3");
+        }
+
+        var refusal = await first.Probe.SendAsync(HttpMethod.Delete, "/database/kept", null);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.Status);
+    }
+
     private static async Task AssertInUseAsync(NodeProbe probe)
     {
         var refusal = await Assert.ThrowsAsync<Client.TimeMachineException>(

@@ -22,7 +22,7 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
 
     public BackupGrain Backups => new(this, door, door, Time) { NewRequestId = NewRequestId };
 
-    public DatabasesGrain Databases => new(door, _options);
+    public DatabasesGrain Databases => new(door, _searches, _options);
 
     public KeysGrain Keys => new(door, this, Time) { NewRequestId = NewRequestId, NewBytes = NewBytes };
 

@@ -33,7 +33,7 @@ internal class LocalGrains : DispatchProxy
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
             nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },
-            nameof(IDatabasesGrain) => new DatabasesGrain(node, options),
+            nameof(IDatabasesGrain) => new DatabasesGrain(node, searches, options),
             nameof(IKeysGrain) => new KeysGrain(node, node, time),
             nameof(IBackupGrain) => new BackupGrain(node, node, node, time),
             _ => throw new NotSupportedException($"The test server has no {type.Name}."),

@@ -18,8 +18,7 @@ internal readonly record struct RetentionClock(UnixMs MovedAt, UnixMs Reached, l
     /// <summary>How long the brake holds after a stop or a step, in ms.</summary>
     public const long SteadyMs = 2 * 3_600_000;
 
-    /// <summary>If the clock is behind by at most this time, the floors wait for it, which shortens no retention.
-    /// </summary>
+    /// <summary>If the clock is behind by at most this time, the floors wait for it.</summary>
     private const long WaitMsMax = 24 * 3_600_000;
 
     /// <summary>One move shortens the brake by at most this time, so that a few small steps cannot end it.</summary>
