@@ -25,6 +25,9 @@ public sealed partial class NodeLog
         _slots.MarkAllStale();
     }
 
+    /// <summary>Returns whether a group's log is damaged. Recycling copies none of its entries.</summary>
+    public bool IsDamaged(GroupId group) => _groups.TryGetValue(group.Value, out var log) && log.IsDamaged;
+
     /// <summary>Gives up a renewal.</summary>
     public void CancelRenewal() => _slots.ForgetStale();
 

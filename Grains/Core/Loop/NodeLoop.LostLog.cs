@@ -36,7 +36,8 @@ public sealed partial class NodeLoop
     private LogRecoveryResult BeginWithoutLog(LogRecoveryResult recovered)
     {
         var own = _rows.List().Where(found => Identity.Owns(found.Replica));
-        var alone = recovered.Groups.Where(IsAlone).Select(static group => group.Group)
+        var alone = recovered.Groups.Where(group => StartChecks.IsAlone(group, _options))
+            .Select(static group => group.Group)
             .Concat(own.Where(IsAloneByRows).Select(static found => found.Group))
             .ToHashSet();
         if (alone.Count > 0)

@@ -1,3 +1,5 @@
+using TimeMachine.Core.Log;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Loop;
@@ -22,6 +24,19 @@ public sealed partial class NodeLoop
         }
     }
 
+    private void BeginRepair(NodeCore core, RecoveredGroup group, bool isStoreEmpty, string reason)
+    {
+        if (isStoreEmpty)
+        {
+            // The file that names the current rows may be lost. A snapshot would then be written over them.
+            _rows.SetAsideAndEmpty(group.Group, group.Replica);
+        }
+
+        core.Engine.LoseRows(group.Group);
+        _observer.OnOpened(core, group.Group, group.Entries);
+        NoteLoss(group.Group, group.Replica, ReplicaRepair.FromSnapshot, reason);
+    }
+
     private static bool MayRepair(RaftCore raft, FeatureLevel level) => level >= FeatureLevel.Repairs
         && raft is { IsLost: false, IsSuperseded: false } && !raft.Configuration.IsOnlyVoter(raft.Self);
 
@@ -41,7 +56,7 @@ public sealed partial class NodeLoop
     {
         if (Core.Engine.Find(snapshot.Group) is { LacksRows: true } && !_stores.ContainsKey(snapshot.Group))
         {
-            _background.Run(BackgroundLane.Snapshots, () => _rows.SetAside(snapshot.Group, snapshot.Replica));
+            _background.Run(BackgroundLane.Snapshots, () => _rows.SetAsideAndEmpty(snapshot.Group, snapshot.Replica));
         }
     }
 }

@@ -139,22 +139,20 @@ public sealed partial class NodeLoop
     /// <summary>The engine has the replica open if its log is intact.</summary>
     private void LoseAtStart(NodeCore core, RecoveredGroup group, string reason)
     {
-        _stores.Remove(group.Group, out var store);
+        var isEmpty = _stores.Remove(group.Group, out var store) && !AppliedPoint.IsIn(store.Rows);
         store?.Dispose();
         if (core.Engine.Find(group.Group) is { } raft)
         {
             if (MayRepair(raft, core.Engine.Level))
             {
-                core.Engine.LoseRows(group.Group);
-                _observer.OnOpened(core, group.Group, group.Entries);
-                NoteLoss(group.Group, group.Replica, ReplicaRepair.FromSnapshot, reason);
+                BeginRepair(core, group, isEmpty, reason);
                 return;
             }
 
             core.Engine.Close(group.Group);
         }
 
-        if (IsAlone(group))
+        if (StartChecks.IsAlone(group, _options))
         {
             _stopped.Add(group.Group, group.Replica);
             NoteLoss(group.Group, group.Replica, ReplicaRepair.None, reason);
@@ -172,14 +170,8 @@ public sealed partial class NodeLoop
     {
         try
         {
-            var rows = (_stores[group.Group] = _rows.Open(group.Group, group.Replica)).Rows;
-            if (AppliedPoint.IsIn(rows) && !AppliedPoint.TryRead(rows, out _))
-            {
-                throw new InvalidDataException(
-                    $"The rows of group {group.Group} in '{_options.DataDirectory}' have a format that this version "
-                    + "cannot read. No job was changed. Start the version that wrote them.");
-            }
-
+            _stores[group.Group] = _rows.Open(group.Group, group.Replica);
+            StartChecks.CheckFormat(group.Group, _stores[group.Group].Rows, _options);
             return null;
         }
         catch (RowsDamagedException damage)
@@ -189,8 +181,6 @@ public sealed partial class NodeLoop
             return damage.Message;
         }
     }
-
-    private bool IsAlone(RecoveredGroup group) => StartChecks.IsAlone(group, _options);
 
     /// <summary>Creates the first replicas of a new disk. Replicas left by an earlier start that crashed have never
     /// sent a message.</summary>

@@ -2,6 +2,7 @@ using System.IO;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
+using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Loop;
 
@@ -36,6 +37,17 @@ internal static class StartChecks
         NewestConfigurationOf(group) is { } configuration
             ? configuration.IsOnlyVoter(group.Replica)
             : IsOfFormation(group.Replica, options);
+
+    /// <summary>Checks that this version can read a store. Rows of a newer one are no damage.</summary>
+    public static void CheckFormat(GroupId group, IRowStore rows, NodeLoopOptions options)
+    {
+        if (AppliedPoint.IsIn(rows) && !AppliedPoint.TryRead(rows, out _))
+        {
+            throw new InvalidDataException(
+                $"The rows of group {group} in '{options.DataDirectory}' have a format that this version "
+                + "cannot read. No job was changed. Start the version that wrote them.");
+        }
+    }
 
     /// <summary>Checks that the disk belongs to this node. A mismatch means that the cluster's plan was lost: peers
     /// would look for these replicas on another node.</summary>

@@ -58,6 +58,13 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
         files.SyncDirectory(directory);
     }
 
+    public void SetAsideAndEmpty(GroupId group, ReplicaId replica)
+    {
+        SetAside(group, replica);
+        files.CreateDirectory(PathOf(group, replica));
+        files.SyncDirectory(directory);
+    }
+
     public IReadOnlyList<GroupId> ListSetAside() => [.. ListAside().Select(static aside => aside.Group).Distinct()];
 
     // The first rows go last, so that a crash does not make room for a third directory.

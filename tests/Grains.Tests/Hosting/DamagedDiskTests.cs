@@ -61,9 +61,10 @@ public sealed class DamagedDiskTests : IDisposable
     }
 
     [Theory]
-    [InlineData("*.z")]
-    [InlineData("current")]
-    public void At_level_5_a_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files)
+    [InlineData("*.z", false)]
+    [InlineData("current", false)]
+    [InlineData("current", true)]
+    public void At_level_5_a_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files, bool areLost)
     {
         _cluster.Log = _cluster.Log with { RetainBytes = 1, RetainMs = 1 };
         StartAndFill();
@@ -84,10 +85,17 @@ public sealed class DamagedDiskTests : IDisposable
         foreach (var path in Directory.GetFiles(StoresOf(2).Single(), files, SearchOption.AllDirectories))
         {
             File.WriteAllBytes(path, [.. Enumerable.Repeat((byte)0x5A, 5_000)]);
+            if (areLost)
+            {
+                File.Delete(path);
+            }
         }
 
-        Assert.True(_cluster.Start(2).Core.Engine.Find(Group)!.LacksRows);
+        _cluster.Start(2);
+        _cluster.Stop(2);
 
+        Assert.True(_cluster.Start(2).Core.Engine.Find(Group)!.LacksRows);
+        Assert.Equal(areLost, StoresOf(2).Any(IsSetAside));
         Assert.Equal(ErrorCode.None, _cluster.Create(0, "new", delayMs: 3_600_000).Code);
         _cluster.RunUntil(() => _cluster[2].Loop.DamagedCount == 0
             && _cluster[2].Core.Find(Group)!.Point.Index == _cluster[1].Core.Find(Group)!.Point.Index);

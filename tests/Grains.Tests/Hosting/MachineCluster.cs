@@ -40,7 +40,7 @@ internal sealed class MachineCluster : IDisposable
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>When a node makes checkpoints.</summary>
-    public CheckpointOptions Checkpoints { get; init; } = new() { EntriesMax = 20, AgeMsMax = 500 };
+    public CheckpointOptions Checkpoints { get; set; } = new() { EntriesMax = 20, AgeMsMax = 500 };
 
     /// <summary>Applies to the nodes that start from now on.</summary>
     public ScrubOptions Scrub { get; set; } = new();

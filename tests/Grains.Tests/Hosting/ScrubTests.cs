@@ -65,6 +65,30 @@ public sealed class ScrubTests : IDisposable
     }
 
     [Fact]
+    public void The_entries_of_a_stopped_vnode_whose_log_is_damaged_are_not_erased()
+    {
+        _cluster.Checkpoints = new() { EntriesMax = 10_000_000, AgeMsMax = 10_000_000 };
+        var log = _cluster.Start(1, forms: true).Core.Engine.Log;
+        _cluster.PutRoute();
+        var onlyCopy = Encoding.ASCII.GetBytes("q7Zk2Vw9Xr4Lm8Tb1Nc6Hy3Pd5Fg0JsA");
+        var index = _cluster.Create(0, "a", delayMs: YearMs, metaBytes: 400).Version.Index;
+        Request(JobRequestKind.Create, "b", onlyCopy);
+        Assert.True(log.TryLocate(Group, index, out var place));
+        _cluster.Stop(1);
+        Flip(Path.Combine(_cluster.LogOf(1), $"{place.Slot:D5}.log"), place.Offset + 100);
+        _cluster.Checkpoints = new() { AgeMsMax = 100 };
+        _cluster.Scrub = new ScrubOptions { PeriodMs = 300, StepBytes = 8_192 };
+
+        var node = _cluster.Start(1);
+        AwaitScrubs(3);
+        _cluster.RunUntil(() => !node.Core.Engine.Log.IsRenewing);
+
+        Assert.Equal(Group, Assert.Single(node.Loop.Stopped.Keys));
+        _cluster.Stop(1);
+        Assert.NotEmpty(FilesWith(onlyCopy));
+    }
+
+    [Fact]
     public void A_restart_continues_the_pass_and_keeps_the_age_of_the_last_one()
     {
         StartAndFill();

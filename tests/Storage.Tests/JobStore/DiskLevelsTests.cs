@@ -109,6 +109,20 @@ public sealed class DiskLevelsTests : IDisposable
     }
 
     [Fact]
+    public void An_erasure_applies_the_floors_to_a_single_segment_that_was_written_without_them()
+    {
+        _tree.Put([RowSpace.Jobs, 1], ADeliveredJob());
+        _tree.Put([RowSpace.Jobs, 2], "scheduled"u8);
+        Checkpoint();
+        Assert.Equal(1, _tree.SegmentCount);
+
+        Assert.True(_tree.Files.TryErase(new PurgeFilter(new UnixMs(60_000), new UnixMs(60_000))));
+
+        Restart();
+        Assert.Equal((false, true), (_tree.TryGet([RowSpace.Jobs, 1], out _), _tree.TryGet([RowSpace.Jobs, 2], out _)));
+    }
+
+    [Fact]
     public void The_space_of_deleted_rows_is_freed_without_further_writes()
     {
         Fill(2_000, valueBytes: 500);

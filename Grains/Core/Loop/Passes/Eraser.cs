@@ -43,6 +43,13 @@ internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, lon
 
     protected override void VisitLog()
     {
+        if (!_hasBegunRenewal && Loop.Core.Engine.Groups.Any(static raft => raft.LacksRows))
+        {
+            // The pass has not visited the damaged store.
+            Fail("a damaged replica keeps its files and its entries until it is repaired");
+            return;
+        }
+
         if (!_hasBegunRenewal)
         {
             _hasBegunRenewal = true;

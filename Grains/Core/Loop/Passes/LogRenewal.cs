@@ -1,4 +1,5 @@
 using System.IO;
+using System.Linq;
 using TimeMachine.Core.Log;
 
 namespace TimeMachine.Core.Loop;
@@ -28,11 +29,17 @@ internal sealed class LogRenewal(NodeLoop loop, LoopPorts ports, long checkpoint
         Failure = null;
         _giveUpAt = loop.Now + (PatienceFactor * checkpointMs);
         Log.BeginRenewal(copyFrom: loop.Now + checkpointMs);
+        Advance(loop.Now);
     }
 
-    /// <summary>Called at the end of each turn.</summary>
+    /// <summary>Called at the end of each turn, and before the log can recycle anything for a new renewal.</summary>
     public void Advance(MonoMs now)
     {
+        if (Log.IsRenewing && loop.Stopped.Keys.Any(Log.IsDamaged))
+        {
+            GiveUp("it has the only copy of the entries of a stopped vnode");
+        }
+
         if (!Log.IsRenewing || _isWiping)
         {
             return;

@@ -24,6 +24,10 @@ public interface IRowDisk
     /// must be closed. A group keeps its first such rows and its latest ones.</summary>
     public void SetAside(GroupId group, ReplicaId replica);
 
+    /// <summary>Like <see cref="SetAside"/>, for a replica that goes on. A start must not take its rows for missing.
+    /// </summary>
+    public void SetAsideAndEmpty(GroupId group, ReplicaId replica) => SetAside(group, replica);
+
     /// <summary>Lists the groups that have rows set aside.</summary>
     public IReadOnlyList<GroupId> ListSetAside();
 

@@ -18,6 +18,7 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     private const int SegmentsMax = 64;
 
     private PurgeFilter _floors;
+    private PurgeFilter _erasedFloors;
     private bool _isMostlyGarbage;
     private bool _isDiskFull;
     private volatile bool _isQueued;
@@ -43,12 +44,12 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     /// <summary>Called when a checkpoint with these floors is durable.</summary>
     public void OnCheckpoint(PurgeFilter floors, bool isMostlyGarbage)
     {
+        _floors = floors;
         if (levels.Turns.IsPaused)
         {
             return;
         }
 
-        _floors = floors;
         _isMostlyGarbage = isMostlyGarbage;
         var shortBytes = shared.Limits.ShortMergeBytesMax;
         var isShort = Count(shortBytes) == Count(long.MaxValue);
@@ -71,22 +72,23 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
 
     /// <summary>Merges all segments into one. <paramref name="closeTop"/> must flush with the floors that it gets.
     /// </summary>
-    /// <remarks>A single segment holds no garbage: its merge has seen all rows, and each later change of a row or a
-    /// floor adds a segment.</remarks>
+    /// <remarks>A single segment hides no rows. But it may hold rows below the floors, because the installation of a
+    /// snapshot merges without floors.</remarks>
     public void Erase(PurgeFilter floors, Action<PurgeFilter> closeTop)
     {
-        if (levels.Segments.Length <= 1)
+        floors = floors == default ? _floors : floors;
+        if (levels.Segments.Length == 0 || (levels.Segments.Length == 1 && floors == _erasedFloors))
         {
             levels.DeleteReplaced();
             return;
         }
 
-        floors = floors == default ? _floors : floors;
         _isErasing = true;
         try
         {
             levels.Turns.RunWithoutPause(() => closeTop(floors));
             levels.Compact(floors, levels.Segments.Length);
+            _erasedFloors = floors;
         }
         finally
         {
