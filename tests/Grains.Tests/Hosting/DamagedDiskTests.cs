@@ -70,11 +70,7 @@ public sealed class DamagedDiskTests : IDisposable
         StartAndFill();
         AwaitCheckpoint(1);
         _cluster[1].Core.Engine.TryFollow(FeatureLevel.Repairs);
-        for (var job = 0; _cluster[1].Core.Engine.Find(Group)!.Log.SnapshotIndex == default; job++)
-        {
-            _cluster.Create(0, $"large{job}", delayMs: 3_600_000, metaBytes: 20_000);
-        }
-
+        RecycleFirstSegment();
         _cluster.Start(2);
         _cluster.Start(3);
         _cluster.Grow(2);
@@ -152,6 +148,21 @@ public sealed class DamagedDiskTests : IDisposable
         {
             _versions.Add(_cluster.Create(0, $"{job}", delayMs: 3_600_000, metaBytes: 400).Version);
         }
+    }
+
+    /// <summary>The jobs are cancelled, which keeps the snapshots small.</summary>
+    private void RecycleFirstSegment()
+    {
+        var engine = _cluster[1].Core.Engine;
+        for (var job = 0; engine.Log.FirstKept(Group).Value <= 1; job++)
+        {
+            _cluster.Create(0, $"large{job}", delayMs: 3_600_000, metaBytes: 20_000);
+            var key = JobKey.Of("shop", "orders", $"large{job}");
+            var id = _cluster.NextRequestId();
+            _cluster.Call(0, new JobRequest { Kind = JobRequestKind.Cancel, Key = key, RequestId = id });
+        }
+
+        _cluster.RunUntil(() => engine.Find(Group)!.Log.SnapshotIndex != default);
     }
 
     private void AwaitCheckpoint(int node) => _cluster.RunUntil(() =>
