@@ -60,10 +60,11 @@ public sealed class ReasonTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Fact]
-    public async Task A_move_by_a_duration_shifts_the_successor_of_a_running_job()
+    public async Task A_move_by_a_duration_shifts_the_successor_of_a_retrying_job()
     {
-        await StartJobAsync("shift", "a");
+        var lease = await StartJobAsync("shift", "a");
         await _tm.OutputAsync("job replace shift c a --route work --at 2090-01-01T09:00Z --debounce");
+        await PostAsync("shift", "settle", new { jobs = new[] { new { lease, outcome = "retry" } } });
 
         var moved = await _tm.OutputAsync("job move shift c a --by 1h");
 

@@ -33,6 +33,7 @@ internal static class RequestFields
         ["joinCluster"] = "a restore goes into a cluster with its own nodes",
         ["removeFromCluster"] = "a restore goes into a cluster with its own nodes",
         ["drainNode"] = "a restore goes into a cluster with its own nodes",
+        ["forgetNode"] = "a restore goes into a cluster with its own nodes",
         ["recoverCluster"] = "it confirms an action, and stores nothing",
     };
 
