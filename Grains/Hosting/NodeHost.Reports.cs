@@ -14,6 +14,8 @@ public sealed partial class NodeHost
     internal Task<(bool IsLogLost, DiskMark Mark)> ReadStateAsync() =>
         AskLoopAsync(static loop => (loop.IsLogLost, loop.Mark));
 
+    internal Task<NodeIdentity> ReadIdentityAsync() => AskLoopAsync(static loop => loop.Identity);
+
     /// <summary>Returns the admitted nodes, or null unless this node leads the system group; and its time.</summary>
     internal Task<(AdmittedNodes? Admitted, MonoMs Now)> ReadAdmittedAsync() =>
         AskLoopAsync(static loop => (NodeReports.AdmittedIfLeading(loop), loop.Now));

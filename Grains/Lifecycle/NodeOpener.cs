@@ -123,10 +123,10 @@ internal sealed partial class NodeOpener(
     private static async Task CheckKnownAsync(NodeHost host, ClusterPlan plan)
     {
         var members = await host.ListMembersAsync();
-        var tag = (await host.ReadStateAsync()).Mark.Tag;
+        var identity = await host.ReadIdentityAsync();
 
-        // A starting node has checked this in its copy of the plan, unless it has lost that or has another name.
-        var own = members.FindAll(member => member.Replica.Value >> 32 == tag);
+        // The earlier check misses a disk that has lost its copy of the plan, or starts under another name.
+        var own = members.FindAll(member => identity.Owns(member.Replica));
         if (own.Exists(member => plan.ForgottenIds.Contains(member.Node.Value)))
         {
             throw new InvalidDataException(
