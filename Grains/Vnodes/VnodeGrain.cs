@@ -65,7 +65,7 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
     {
         var leftover = new Leftover(local.Self, _group, new(replica), new(term), new(commitIndex));
 
-        // A replica that lacks rows has no handle.
+        // This call only schedules the deactivation. The host ends the replica, because one without rows has no handle.
         FindReplica();
         var isEnded = local.Host is { } host && await host.EndAsync(leftover);
         if (isEnded)

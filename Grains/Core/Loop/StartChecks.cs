@@ -38,7 +38,7 @@ internal static class StartChecks
             ? configuration.IsOnlyVoter(group.Replica)
             : IsOfFormation(group.Replica, options);
 
-    /// <summary>Checks that this version can read a store. Rows of a newer one are no damage.</summary>
+    /// <summary>Checks that this version can read a store. A newer format does not count as damage.</summary>
     public static void CheckFormat(GroupId group, IRowStore rows, NodeLoopOptions options)
     {
         if (AppliedPoint.IsIn(rows) && !AppliedPoint.TryRead(rows, out _))

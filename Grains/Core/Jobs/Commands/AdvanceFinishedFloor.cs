@@ -39,7 +39,7 @@ public sealed record AdvanceFinishedFloor : JobCommand
     }
 
     /// <summary>A floor is a whole minute. It never covers the present minute, in which jobs may still end. The brake
-    /// lets a clock that is years ahead for an hour drop few jobs.</summary>
+    /// limits how many jobs are dropped while a clock is far ahead.</summary>
     private UnixMs Raised(UnixMs floor, UnixMs wanted, UnixMs now, bool isBraked)
     {
         var bounded = now.Value - Math.Max(0, Time - wanted);
@@ -67,8 +67,9 @@ public sealed record AdvanceFinishedFloor : JobCommand
         finished.Clock = new RetentionClock(Time, ReachedWith(floors, now), brakeMs);
     }
 
-    /// <summary>A time that the brake has held back is not reached, so a wrong clock leaves no trace. A floor that an
-    /// older version has left in the future counts as the present, so the jobs on it get the usual retention.</summary>
+    /// <summary>The retention clock advances only as far as the floors, so a wrong time has no lasting effect. If an
+    /// older version has left a floor in the future, the clock starts there, so its jobs get the usual retention.
+    /// </summary>
     private UnixMs ReachedWith(PurgeFilter floors, UnixMs now)
     {
         var byFloor = floors.FinishedFloor + (Time - Floor) + FinishedBuckets.MinuteMs;

@@ -38,7 +38,7 @@ internal sealed class FinishedBuckets(IRowStore store, RowProbe probe, byte kind
 
     public FinishedSum Total => _inRows + Recent.Total;
 
-    /// <summary>The size of the rows that a merge must keep.</summary>
+    /// <summary>The size of the rows of sums that are not below the floor.</summary>
     public long StoredBytes { get; private set; }
 
     /// <summary>Returns whether the key of a row of sums is below its floor.</summary>
@@ -109,7 +109,7 @@ internal sealed class FinishedBuckets(IRowStore store, RowProbe probe, byte kind
         }
     }
 
-    /// <summary>Adds the recent changes to their rows, if more than <paramref name="recentMax"/> minutes have some.
+    /// <summary>Adds the recent changes to their rows, if over <paramref name="recentMax"/> minutes have changed.
     /// </summary>
     public void MoveToRows(int recentMax)
     {

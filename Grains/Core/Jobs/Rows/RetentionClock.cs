@@ -2,12 +2,13 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The time by which a vnode's retention counts, and the brake that protects it from a wrong clock. Each move
-/// of the floors updates it, so all replicas agree on it.</summary>
-/// <remarks>A floor never falls, because merges have dropped the rows below it. So if the clock falls far, this one
-/// goes on from where it was, and stays ahead. See docs/adr/0054-retention-over-years.md.</remarks>
+/// <summary>The clock that measures a vnode's retention, and the brake that protects it from a wrong system time. Each
+/// move of the floors updates it, so all replicas agree on it.</summary>
+/// <remarks>A floor never falls, because merges have dropped the rows below it. So if the system time steps far
+/// back, this clock continues from its last value, and stays ahead. See docs/adr/0054-retention-over-years.md.
+/// </remarks>
 /// <param name="MovedAt">The timestamp of the last move of the floors.</param>
-/// <param name="Reached">The time to which that move has brought the retention.</param>
+/// <param name="Reached">The value of this clock after that move.</param>
 /// <param name="BrakeMs">How long the clock must still run without a step before the floors may catch up.</param>
 internal readonly record struct RetentionClock(UnixMs MovedAt, UnixMs Reached, long BrakeMs)
 {
@@ -26,15 +27,14 @@ internal readonly record struct RetentionClock(UnixMs MovedAt, UnixMs Reached, l
 
     public static RetentionClock Read(ref ByteReader reader) => new(reader.Time(), reader.Time(), reader.VarI64());
 
-    /// <summary>Returns the time by which retention counts at a command's timestamp. Usually that is the timestamp.
-    /// </summary>
+    /// <summary>Returns this clock's value at a command's timestamp. The two are usually equal.</summary>
     public UnixMs At(UnixMs time)
     {
         var own = Reached + Math.Clamp(time - MovedAt, 0, StepMsMax);
         return own - time > WaitMsMax ? own : time;
     }
 
-    /// <summary>Returns what is left of the brake at a command's timestamp, in ms.</summary>
+    /// <summary>Returns how long the brake still applies at a command's timestamp, in ms.</summary>
     public long BrakeMsAt(UnixMs time)
     {
         var passedMs = time - MovedAt;

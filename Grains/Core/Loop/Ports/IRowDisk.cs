@@ -24,7 +24,7 @@ public interface IRowDisk
     /// must be closed. A group keeps its first such rows and its latest ones.</summary>
     public void SetAside(GroupId group, ReplicaId replica);
 
-    /// <summary>Like <see cref="SetAside"/>, for a replica that goes on. A start must not take its rows for missing.
+    /// <summary>Like <see cref="SetAside"/>, but leaves an empty store, which a start does not report as missing.
     /// </summary>
     public void SetAsideAndEmpty(GroupId group, ReplicaId replica) => SetAside(group, replica);
 

@@ -95,8 +95,8 @@ internal sealed class MergeDevice(TreeFiles files, long segment, string category
 
     public void ClearContent() => throw new NotSupportedException("ZoneTree clears only its catalogue.");
 
-    /// <summary>A merge holds one value of each segment at a time. An older version may have left a meta row of many
-    /// megabytes in each, and a window that kept it would double that memory.</summary>
+    /// <summary>Reads a value without the window. In an older store, each segment can have a meta row of many
+    /// megabytes. A merge holds all of them at once, so copies in the windows would double its memory.</summary>
     private Memory<byte> ReadLarge(long offset, int length)
     {
         // A buffer of this size belongs to no pool.
