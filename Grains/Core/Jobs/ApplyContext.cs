@@ -55,6 +55,9 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     /// back all later jobs.</summary>
     public UnixMs Time { get; private set; }
 
+    /// <summary>The <see cref="JobRow.ArmedAt"/> of a wait that this command computes.</summary>
+    public UnixMs ArmedAt => Rules >= FeatureLevel.Corrections ? Time : default;
+
     public JobAnswer Apply(JobCommand command, int position)
     {
         Number = CommandNumber.At(Applied + NumbersAhead, position);
@@ -65,6 +68,12 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Jobs.LaneMembers.Time = Time;
         Jobs.Index.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
         Operations.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
+        Operations.Time = Rules >= FeatureLevel.Corrections ? Time : default;
+        if (Rules >= FeatureLevel.Corrections)
+        {
+            Jobs.Waits.NoteTime(Number, Time, hasSchedules: Schedules.Count > 0);
+        }
+
         var answer = command is WriteJob write ? LaneWrites.Apply(write) : command.Apply(this);
 
         // These steps write other versions and jobs, so they wait until the command has finished its own.
@@ -83,6 +92,10 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Number = CommandNumber.At(Applied + NumbersAhead, Number.Position);
     }
 
+    /// <summary>Returns whether a stored time shows that the clock has stepped back since it was written.</summary>
+    public bool IsTakenBack(UnixMs earlier) =>
+        Rules >= FeatureLevel.Corrections && ClockSteps.IsTakenBack(earlier, Time);
+
     public bool IsExpired(JobRow row) => row.Content.ExpireAfterMs > 0 && Time > row.ExpiresAt;
 
     /// <summary>Returns the refusal if the database has reached a limit that a change would exceed further.</summary>
@@ -98,7 +111,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public void Wait(JobKey key, JobRow? old, JobRow next)
     {
         next = next.InBacklog || next.IsParked ? next with { InBacklog = false, IsParked = false } : next;
-        next = next.IsInLane ? Places.Place(key, old, next) : next;
+        next = next.IsInLane ? Places.Place(key, old, next with { ArmedAt = default }) : next;
         if (next.IsParked)
         {
             Jobs.Put(key, old, next);

@@ -45,6 +45,7 @@ public enum JobCommandKind : byte
     FixLane = 37,
     SweepLanes = 38,
     RunIdleSchedule = 39,
+    SweepWaits = 40,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -135,6 +136,7 @@ public abstract record JobCommand
             JobCommandKind.Debounce => DebounceJob.Read(head, payload, ref reader),
             JobCommandKind.FixLane => FixLane.Read(head, ref reader),
             JobCommandKind.SweepLanes => SweepLanes.Read(head, ref reader),
+            JobCommandKind.SweepWaits => SweepWaits.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -20,6 +20,7 @@ public sealed partial class JobStateMachine
         scratch.Probe.Has(JobIndex.StateKey);
         scratch.Probe.Has(LaneTable.TotalsKey);
         scratch.Probe.Has(FinishedJobs.StateKey);
+        scratch.Probe.Has(WaitTable.StateKey);
         if (scratch.Probe.TryPeek(RowKeys.Meta, out var meta) && !meta.IsEmpty)
         {
             var reader = new ByteReader(meta.Span);

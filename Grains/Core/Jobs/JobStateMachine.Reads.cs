@@ -107,7 +107,7 @@ public sealed partial class JobStateMachine
     {
         var writer = new ByteWriter(256 + row.Content.Meta.Length);
         var successor = row.Successor is { } next ? next with { Debounce = null } : null;
-        (row with { IsParked = false, Debounce = null }).WithSuccessor(successor).Write(writer);
+        (row with { IsParked = false, ArmedAt = default, Debounce = null }).WithSuccessor(successor).Write(writer);
         return new BackupRow(key, state, row.Due, writer.WrittenMemory);
     }
 

@@ -66,6 +66,7 @@ public sealed partial class JobStateMachine : IStateMachine
             machine.Jobs.Index.Load();
             machine.Operations.Load();
             machine.Jobs.Lanes.Load();
+            machine.Jobs.Waits.Load();
         }
 
         return machine;
@@ -135,6 +136,7 @@ public sealed partial class JobStateMachine : IStateMachine
         Schedules.WriteCheckpoint();
         Jobs.Index.WriteCheckpoint();
         Jobs.Lanes.WriteCheckpoint();
+        Jobs.Waits.WriteCheckpoint();
     }
 
     /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that the indexes agree with them.

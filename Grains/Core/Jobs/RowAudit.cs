@@ -20,6 +20,7 @@ internal sealed class RowAudit(ApplyContext vnode)
         var sum = RecomputeScheduleHash() + vnode.Operations.Hash;
         var waitingCount = 0L;
         var laneMemberCount = 0L;
+        var armedCount = 0L;
         foreach (var stored in AllRows(RowSpace.Jobs))
         {
             var key = KeyOf(stored);
@@ -29,11 +30,14 @@ internal sealed class RowAudit(ApplyContext vnode)
             Invariant.Require(!isWaiting || (row.IsUnfinished && JobPlace.Of(row) == place));
             waitingCount += isWaiting ? 1 : 0;
             laneMemberCount += row.IsInLane ? 1 : 0;
+            armedCount += row.ArmedAt == default ? 0 : 1;
+            Invariant.Require(row.ArmedAt == default || Store.TryGet(WaitTable.KeyOf(key, row.ArmedAt), out _));
             sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
         }
 
         // A leftover row at a job's old position in the due index would trigger the job.
         Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
+        Invariant.Require(CountRows(RowSpace.Waits) == armedCount);
         var writer = new ByteWriter();
         Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
         return sum + RecomputeLaneHash(laneMemberCount);

@@ -60,6 +60,7 @@ public sealed partial class NodeCore
         _duties.Start(
             new Schedules(_node),
             new LaneRounds(_node),
+            new WaitSweeps(_node),
             _blockedLanes,
             _triggers,
             leases,

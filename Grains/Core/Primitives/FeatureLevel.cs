@@ -183,6 +183,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Replicas compare their content hashes. Below this level they do not.</summary>
     public static readonly FeatureLevel Comparisons = new(5);
 
+    /// <summary>Retries and schedules follow a clock that was set back. Below this level they wait until it has reached
+    /// their times again.</summary>
+    public static readonly FeatureLevel Corrections = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

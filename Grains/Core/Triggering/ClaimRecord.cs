@@ -130,6 +130,9 @@ internal sealed class ClaimRecord
     /// <summary>Whether the last check of an inherited claim found that its node may be silent.</summary>
     public bool IsHolderSilent { get; set; }
 
+    /// <summary>Whether the claim is inherited, and its job waits for the claim that will supersede it.</summary>
+    public bool AwaitsRepeat { get; set; }
+
     public UnixMs TriggerTime { get; set; }
 
     /// <summary>The random part of the version's idempotency key.</summary>

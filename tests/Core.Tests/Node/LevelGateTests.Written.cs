@@ -27,6 +27,7 @@ public sealed partial class LevelGateTests
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
           Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 SweepLanes=5 RunIdleSchedule=5
+          SweepWaits=5
         JobCommand: Time RequestId Terms HasDelay=5
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -46,6 +47,7 @@ public sealed partial class LevelGateTests
         AdvanceLane: Step Found End
         FixLane: Limits IfUnset
         SweepLanes: Lanes Ends
+        SweepWaits: Schedules Jobs Ends
         ChangeLane: Terms=5 IsRestore
         LanePosition: TriggerTime Version Job
         LaneTerms: Concurrency GapMs
@@ -127,9 +129,9 @@ public sealed partial class LevelGateTests
           Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
-          Attempts Requests RetentionShiftMs IsParked Debounce
+          Attempts Requests RetentionShiftMs IsParked Debounce ArmedAt
         OpenClaim: Key Version Number Attempt Mode RouteRevision TimeoutMs AttemptsMax GiveUpAt At SendBy
-          Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt Note
+          Place IsStopped Route RowState RowCopy OnDead LeaseMs AwaitsReceipt Note TimeoutAt
         JobState: Scheduled Claimed Retrying Delivered Dead Unknown Cancelled Expired
         DeliveryMode: RouteDefault AtLeastOnce AtMostOnce
         OutcomeKind: Complete Retry Dead Unknown Release Abandon Postpone

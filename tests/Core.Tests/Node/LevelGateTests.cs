@@ -108,6 +108,7 @@ public sealed partial class LevelGateTests
         ["JobCommandKind.AdvanceLane"] = new AdvanceLane().LevelNeeded,
         ["JobCommandKind.FixLane"] = new FixLane().LevelNeeded,
         ["JobCommandKind.SweepLanes"] = new SweepLanes().LevelNeeded,
+        ["JobCommandKind.SweepWaits"] = new SweepWaits().LevelNeeded,
         ["JobCommand.HasDelay"] = new ClientCommand[]
         {
             new CreateJob(), new EditJob(), new DebounceJob(), new MoveJob(), new RunJobNow(), new ReplayJob(),

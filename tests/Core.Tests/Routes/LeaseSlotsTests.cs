@@ -49,7 +49,6 @@ public sealed class LeaseSlotsTests
         Mode = DeliveryMode.AtLeastOnce,
         Due = default,
         Terms = default,
-        TimeoutAt = default,
         SentAt = default,
         Deadline = default,
     };

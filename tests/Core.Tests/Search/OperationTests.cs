@@ -172,6 +172,20 @@ public sealed class OperationTests
         Assert.Equal(ErrorCode.TooManyOperations, _vnode.Apply(Start(BulkAction.Move, Shop)).Code);
     }
 
+    [Fact]
+    public void Operations_from_before_a_step_back_make_room_for_new_ones()
+    {
+        var ahead = _vnode.Now + 3_600_000;
+        foreach (var old in Enumerable.Range(2, 64).Select(id => Start(BulkAction.Cancel, Shop, id)))
+        {
+            _vnode.Apply(old with { Time = ahead, Spec = old.Spec with { CreatedAt = ahead }, IsStop = true });
+        }
+
+        var start = Start(BulkAction.Move, Shop);
+
+        Assert.True(_vnode.Apply(start with { Spec = start.Spec with { CreatedAt = _vnode.Now } }).IsNew);
+    }
+
     [Theory]
     [InlineData(JobState.Retrying)]
     [InlineData(JobState.Delivered)]

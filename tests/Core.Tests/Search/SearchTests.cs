@@ -177,7 +177,8 @@ public sealed class SearchTests
     /// <summary>Leaves the rows that a version without the index would have written.</summary>
     private static void DropIndex(AVnode vnode) => vnode.Restart(store =>
     {
-        RowsFrom(vnode, RowSpace.Index).ForEach(row => store.Delete(row.Key.Span));
+        RowsFrom(vnode, RowSpace.Index).FindAll(static row => row.Key.Span[0] != RowSpace.Waits)
+            .ForEach(row => store.Delete(row.Key.Span));
         store.Delete([RowSpace.Meta, (byte)'i']);
     });
 

@@ -8,10 +8,14 @@ namespace TimeMachine.Simulation.Hours;
 /// are claimed, and that waiting costs them nothing.</summary>
 internal sealed class HoursAttempts(HoursChecker checker)
 {
+    private const long StepMsMin = 5_000;
     private static readonly Counter Spared = Counter.Reach("jobs retried because their route was closed");
     private static readonly Counter Superseded = Counter.Reach("superseded claims of routes with hours");
     private readonly Dictionary<JobKey, Job> _jobs = [];
     private readonly HashSet<(GroupId Group, CommandNumber Claim)> _begun = [];
+
+    /// <summary>The level whose rules apply to the present command.</summary>
+    public FeatureLevel Rules { get; set; }
 
     public void Began(GroupId group, CommandNumber claim) => _begun.Add((group, claim));
 
@@ -107,6 +111,12 @@ internal sealed class HoursAttempts(HoursChecker checker)
         }
 
         job.TriedSinceMs = outcome.Error == AttemptError.Postponed ? null : job.TriedSinceMs ?? claim.Time.Value;
+        if (Rules >= FeatureLevel.Corrections && job.TriedSinceMs - outcome.Time.Value > StepMsMin)
+        {
+            // The clocks have stepped back, so the time for retries begins again.
+            job.TriedSinceMs = outcome.Time.Value;
+        }
+
         if (outcome.Outcome is OutcomeKind.Retry or OutcomeKind.Postpone && job.TriedSinceMs is { } sinceMs)
         {
             CheckRetryTime(claim, sinceMs, outcome.Time.Value, isGivenUp: state == JobState.Dead);

@@ -35,8 +35,7 @@ internal static class JobMutants
         new("released-stopped-job-armed-again", Outcome,
             "if (claim.IsStopped)", "if (claim.IsStopped && claim.Attempt > 1_000)"),
         new("lost-retry", Outcome,
-            "vnode.Wait(Key, row, next with { State = state,",
-            "vnode.Jobs.Put(Key, row, next with { InBacklog = true, State = state,"),
+            "vnode.Wait(Key, row, next);", "vnode.Jobs.Put(Key, row, next with { InBacklog = true });"),
         new("reborn-route-sends-older-jobs", Claim, "row.RouteRevision < RouteCreated ?", "row is null ?"),
         new("expiry-by-local-clock", "EndJob.cs", " || !vnode.IsExpired(row))", ")",
             "Replicas trust a proposer whose clock is a second ahead, instead of the time in the log.")

@@ -59,7 +59,8 @@ internal static class WorkerMutants
         new("cancel-hidden-from-the-worker", "LeaseCalls.cs",
             "claim.IsStopped ? LeaseStatus.Cancelled : LeaseStatus.Held", "LeaseStatus.Held") { Rule = "lease-cancel" },
         new("lease-renewed-after-the-timeout", "LeaseCalls.cs",
-            "if (time >= lease.TimeoutAt)", "if (time >= lease.TimeoutAt + 60_000)") { Rule = "lease-timeout" },
+            "if (leases.HasTimedOut(lease, now, time))", "if (leases.HasTimedOut(lease, now - 60_000, time))")
+        { Rule = "lease-timeout" },
         new("receipt-not-stored", "ExtendClaim.cs", "AwaitsReceipt = false,", "")
         {
             Also = ("LeaseCalls.cs", "if (leases.ClaimOf(lease!).AwaitsReceipt)", "if (lease!.IsOver)"),

@@ -188,6 +188,12 @@ public record RecordOutcome : VersionCommand
             vnode.NoteDue(row.Due);
         }
 
+        if (vnode.IsTakenBack(row.ArmedAt))
+        {
+            // A sweep may have passed the claimed job too, so the leader must begin another one.
+            vnode.Jobs.Waits.Clock.Raise(row.ArmedAt);
+        }
+
         vnode.EmitArmed(Key, row);
         return row.State;
     }
@@ -204,7 +210,7 @@ public record RecordOutcome : VersionCommand
         var next = row with
         {
             AttemptCount = attemptCount,
-            TriedSince = Error == AttemptError.Postponed ? default : row.TriedSinceOr(claim.At),
+            TriedSince = Error == AttemptError.Postponed ? default : TriedSinceOf(vnode, row, claim),
             Content = row.Content.WithProgress(progress),
             Attempts = keepsAttempts ? vnode.Newest(HistoryWith(row, claim)) : row.Attempts,
             FailedCount = failedCount,
@@ -216,7 +222,9 @@ public record RecordOutcome : VersionCommand
         };
         if (JobRow.IsLive(state))
         {
-            vnode.Wait(Key, row, next with { State = state, Due = Due > row.Due ? Due : row.Due });
+            var earliest = vnode.IsTakenBack(row.Due) ? row.TriggerTime : row.Due;
+            next = next with { State = state, Due = UnixMs.Max(Due, earliest), ArmedAt = vnode.ArmedAt };
+            vnode.Wait(Key, row, next);
         }
         else
         {
@@ -229,6 +237,13 @@ public record RecordOutcome : VersionCommand
         }
 
         return state;
+    }
+
+    /// <summary>After a step back, the time for retries begins again. It would otherwise grow by the step.</summary>
+    private UnixMs TriedSinceOf(ApplyContext vnode, JobRow row, OpenClaim claim)
+    {
+        var since = row.TriedSinceOr(claim.At);
+        return vnode.IsTakenBack(since) ? Time : since;
     }
 
     /// <summary>A worker's shutdown renews the attempts only if the job has made progress. Otherwise frequent

@@ -43,6 +43,7 @@ public sealed record RedriveJob : ClientCommand
 
             // The command's clock may be behind, and a deleted route ends jobs that are not due yet.
             Due = row.NotBeforeTrigger(Time),
+            ArmedAt = vnode.ArmedAt,
             TriedSince = default,
             FailedCount = 0,
             RouteRevision = AnyRevision,

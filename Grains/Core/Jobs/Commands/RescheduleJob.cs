@@ -76,6 +76,7 @@ public abstract record RescheduleJob : ClientCommand
             Salt = Salt,
             TriggerTime = triggerTime,
             Due = due,
+            ArmedAt = default,
             TriedSince = default,
             RouteRevision = NewestRevision(row),
             AttemptCount = 0,

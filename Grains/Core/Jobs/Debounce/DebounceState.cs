@@ -52,6 +52,10 @@ internal sealed record DebounceState
             : WaitEnd,
     };
 
+    /// <summary>Begins the longest wait again, after a step back of the clock.</summary>
+    public DebounceState WaitingSince(UnixMs time) =>
+        this with { UnsentSince = time, WaitEnd = WaitEnd == default ? default : time + (WaitEnd - UnsentSince) };
+
     public void Write(ByteWriter writer)
     {
         writer.VarI64(UnsentSince.Value);

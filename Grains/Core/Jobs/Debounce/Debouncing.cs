@@ -129,6 +129,7 @@ internal static class Debouncing
     private static JobRow WithFailuresOf(ApplyContext vnode, JobRow old, JobRow next) => next with
     {
         Due = next.NotBeforeTrigger(BackoffEndOf(vnode, old)),
+        ArmedAt = old.ArmedAt,
         FailedCount = old.FailedCount,
         TriedSince = old.TriedSince,
         Debounce = next.Debounce! with { NotBefore = BackoffEndOf(vnode, old) },

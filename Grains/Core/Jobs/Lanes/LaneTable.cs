@@ -96,7 +96,7 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
     /// each lane that is written is upgraded.</summary>
     public void NoteTime(CommandNumber command, UnixMs time)
     {
-        Clock.Note(command, time, hasOldLanes: IsUsed);
+        Clock.Note(command, time, hasOldRows: IsUsed);
         IsUsed = true;
     }
 

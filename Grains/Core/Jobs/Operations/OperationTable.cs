@@ -28,6 +28,10 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
     private const int KeptPerDatabaseMax = 64;
 
     private const int KeptMax = 4_096;
+
+    /// <summary>An operation whose creation is further ahead is from before a step back of the clocks, in ms.</summary>
+    private const int AheadMsMax = 60_000;
+
     private const int MarkPrefixBytes = 9;
     private static readonly byte[] RowPrefix = [RowSpace.Meta, (byte)'o'];
     private readonly SortedList<CommandNumber, OperationRow> _rows = [];
@@ -54,6 +58,9 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
     public List<OperationRow> Of(string database) =>
         new List<OperationRow>(_rows.Values).FindAll(row => row.Spec.Filter.Database == database);
+
+    /// <summary>The time of the present command; 0 below <see cref="FeatureLevel.Corrections"/>.</summary>
+    public UnixMs Time { get; set; }
 
     /// <summary>Returns whether an unknown operation may start. It may not if it is so old that the vnode could have
     /// run and forgotten it.</summary>
@@ -186,9 +193,14 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
         }
     }
 
-    private static bool MayStart(List<OperationRow> rows, OperationSpec spec, int runningMax, int keptMax) =>
+    private bool MayStart(List<OperationRow> rows, OperationSpec spec, int runningMax, int keptMax) =>
         rows.FindAll(static row => row.NeedsSteps).Count < runningMax
-        && rows.FindAll(row => row.Spec.CreatedAt > spec.CreatedAt).Count < keptMax - runningMax;
+        && rows.FindAll(row => RankOf(row) > spec.CreatedAt).Count < keptMax - runningMax;
+
+    /// <summary>Orders operations by creation. Those from before a step back count as the oldest, or they would keep
+    /// new ones from starting.</summary>
+    private UnixMs RankOf(OperationRow row) =>
+        Time != default && row.Spec.CreatedAt - Time > AheadMsMax ? default : row.Spec.CreatedAt;
 
     private bool IsAhead(OperationRow operation, JobMatcher matcher, JobKey key, (JobRow? Row, bool IsClaimed) job) =>
         job.Row is { } row
@@ -230,7 +242,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
         }
 
         rows.RemoveAll(static row => row.NeedsSteps);
-        rows.Sort(static (a, b) => (a.Spec.CreatedAt, a.Start).CompareTo((b.Spec.CreatedAt, b.Start)));
+        rows.Sort((a, b) => (RankOf(a), a.Start).CompareTo((RankOf(b), b.Start)));
         foreach (var row in rows.GetRange(0, Math.Min(excess, rows.Count)))
         {
             Hash -= HashOf(row);

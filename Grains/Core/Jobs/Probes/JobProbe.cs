@@ -117,6 +117,9 @@ internal sealed class JobProbe(JobTable jobs)
             case SweepLanes sweep:
                 new List<JobKey>(sweep.Lanes).ForEach(Lanes.VisitWhole);
                 break;
+            case SweepWaits sweep:
+                VisitSwept(sweep);
+                break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
                 VisitDependents(keyed.Key, command.Time);
@@ -132,6 +135,20 @@ internal sealed class JobProbe(JobTable jobs)
         JobPlace.TryRead(value.Span, out var place)
             ? place.WriteKey(new ByteWriter(2 * key.Length), RowKeys.JobOf(key.AsSpan(1))).ToArray()
             : null;
+
+    private void VisitSwept(SweepWaits sweep)
+    {
+        foreach (var key in sweep.Schedules)
+        {
+            HasSchedule(key);
+        }
+
+        foreach (var key in sweep.Jobs)
+        {
+            HasJob(key);
+            jobs.Operations.ProbeMarks(key);
+        }
+    }
 
     private void VisitSchedule(KeyedCommand command)
     {

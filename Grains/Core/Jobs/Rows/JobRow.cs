@@ -16,6 +16,7 @@ internal sealed record JobRow
 
     private const byte BacklogFlag = 1;
     private const byte ParkedFlag = 2;
+    private const byte ArmedFlag = 4;
 
     public JobState State { get; init; }
 
@@ -28,6 +29,10 @@ internal sealed record JobRow
     public UnixMs TriggerTime { get; init; }
 
     public UnixMs Due { get; init; }
+
+    /// <summary>The time from which the wait for a retry was computed. It is 0 if there was none, in a lane, and below
+    /// <see cref="FeatureLevel.Corrections"/>.</summary>
+    public UnixMs ArmedAt { get; init; }
 
     public UnixMs CreatedAt { get; init; }
 
@@ -108,7 +113,7 @@ internal sealed record JobRow
         && Content.ExpireAfterMs is >= 0 and <= TimeMsMax && (!IsUnfinished || FinishedAt == default)
         && RetentionShiftMs is >= -TimeMsMax and <= TimeMsMax && IsTime(EndedAt)
         && (FinishedAt != default || RetentionShiftMs == 0)
-        && !IsParked && (Debounce is null || HasPlausibleSuccessor)
+        && !IsParked && ArmedAt == default && (Debounce is null || HasPlausibleSuccessor)
         && !Route.IsEmpty && AttemptCount <= AttemptCountMax && FailedCount <= AttemptCountMax;
 
     /// <summary>Whether the history has more than the failure that a debounce has taken over.</summary>
@@ -136,6 +141,9 @@ internal sealed record JobRow
     }
 
     public UnixMs ExpiresAt => Content.ExpireAfterMs == 0 ? default : TriggerTime + Content.ExpireAfterMs;
+
+    private int Flags =>
+        (InBacklog ? BacklogFlag : 0) | (IsParked ? ParkedFlag : 0) | (ArmedAt == default ? 0 : ArmedFlag);
 
     /// <summary>The successor is the only part of a debounce that a backup contains.</summary>
     private bool HasPlausibleSuccessor => IsUnfinished
@@ -175,6 +183,7 @@ internal sealed record JobRow
             RetentionShiftMs = retainedFrom - endedAt,
             InBacklog = false,
             IsParked = false,
+            ArmedAt = default,
             Debounce = Successor is null ? null : Debounce,
             Content = IsKept(state) ? Content : ContentOfFinished(isForReplay),
             Attempts = IsKept(state) || isForReplay ? Attempts : [],
@@ -205,7 +214,12 @@ internal sealed record JobRow
         writer.Bytes(Content.Meta.Span);
         writer.VarInt(AttemptCount);
         writer.VarInt(FailedCount);
-        writer.U8((byte)((InBacklog ? BacklogFlag : 0) | (IsParked ? ParkedFlag : 0)));
+        writer.U8((byte)Flags);
+        if (ArmedAt != default)
+        {
+            writer.VarI64(ArmedAt.Value);
+        }
+
         writer.U16(LastStatus);
         writer.VarI64(LatenessMs);
         writer.VarI64(LastClaim.Value);
@@ -246,14 +260,20 @@ internal sealed record JobRow
             Fingerprint = fingerprint,
             AttemptCount = reader.VarInt(),
             FailedCount = reader.VarInt(),
-            InBacklog = reader.Closed(0, ParkedFlag) is var place && place == BacklogFlag,
-            IsParked = place == ParkedFlag,
+            InBacklog = reader.Closed(0, ArmedFlag | BacklogFlag) is var flags && (flags & BacklogFlag) != 0,
+            IsParked = flags == ParkedFlag,
+            ArmedAt = (flags & ArmedFlag) == 0 ? default : reader.Time(),
             LastStatus = reader.U16(),
             LatenessMs = reader.VarI64(),
             LastClaim = reader.Number(),
             Attempts = reader.Attempts(),
             Requests = RequestMemory.Read(value, ref reader),
         };
+        if (row.Flags != flags)
+        {
+            return null;
+        }
+
         if (reader.Remaining == 0)
         {
             return reader.AtEnd ? row : null;

@@ -42,6 +42,8 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public LaneMembers LaneMembers => field ??= new(store, Lanes);
 
+    public WaitTable Waits { get; } = new(store);
+
     /// <summary>The jobs whose successors the present command may have to promote.</summary>
     public List<JobKey> Succeeded { get; } = [];
 
@@ -270,6 +272,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     {
         Index.OnChange(key, old, next);
         LaneMembers.OnChange(key, old, next);
+        Waits.Move(key, old?.ArmedAt ?? default, next?.ArmedAt ?? default);
         NoteSuccessor(key, next is { IsUnfinished: false } ? next : null);
         if (Operations.RunningCount > 0)
         {

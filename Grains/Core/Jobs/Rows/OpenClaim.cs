@@ -59,6 +59,10 @@ internal sealed record OpenClaim
     /// once the row or the claim has changed.</summary>
     public byte[]? RowCopy { get; init; }
 
+    /// <summary>When a worker's attempt reaches its timeout, by this node's monotonic clock; null if that is not known
+    /// yet. It is not encoded, and no command reads it.</summary>
+    public MonoMs? TimeoutAt { get; set; }
+
     /// <summary>Returns its part of the content hash. The writer serves as a buffer.</summary>
     public UInt128 Hash(ByteWriter writer)
     {

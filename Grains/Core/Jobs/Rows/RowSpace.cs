@@ -45,4 +45,7 @@ public static class RowSpace
 
     /// <summary>The sums of finished jobs, by kind and time.</summary>
     public const byte Sums = 0x0D;
+
+    /// <summary>The ids of jobs outside lanes, by the time from which their retries were computed.</summary>
+    public const byte Waits = 0x0E;
 }

@@ -63,7 +63,15 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
 {
     public const int RangesMax = 32;
 
+    private const byte ForgottenFlag = 1;
+    private const byte GapFlag = 2;
+
     public static FilledRanges Empty { get; } = new([], null);
+
+    /// <summary>The longest range within <see cref="Forgotten"/> that is known to have had no job, apart from the
+    /// listed ranges. A schedule can return to it after a step back of the clock. It is the default value if there is
+    /// none, and null if it is not recorded; see <see cref="WithGapRecorded"/>.</summary>
+    public TimeRange? Gap { get; init; }
 
     public bool Contains(Occurrence occurrence)
     {
@@ -78,11 +86,35 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
         return false;
     }
 
-    public bool MayContain(Occurrence occurrence) =>
-        Contains(occurrence) || Forgotten?.Contains(occurrence.Time.Value) == true;
+    public bool MayContain(Occurrence occurrence) => Contains(occurrence) || IsUnknown(occurrence.Time);
 
     /// <summary>Returns whether it is no longer known which times of a range have had their jobs.</summary>
     public bool HasForgotten(TimeRange range) => Forgotten?.Overlaps(range) == true;
+
+    /// <summary>Returns up to when the times after a given one may all have had their jobs; that time if the next
+    /// ones have not.</summary>
+    internal UnixMs FilledThrough(UnixMs time)
+    {
+        foreach (var range in Ranges)
+        {
+            if (range.Times.Contains(time.Value + 1))
+            {
+                return range.Times.To;
+            }
+        }
+
+        if (!IsUnknown(time + 1))
+        {
+            return time;
+        }
+
+        return Gap?.From > time ? Gap.Value.From - 1 : Forgotten!.Value.To;
+    }
+
+    /// <summary>Begins to record the gap, if a range is about to be forgotten. That needs
+    /// <see cref="FeatureLevel.Corrections"/>.</summary>
+    internal FilledRanges WithGapRecorded() =>
+        Gap is null && Ranges.Length >= RangesMax - 1 ? this with { Gap = default(TimeRange) } : this;
 
     internal FilledRanges With(FilledRange added)
     {
@@ -101,8 +133,8 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
 
         ranges.Insert(ranges.FindLastIndex(range => range.Times.To < added.Times.From) + 1, added);
         return ranges.Count <= RangesMax
-            ? new FilledRanges([.. ranges], Forgotten)
-            : new FilledRanges([.. ranges[1..]], ranges[0].Times.Joined(Forgotten ?? default));
+            ? this with { Ranges = [.. ranges] }
+            : new([.. ranges[1..]], ranges[0].Times.Joined(Forgotten ?? default)) { Gap = GapWith(ranges[0].Times) };
     }
 
     /// <summary>Drops the local times, which mean other instants after a change of the zone.</summary>
@@ -112,10 +144,37 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
     internal void Write(ByteWriter writer)
     {
         writer.List(Ranges, static (to, range) => range.Write(to));
-        writer.Bool(Forgotten is not null);
+        writer.U8((byte)((Forgotten is null ? 0 : ForgottenFlag) | (Gap is null ? 0 : GapFlag)));
         Forgotten?.Write(writer);
+        Gap?.Write(writer);
     }
 
-    internal static FilledRanges Read(ref ByteReader reader) =>
-        new(reader.List(RangesMax, FilledRange.Read), reader.Bool() ? TimeRange.Read(ref reader) : null);
+    internal static FilledRanges Read(ref ByteReader reader)
+    {
+        var ranges = reader.List(RangesMax, FilledRange.Read);
+        var flags = reader.Closed(0, ForgottenFlag | GapFlag);
+        return new FilledRanges(ranges, (flags & ForgottenFlag) == 0 ? null : TimeRange.Read(ref reader))
+        {
+            Gap = (flags & GapFlag) == 0 ? null : TimeRange.Read(ref reader),
+        };
+    }
+
+    private bool IsUnknown(UnixMs time) =>
+        Forgotten?.Contains(time.Value) == true && Gap?.Contains(time.Value) != true;
+
+    /// <summary>Returns the gap after another range is forgotten.</summary>
+    private TimeRange? GapWith(TimeRange range)
+    {
+        if (Gap is not { } gap || Forgotten is not { } forgotten)
+        {
+            return Gap;
+        }
+
+        var rest = gap.Overlaps(range) ? gap with { From = range.To + 1 } : gap;
+        var added = range.From > forgotten.To
+            ? new TimeRange(forgotten.To + 1, range.From - 1)
+            : new TimeRange(range.To + 1, forgotten.From - 1);
+        var longer = added.To - added.From > rest.To - rest.From ? added : rest;
+        return longer.From <= longer.To ? longer : default(TimeRange);
+    }
 }

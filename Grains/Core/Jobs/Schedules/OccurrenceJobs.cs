@@ -44,13 +44,26 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
 
     public JobRow? Find(string name) => vnode.Jobs.Find(OccurrenceId.KeyOf(schedule, name));
 
-    /// <summary>Checks the jobs themselves, because a restored schedule may list a job that its backup lacked.
-    /// </summary>
+    /// <summary>Checks the jobs themselves, because a restored schedule may list a job that its backup lacked. A job
+    /// that a step back has left in the future counts only during an attempt.</summary>
     public bool IsAnyOpen(ScheduleRow row)
     {
         foreach (var name in row.Open)
         {
-            if (Find(name) is { IsUnfinished: true })
+            if (Find(name) is { IsUnfinished: true } job && (!IsLeftAhead(job) || IsClaimed(name)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public bool IsAnyAheadAndClaimed(ScheduleRow row)
+    {
+        foreach (var name in row.Open)
+        {
+            if (IsClaimed(name) && IsLeftAhead(Find(name)!))
             {
                 return true;
             }
@@ -152,14 +165,15 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
     }
 
     /// <summary>Returns where a nominal time belongs among the finished jobs. The list has only names, so the search
-    /// reads the jobs. A job that is gone counts as older.</summary>
+    /// reads the jobs. A job that is gone counts as older, and so does one from before a step back.</summary>
     private int PlaceOf(UnixMs nominal, ImmutableArray<FinishedOccurrence> finished)
     {
         // Jobs usually finish in order, so the first probe is the last job.
         var (low, high) = (0, finished.Length);
         for (var probe = high - 1; low < high; probe = (low + high) / 2)
         {
-            var isNewer = Find(finished[probe].Name) is { } job && job.Content.Nominal > nominal;
+            var isNewer = Find(finished[probe].Name) is { } job && job.Content.Nominal > nominal
+                && !vnode.IsTakenBack(job.Content.Nominal);
             (low, high) = isNewer ? (low, probe) : (probe + 1, high);
         }
 
@@ -167,6 +181,10 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
     }
 
     private bool IsAhead(JobRow job) => job.State == JobState.Scheduled && job.TriggerTime > vnode.Time;
+
+    private bool IsLeftAhead(JobRow job) => vnode.IsTakenBack(job.CreatedAt) && vnode.IsTakenBack(job.TriggerTime);
+
+    private bool IsClaimed(string name) => vnode.Jobs.IsClaimed(OccurrenceId.KeyOf(schedule, name));
 
     /// <summary>Dead and unknown jobs stay for a redrive.</summary>
     private void Erase(string name)

@@ -132,6 +132,8 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
 
     private ScheduleRow Succeeded(ScheduleRow row, string name, UnixMs nominal, UnixMs at)
     {
+        // A time from before a step back would excuse all failures until then.
+        nominal = ScheduleRewind.IsLeftAhead(vnode, row, nominal) ? row.Cursor.Reached : nominal;
         var watch = row.Watch.WithSuccess(nominal, at);
         if (watch.Awaited == default || (nominal < watch.Awaited && !IsCoveringRun(row, name)))
         {
@@ -164,6 +166,7 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
         foreach (var name in row.Open)
         {
             if (!OccurrenceId.IsRun(name) && Find(name) is { IsUnfinished: true } job && job.Content.Nominal > nominal
+                && !ScheduleRewind.IsLeftAhead(vnode, row, job.Content.Nominal)
                 && (first is null || job.TriggerTime < first.TriggerTime))
             {
                 first = job;

@@ -28,15 +28,19 @@ public enum ScheduleEventKind : byte
 
     /// <summary>The end of an alert was reported, because the schedule is no longer overdue.</summary>
     Recovered = 9,
+
+    /// <summary>The schedule was brought back to a clock that has stepped back.</summary>
+    Rewound = 10,
 }
 
 /// <summary>An event of an applied command, for logs, metrics and the simulator's checkers.</summary>
 /// <param name="Kind">What happened.</param>
 /// <param name="Command">The number of the command.</param>
-/// <param name="Key">The job; for Skipped, Moved and ZoneUnknown the schedule.</param>
+/// <param name="Key">The job; for Skipped, Moved, ZoneUnknown and Rewound the schedule.</param>
 public readonly record struct ScheduleEvent(ScheduleEventKind Kind, CommandNumber Command, JobKey Key)
 {
-    /// <summary>Created, Alerted and Recovered: the nominal time. Moved: the new one; 0 if there is none.</summary>
+    /// <summary>Created, Alerted and Recovered: the nominal time. Moved: the new one; 0 if there is none. Rewound:
+    /// the time after which the schedule continues; 0 if its cursor has not moved.</summary>
     public UnixMs Nominal { get; init; }
 
     /// <summary>Moved: the old nominal time.</summary>

@@ -145,7 +145,8 @@ public sealed record ScheduleRow
     internal FeatureLevel LevelNeeded => Definition.LevelNeeded.With(
         FeatureLevel.ScheduleBounds,
         Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated))
-        .With(FeatureLevel.OpenAlerts, Watch.Closed != default);
+        .With(FeatureLevel.OpenAlerts, Watch.Closed != default)
+        .With(FeatureLevel.Corrections, Settled.Gap is not null);
 
     internal NewestOccurrence? Newest { get; init; }
 

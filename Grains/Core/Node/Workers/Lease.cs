@@ -30,9 +30,6 @@ internal sealed class Lease
     /// <inheritdoc cref="ClaimRecord.IsOvertaking"/>
     public bool IsOvertaking { get; set; }
 
-    /// <summary>When the attempt reaches the route's timeout.</summary>
-    public required UnixMs TimeoutAt { get; init; }
-
     /// <summary>When the receipt came, or else when the job left for its worker. A later leader knows only the time
     /// of the claim.</summary>
     public required UnixMs SentAt { get; set; }

@@ -32,7 +32,8 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         node.Calls.Open();
         if (call is EndLease end)
         {
-            leases.Settle(group, lease, _reports.CommandOf(end, lease, time), token, now, output);
+            var isTimedOut = lease is not null && leases.HasTimedOut(lease, now, time);
+            leases.Settle(group, lease, _reports.CommandOf(end, lease, time, isTimedOut), token, now, output);
             return;
         }
 
@@ -129,7 +130,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
             return null;
         }
 
-        if (time >= lease.TimeoutAt)
+        if (leases.HasTimedOut(lease, now, time))
         {
             // A job that has not begun will be released, and must not pay for the wait.
             return claim.AwaitsReceipt ? null : new LeaseView(LeaseStatus.TimedOut, LeaseMs: 0);

@@ -43,6 +43,14 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     public bool KnowsRouteOf(Lease lease, MonoMs now) =>
         node.Gate.IsConfirmed(now) || node.Routes.Revision >= ClaimOf(lease).RouteRevision;
 
+    /// <summary>Returns whether an attempt has reached the route's timeout.</summary>
+    public bool HasTimedOut(Lease lease, MonoMs now, UnixMs time)
+    {
+        var claim = ClaimOf(lease);
+        claim.TimeoutAt ??= TimeoutOf(claim, now, time);
+        return now >= claim.TimeoutAt.Value;
+    }
+
     public void OnHandedOver(ClaimRecord claim, NodeId front, MonoMs now, NodeOutput output)
     {
         var lease = _leases[(claim.Group.Id, claim.Number)];
@@ -129,8 +137,14 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
 
     public override void OnApplied(in AppliedEntry applied, MonoMs now)
     {
-        if (!applied.IsArmed || applied.Replica.Machine is not JobStateMachine jobs)
+        if (applied.Replica.Machine is not JobStateMachine jobs)
         {
+            return;
+        }
+
+        if (!applied.IsArmed)
+        {
+            NoteTimeouts(applied, jobs, now);
             return;
         }
 
@@ -141,6 +155,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             {
                 var terms = new AttemptTerms(
                     claim.Route, effect.FailedCount, effect.TriedSince, claim.GiveUpAt, effect.ExpiresAt);
+                claim.TimeoutAt = TimeoutOf(claim, now, claim.At);
                 Add(applied.Replica, claim, (effect.Salt, effect.Due, terms), now);
             }
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
@@ -175,6 +190,23 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
     public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
         RemoveAll(replica.Group, now);
 
+    /// <summary>Converts a claim's timeout to the monotonic clock, so that no later step moves it.</summary>
+    private static MonoMs TimeoutOf(OpenClaim claim, MonoMs now, UnixMs time) =>
+        now + (UnixMs.Max(claim.At, claim.Place.Due) + claim.TimeoutMs - UnixMs.Max(claim.At, time));
+
+    /// <summary>A follower needs the timeouts too, because a step of the clocks often changes the leader.</summary>
+    private void NoteTimeouts(in AppliedEntry applied, JobStateMachine jobs, MonoMs now)
+    {
+        foreach (ref readonly var effect in CollectionsMarshal.AsSpan(applied.Output.Effects))
+        {
+            if (effect.Kind == JobEffectKind.Claimed && jobs.VNode.Jobs.ClaimOf(effect.Key) is { LeaseMs: > 0 } claim
+                && node.Clock.TryNow(applied.Replica.Group, now, out var time))
+            {
+                claim.TimeoutAt = TimeoutOf(claim, now, time);
+            }
+        }
+    }
+
     private void Record(Lease lease, SettleLease command, NodeOutput output)
     {
         var isDone = command.Outcome == OutcomeKind.Complete;
@@ -186,7 +218,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, latenessMs, result));
         if (isDone)
         {
-            node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt, lease.IsOvertaking);
+            node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt, command.Time, lease.IsOvertaking);
         }
         else if (command.Error is AttemptError.Worker or AttemptError.Timeout or AttemptError.LeaseExpired)
         {
@@ -210,7 +242,6 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             OpenedAt = Policy.OpenedAt(claim.Route, job.Due, claim.At),
             Terms = job.Terms,
             SentAt = sentAt,
-            TimeoutAt = sentAt + claim.TimeoutMs,
             Deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs),
             BeginsWithReceipt = claim.AwaitsReceipt,
         };
@@ -274,7 +305,8 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         };
 
         // A job that was lost on its way keeps its due time, so the next attempt shows how late it is.
-        var due = hasArrived ? time + Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1) : lease.Due;
+        var keptDue = ClockSteps.IsTakenBack(lease.Due, time) ? time : lease.Due;
+        var due = hasArrived ? time + Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1) : keptDue;
         return Policy.WithRetry(command, lease.Terms, due);
     }
 

@@ -21,7 +21,7 @@ internal sealed class WorkReports(NodeContext node)
 
     /// <summary>Without an open lease, only the state machine knows whether the report is a repeat, late or wrong.
     /// </summary>
-    public SettleLease CommandOf(EndLease end, Lease? lease, UnixMs time)
+    public SettleLease CommandOf(EndLease end, Lease? lease, UnixMs time, bool isTimedOut)
     {
         var command = Leases.CommandOf(end.Key, end.Lease, lease, time);
         var described = command with { Message = end.Message, Details = end.Details, Progress = end.Progress };
@@ -29,7 +29,7 @@ internal sealed class WorkReports(NodeContext node)
         {
             WorkResult.Done => Done(command, end, lease),
             WorkResult.Release => command with { Outcome = OutcomeKind.Release },
-            WorkResult.Retry or WorkResult.Dead => Failed(described, end, lease),
+            WorkResult.Retry or WorkResult.Dead => Failed(described, end, lease, isTimedOut),
             WorkResult.Postpone => Postponed(described, end, lease),
             WorkResult.Decline => Declined(described, lease),
             _ => throw new InvariantViolationException($"A worker has the unknown result {end.Result}."),
@@ -49,13 +49,13 @@ internal sealed class WorkReports(NodeContext node)
     }
 
     /// <summary>A worker's delay replaces the backoff, because the handler knows its own job.</summary>
-    private SettleLease Failed(SettleLease command, EndLease end, Lease? lease)
+    private SettleLease Failed(SettleLease command, EndLease end, Lease? lease, bool isTimedOut)
     {
         var verdict = end.Result == WorkResult.Retry ? AttemptVerdict.Retry : AttemptVerdict.Never;
         var failed = command with
         {
             Outcome = AttemptPolicy.Judge(ModeOf(lease), verdict, hasBegun: true, isOfJob: true),
-            Error = command.Time >= lease?.TimeoutAt ? AttemptError.Timeout : AttemptError.Worker,
+            Error = isTimedOut ? AttemptError.Timeout : AttemptError.Worker,
         };
         return WithRetry(failed, lease, end.DelayMs);
     }

@@ -18,6 +18,9 @@ internal sealed class InheritedClaims(
     /// <summary>A node can make a claim up to this many ms after the last batch that reached this node.</summary>
     private const int LastBatchMsMax = 200;
 
+    /// <summary>While a job waits for its new claim, the clock is checked for a step back this often.</summary>
+    private const int ClockCheckEveryMs = 1_000;
+
     private TriggerOptions Options => context.Options;
 
     public void Inherit(LedGroup group, IReadOnlyList<ClaimView> claims)
@@ -55,6 +58,12 @@ internal sealed class InheritedClaims(
     /// pause of this process.</remarks>
     public void OnTimer(ClaimRecord claim)
     {
+        if (claim.AwaitsRepeat)
+        {
+            CheckClock(claim);
+            return;
+        }
+
         var wasSilent = claim.IsHolderSilent;
         claim.IsHolderSilent = MayHaveSilentHolder(claim);
         if (context.Now < claim.GraceEnd && !(wasSilent && claim.IsHolderSilent))
@@ -89,6 +98,10 @@ internal sealed class InheritedClaims(
         {
             outcomes.Resolve(claim, claim.OutcomeOf(OutcomeKind.Unknown) with { Error = AttemptError.LeaderLost });
         }
+        else if (IsTakenBack(claim))
+        {
+            outcomes.PostponeInherited(claim);
+        }
         else
         {
             ArmSuperseding(claim);
@@ -113,11 +126,25 @@ internal sealed class InheritedClaims(
         }
     }
 
+    /// <summary>A row cannot move while it is claimed. So after a step back, the claim must end first.</summary>
+    private static bool IsTakenBack(ClaimRecord claim) =>
+        claim.Group.Clock.IsValid && ClockSteps.IsTakenBack(claim.Due, claim.Group.Clock.Now);
+
+    private void CheckClock(ClaimRecord claim)
+    {
+        table.SetTimer(claim, context.Now + ClockCheckEveryMs);
+        if (IsTakenBack(claim))
+        {
+            Decide(claim);
+        }
+    }
+
     private void BeginWait(ClaimRecord claim, int usualMs, int handedOverMs)
     {
         var isHandedOver = claim.Group.IsHandedOver;
         claim.GraceEnd = isHandedOver ? context.Now + handedOverMs : default;
         claim.IsHolderSilent = false;
+        claim.AwaitsRepeat = false;
         table.SetTimer(claim, context.Now + (isHandedOver ? Math.Min(usualMs, Options.HandoverSilenceMs) : usualMs));
     }
 
@@ -192,5 +219,7 @@ internal sealed class InheritedClaims(
         };
         var id = waiting.Add(claim.Group, job, inBacklog: false);
         waiting[id].Supersedes = claim.Number;
+        claim.AwaitsRepeat = true;
+        table.SetTimer(claim, context.Now + ClockCheckEveryMs);
     }
 }

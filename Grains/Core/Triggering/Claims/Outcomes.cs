@@ -63,7 +63,7 @@ internal sealed class Outcomes(
         Resolve(claim, claim.OutcomeOf(OutcomeKind.Release));
     }
 
-    /// <summary>Ends an inherited claim without a failure, so that its job can expire.</summary>
+    /// <summary>Ends an inherited claim without a failure, so that its job can expire or get a new due time.</summary>
     public void PostponeInherited(ClaimRecord claim)
     {
         // The claim's time for retries is not known here, so the closed time is always computed.
@@ -166,7 +166,7 @@ internal sealed class Outcomes(
         }
 
         window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
-        window.NoteAccepted(claim.SentAt);
+        window.NoteAccepted(claim.SentAt, claim.Group.Clock.Now);
         window.Lanes.OnAccepted(claim.Key, context.Now);
         window.Overtaking.OnAccepted(isOldest: !claim.IsOvertaking && (claim.Probe != 0 || !window.IsHeld));
     }

@@ -113,7 +113,9 @@ internal sealed class SendWindow(TriggerOptions options)
     public bool MayWrite(int probe, MonoMs now) =>
         !IsHeld || _isDoubt || IsOvertakingProbe(probe, now) || (probe == _hold && now >= _heldUntil);
 
-    public void NoteAccepted(UnixMs sentAt) => AcceptedSentAt = sentAt > AcceptedSentAt ? sentAt : AcceptedSentAt;
+    /// <summary>Keeps the newest send time of an accepted job, unless the clock has stepped back since.</summary>
+    public void NoteAccepted(UnixMs sentAt, UnixMs time) =>
+        AcceptedSentAt = ClockSteps.IsTakenBack(AcceptedSentAt, time) ? sentAt : UnixMs.Max(sentAt, AcceptedSentAt);
 
     /// <summary>Records the duration of an accepted request. If it exceeds both a quarter of the timeout and twice the
     /// shortest recent duration, the recipient is overloaded, and the window shrinks by one.</summary>

@@ -64,10 +64,10 @@ internal sealed class PullRoutes(TriggerContext context, RouteQueues queues, Wai
     public void OnHandedOver(ClaimRecord claim) => claims.OnHandedOver(claim);
 
     /// <summary>Notes that a worker has done a job, for <see cref="TriggerEngine.AcceptedSentAt"/>.</summary>
-    public void NoteDone(RouteKey route, UnixMs sentAt, bool isOvertaking)
+    public void NoteDone(RouteKey route, UnixMs sentAt, UnixMs time, bool isOvertaking)
     {
         var window = queues.Find(route)?.Window;
-        window?.NoteAccepted(sentAt);
+        window?.NoteAccepted(sentAt, time);
         window?.Overtaking.OnAccepted(isOldest: !isOvertaking);
     }
 

@@ -66,8 +66,7 @@ public sealed class LostJobTests
         pull.First.Core.Call(999, PullWorld.Group, extend, pull.World.Now, pull.First.Output);
         pull.World.Nodes.ForEach(static node => node.WallErrorMs = -100);
 
-        Assert.Equal(ErrorCode.Overloaded, pull.World.Answer(999).Code);
-        Assert.Equal(LeaseStatus.Held, Assert.IsType<LeaseView>(pull.Extend(job, extend.Note).Body).Status);
+        Assert.Equal(LeaseStatus.TimedOut, Assert.IsType<LeaseView>(pull.World.Answer(999).Body).Status);
     }
 
     [Fact]

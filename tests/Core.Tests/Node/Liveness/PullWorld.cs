@@ -74,8 +74,8 @@ internal sealed class PullWorld
         World.Run(200);
     }
 
-    public JobAnswer Fail(PulledJob job) =>
-        Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Retry });
+    public JobAnswer Fail(PulledJob job, int? delayMs = null) =>
+        Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Retry, DelayMs = delayMs });
 
     public JobAnswer Extend(PulledJob job, WorkNote? note = null) =>
         Call(new ExtendLease { Key = job.Key, Lease = job.Lease, Note = note });

@@ -56,6 +56,7 @@ public sealed partial class JobChecker
         rows.Rules = CommandBatch.RulesOf(payload.Span);
         Leases.Rules = rows.Rules;
         Flow.Rules = rows.Rules;
+        FollowsCorrections = rows.Rules >= FeatureLevel.Corrections;
         for (var i = 0; i < commands.Count; i++)
         {
             if (commands[i] is KeyedCommand pulled && WorkPlan.Has(pulled.Key))
@@ -75,6 +76,7 @@ public sealed partial class JobChecker
             if (commands[i] is KeyedCommand timed && HoursPlan.Has(timed.Key))
             {
                 AgeOf(group, timed.Time.Value);
+                Hours.Attempts.Rules = rows.Rules;
                 Hours.Attempts.Committed(group, CommandNumber.At(index, i), timed, output.Answers[i].Answer);
                 continue;
             }
@@ -175,6 +177,9 @@ public sealed partial class JobChecker
             case SweepLanes sweep:
                 Flow.Lanes.Swept(sweep);
                 break;
+            case SweepWaits sweep:
+                Swept(sweep);
+                break;
             case ScheduleCommand or AdvanceSchedule or AdvanceDueFloor:
             case PutOperation or AdvanceOperation or AdvanceFinishedFloor:
                 // Other checks follow these commands.
@@ -251,6 +256,7 @@ public sealed partial class JobChecker
             Kind = (OutcomeFactKind)(byte)command.Outcome,
             TookEffect = answer.IsOk,
             Result = (JobStatus)(byte)answer.State,
+            TimeMs = command.Time.Value,
             EndMs = command.At.Value + command.DurationMs,
             NextDueMs = command.Due.Value,
             WroteNothing = command.WroteNothing,

@@ -66,6 +66,7 @@ public sealed partial class JobChecker
             Duplicates.Allow(DuplicateCause.Redriven);
             old.IsOfAnyLife = true;
             (old.RedrivenAt, old.DueMs) = (fact.Number, Math.Max(fact.TimeMs, old.TriggerMs));
+            old.ArmedMs = FollowsCorrections ? fact.TimeMs : 0;
         }
 
         if (fact.Kind == JobActionKind.Cancel)
@@ -165,7 +166,9 @@ public sealed partial class JobChecker
         if (fact.Result is JobStatus.Retrying or JobStatus.Scheduled && isFailed
             && _versions.TryGetValue((fact.Key, fact.Version), out var version))
         {
-            version.DueMs = Math.Max(version.DueMs, fact.NextDueMs);
+            var earliestMs = IsTakenBack(version.DueMs, fact.TimeMs) ? version.TriggerMs : version.DueMs;
+            version.DueMs = Math.Max(earliestMs, fact.NextDueMs);
+            version.ArmedMs = FollowsCorrections ? fact.TimeMs : 0;
             Duplicates.Allow(DuplicateCause.Failed);
         }
 

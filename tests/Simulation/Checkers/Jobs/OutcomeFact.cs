@@ -33,6 +33,9 @@ public sealed record OutcomeFact
     /// <summary>Retry: when the next attempt is due, in milliseconds since 1970.</summary>
     public long NextDueMs { get; init; }
 
+    /// <summary>The command's time.</summary>
+    public long TimeMs { get; init; }
+
     /// <summary>Whether the sender says that it wrote no byte.</summary>
     public bool WroteNothing { get; init; }
 

@@ -25,6 +25,8 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
     {
         var answer = output.Answers[number.Position].Answer;
         var events = output.ScheduleEvents.FindAll(happened => happened.Command == number);
+        events.FindAll(static happened => happened.Kind == ScheduleEventKind.Rewound)
+            .ForEach(rewound => _models[rewound.Key].Rewind(command.Time));
         var success = SuccessOf(command, answer);
         var model = _models.GetValueOrDefault(success?.Schedule ?? (command as KeyedCommand)?.Key ?? default);
         var alerts = events.FindAll(happened => happened.Kind == ScheduleEventKind.Alerted);
@@ -169,6 +171,7 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
 
     private void Succeeded(AlertModel model, UnixMs nominal, UnixMs time, bool coversWait)
     {
+        nominal = IsLeftAhead(model, nominal, time) ? model.Schedule.Cursor.Reached : nominal;
         model.Success = nominal >= model.Success.Nominal ? (nominal, time) : model.Success;
         if (model.Owed is not { } owed || (nominal < owed.Nominal && !coversWait))
         {
@@ -179,7 +182,8 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         model.Refresh(model.HasAlerted ? time : default);
         model.Forgive();
         var open = model.Open.Select(key => model.Schedule.Jobs.FindLast(job => job.Key == key));
-        foreach (var job in open.Where(job => !job.IsRun).OrderBy(job => job.Due))
+        var awaited = open.Where(job => !job.IsRun && !IsLeftAhead(model, job.Nominal, time));
+        foreach (var job in awaited.OrderBy(job => job.Due))
         {
             model.Owe(job.Nominal, job.Due);
         }
@@ -209,6 +213,9 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
             }
         }
     }
+
+    private bool IsLeftAhead(AlertModel model, UnixMs nominal, UnixMs time) =>
+        jobs.IsTakenBack(nominal.Value, Math.Max(time.Value, model.Schedule.Cursor.Reached.Value));
 
     private bool HasOpenJob(ScheduleModel schedule) => schedule.Jobs.Exists(job => IsOpen(job.Key));
 

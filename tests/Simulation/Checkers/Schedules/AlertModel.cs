@@ -52,6 +52,24 @@ internal sealed class AlertModel(ScheduleModel schedule)
 
     public void Refresh(UnixMs time) => FreshAt = time > FreshAt ? time : FreshAt;
 
+    /// <summary>After a step back, waits count from the corrected time. An alert lasts until a success.</summary>
+    public void Rewind(UnixMs time)
+    {
+        FreshAt = time;
+        Success = Success with { Nominal = Reachable(Success.Nominal) };
+        if (HasAlerted)
+        {
+            Owed = Owed!.Value with { Nominal = Reachable(Owed.Value.Nominal) };
+        }
+        else if (Owed?.From > time)
+        {
+            Forgive();
+        }
+
+        UnixMs Reachable(UnixMs nominal) =>
+            nominal > time && nominal > schedule.Cursor.Reached ? schedule.Cursor.Reached : nominal;
+    }
+
     /// <summary>Begins anew, when an alert is added or removed.</summary>
     public void Reset(UnixMs time)
     {

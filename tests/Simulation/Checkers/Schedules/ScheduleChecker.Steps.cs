@@ -60,6 +60,27 @@ public sealed partial class ScheduleChecker
         reach.Hit(Reach.OccurrenceWaited, schedule.IsWaiting ? 1 : 0);
     }
 
+    /// <summary>A cursor returns only from the future. The rule <c>schedule-twice</c> judges the times that it passes
+    /// again.</summary>
+    private void Rewound(ScheduleModel schedule, UnixMs since, UnixMs time)
+    {
+        Released(schedule, time);
+        schedule.ChangedUs = violations.NowUs;
+        schedule.ResumedAt = schedule.ResumedAt < time ? schedule.ResumedAt : time;
+        if (since == default)
+        {
+            return;
+        }
+
+        if (!jobs.IsTakenBack(schedule.Cursor.Reached.Value, time.Value) || since >= schedule.Cursor.Reached)
+        {
+            violations.Add("schedule-update", $"{schedule} returns from {schedule.Cursor} to {since} at {time}");
+        }
+
+        schedule.Cursor = new TimetableCursor(since);
+        schedule.IsWaiting = false;
+    }
+
     private void Held(ScheduleModel schedule)
     {
         reach.Hit(Reach.ScheduleHeld);
@@ -121,7 +142,7 @@ public sealed partial class ScheduleChecker
     {
         var definition = schedule.Definition;
         if (definition.Overlap != OverlapPolicy.Allow && schedule.Jobs is [.., var last] && IsOpen(last.Key)
-            && !_redriven.Contains(last.Key))
+            && !_redriven.Contains(last.Key) && !jobs.IsTakenBack(last.Due.Value, step.Time.Value))
         {
             violations.Add("schedule-overlap", $"{created.Key} is created while {last.Key} is unfinished");
         }

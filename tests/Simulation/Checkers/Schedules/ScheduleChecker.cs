@@ -42,6 +42,8 @@ public sealed partial class ScheduleChecker(
         var schedule = command is KeyedCommand keyed ? _schedules.GetValueOrDefault(keyed.Key) : null;
         schedule?.ChangedUs = violations.NowUs;
         applied.Events.ForEach(happened => Removed(schedule, happened, command.Time));
+        applied.Events.FindAll(static happened => happened.Kind == ScheduleEventKind.Rewound)
+            .ForEach(rewound => Rewound(_schedules[rewound.Key], rewound.Nominal, command.Time));
         if (command is AdvanceSchedule step && answer.IsOk)
         {
             Advanced(schedule, step, applied);
@@ -179,7 +181,8 @@ public sealed partial class ScheduleChecker(
     private void CheckIdle(ScheduleModel schedule, ScheduleCommand asked)
     {
         if (asked is RunSchedule { IfIdle: true } && schedule.Jobs is [.., var newest] && IsOpen(newest.Key)
-            && !_redriven.Contains(newest.Key) && schedule.Written[^1] == newest.Key)
+            && !_redriven.Contains(newest.Key) && schedule.Written[^1] == newest.Key
+            && !jobs.IsTakenBack(newest.Due.Value, asked.Time.Value))
         {
             violations.Add("schedule-overlap", $"a run of {schedule} starts beside {newest.Key}");
         }

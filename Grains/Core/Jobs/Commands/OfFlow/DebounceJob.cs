@@ -102,6 +102,11 @@ public sealed record DebounceJob : WriteJob
     /// them, and their own limits still hold.</summary>
     private JobRow RowAfter(ApplyContext vnode, DebounceState? unsent)
     {
+        if (unsent is not null && vnode.IsTakenBack(unsent.UnsentSince))
+        {
+            unsent = unsent.WaitingSince(Time);
+        }
+
         var since = unsent is { UnsentSince.Value: > 0 } earlier ? earlier.UnsentSince : Time;
         var state = new DebounceState { UnsentSince = since };
         var waitEnd = since + WaitMaxMs;

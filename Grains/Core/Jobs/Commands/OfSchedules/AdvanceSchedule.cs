@@ -13,6 +13,10 @@ public sealed record AdvanceSchedule : KeyedCommand
     /// <summary>When to try again if the zone is unknown, in ms. The next leader may have newer data.</summary>
     private const int UnknownZoneMs = 10_000;
 
+    /// <summary>How often a schedule checks an attempt that began before a step back, in ms. If it fails, the job is
+    /// no longer due and does not finish, so nothing else wakes the schedule.</summary>
+    private const int AttemptAheadMs = 1_000;
+
     private const byte RouteDeletedFlag = 1;
     private const byte CutsDelayFlag = 2;
     private const byte ClosedFlag = 4;
@@ -134,6 +138,7 @@ public sealed record AdvanceSchedule : KeyedCommand
 
         var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored with { Watch = WithClosedTime(stored.Watch) });
         row = row with { Step = vnode.Number, ZoneEdition = ZoneEdition };
+        row = vnode.Rules >= FeatureLevel.Corrections ? row with { Settled = row.Settled.WithGapRecorded() } : row;
         var missed = Missed.Reason == SkipReason.Restored ? stored.Missed : Missed;
         var next = stored.State == ScheduleState.Deleted ? null
             : IsZoneUnknown ? Postponed(vnode, row)
@@ -211,7 +216,8 @@ public sealed record AdvanceSchedule : KeyedCommand
         if (overlaps && (definition.Overlap == OverlapPolicy.Wait || isCatchUp))
         {
             row = ScheduleAlerts.Awaiting(row, occurrence.Time, due);
-            return row with { Next = occurrence.Time, WakeAt = default, IsWaiting = true };
+            var wakeAt = jobs.IsAnyAheadAndClaimed(row) ? Time + AttemptAheadMs : default;
+            return row with { Next = occurrence.Time, WakeAt = wakeAt, IsWaiting = true };
         }
 
         // A deleted schedule with this id may have used the same local time in another zone.

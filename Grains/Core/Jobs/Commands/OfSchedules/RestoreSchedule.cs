@@ -65,6 +65,12 @@ public sealed record RestoreSchedule : ScheduleCommand
             RestoredAt = Time,
             IsWaiting = false,
         };
+        if (vnode.Rules >= FeatureLevel.Corrections && ScheduleRewind.IsNeeded(row, Time))
+        {
+            // The backup was made while the clocks were ahead.
+            row = ScheduleRewind.Apply(vnode, Key, row);
+        }
+
         return Store(vnode, stored, row.Replanned(vnode));
     }
 }

@@ -1,9 +1,10 @@
 using TimeMachine.Core.Encoding;
 
-namespace TimeMachine.Core.Jobs.Lanes;
+namespace TimeMachine.Core.Jobs;
 
-/// <summary>Notices from the times of commands that the clock has stepped back. The leader then sweeps the vnode's
-/// lanes, because their waits may have been computed from the wrong time.</summary>
+/// <summary>Notices from the times of commands that the clock has stepped back. The leader then sweeps the rows
+/// whose waits may have been computed from the wrong time. A vnode has one instance for its lanes, and one in its
+/// <see cref="WaitTable"/>.</summary>
 internal sealed class ClockSteps
 {
     /// <summary>The largest fall of the clock that does not count as a step, in ms. Commands can wait before they are
@@ -11,11 +12,10 @@ internal sealed class ClockSteps
     /// </summary>
     public const int ToleranceMs = 5_000;
 
-    /// <summary>The latest time at which a lane has changed since the last step; 0 below
-    /// <see cref="FeatureLevel.LaneOrder"/>.</summary>
+    /// <summary>The latest time that was noted since the last step; 0 below feature level 5.</summary>
     public UnixMs Latest { get; private set; }
 
-    /// <summary>The command since which the lanes need a sweep; none if they do not.</summary>
+    /// <summary>The command since which the rows need a sweep; none if they do not.</summary>
     public CommandNumber Sweep { get; private set; }
 
     public bool IsWatching => Latest != default;
@@ -25,17 +25,20 @@ internal sealed class ClockSteps
     /// <summary>Returns whether the leader has to begin or continue a sweep.</summary>
     public bool NeedsSweep(UnixMs now) => !IsWatching || Sweep != CommandNumber.None || IsTakenBack(Latest, now);
 
-    /// <summary>Records a command's time. The first command starts a sweep if there are lanes to upgrade.</summary>
-    public void Note(CommandNumber command, UnixMs time, bool hasOldLanes)
+    /// <summary>Records a command's time. The first command starts a sweep if there are older rows.</summary>
+    public void Note(CommandNumber command, UnixMs time, bool hasOldRows)
     {
-        if (IsWatching ? IsTakenBack(Latest, time) : hasOldLanes)
+        if (IsWatching ? IsTakenBack(Latest, time) : hasOldRows)
         {
             Sweep = command;
             Latest = time;
         }
 
-        Latest = new UnixMs(Math.Max(1, Math.Max(Latest.Value, time.Value)));
+        Raise(time);
     }
+
+    /// <summary>Records a time without starting a sweep.</summary>
+    public void Raise(UnixMs time) => Latest = new UnixMs(Math.Max(1, Math.Max(Latest.Value, time.Value)));
 
     /// <summary>A sweep does not count if the clock has stepped back again meanwhile.</summary>
     public void EndSweep(CommandNumber sweep)

@@ -1,0 +1,93 @@
+using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Schedules;
+
+namespace TimeMachine.Core.Jobs.Commands;
+
+/// <summary>Brings retries and schedules back to a clock that has stepped back. No trigger time changes.</summary>
+/// <remarks>See docs/adr/0055-waits-follow-a-corrected-clock.md.</remarks>
+public sealed record SweepWaits : JobCommand
+{
+    /// <summary>The most keys in each list.</summary>
+    public const int KeysMax = 32;
+
+    public override JobCommandKind Kind => JobCommandKind.SweepWaits;
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.Corrections;
+
+    public IReadOnlyList<JobKey> Schedules { get; init; } = [];
+
+    public IReadOnlyList<JobKey> Jobs { get; init; } = [];
+
+    /// <summary>The sweep that this command ends; none if rows are left.</summary>
+    public CommandNumber Ends { get; init; }
+
+    internal static SweepWaits Read(in CommandHead head, ref ByteReader reader) =>
+        new() { Head = head, Schedules = ReadKeys(ref reader), Jobs = ReadKeys(ref reader), Ends = reader.Number() };
+
+    private protected override void WriteFields(ByteWriter writer)
+    {
+        WriteKeys(writer, Schedules);
+        WriteKeys(writer, Jobs);
+        writer.VarI64(Ends.Value);
+    }
+
+    internal override JobAnswer Apply(ApplyContext vnode)
+    {
+        vnode.Jobs.Waits.Clock.Note(vnode.Number, Time, hasOldRows: false);
+        vnode.Jobs.Waits.Clock.EndSweep(Ends);
+        foreach (var key in Schedules)
+        {
+            if (vnode.Schedules.Find(key) is { } row && ScheduleRewind.IsNeeded(row, Time))
+            {
+                vnode.Schedules.Put(key, row, ScheduleRewind.Apply(vnode, key, row));
+            }
+        }
+
+        foreach (var key in Jobs)
+        {
+            // The outcome of an open claim computes a new wait, and its release causes another sweep.
+            if (!vnode.Jobs.IsClaimed(key) && vnode.Jobs.Find(key) is { } row
+                && ClockSteps.IsTakenBack(row.ArmedAt, Time))
+            {
+                Rearm(vnode, key, row);
+            }
+        }
+
+        return vnode.Done();
+    }
+
+    private static List<JobKey> ReadKeys(ref ByteReader reader)
+    {
+        var keys = new List<JobKey>();
+        for (var count = reader.VarInt(KeysMax); count > 0 && !reader.Failed; count--)
+        {
+            keys.Add(reader.Key());
+        }
+
+        return keys;
+    }
+
+    private static void WriteKeys(ByteWriter writer, IReadOnlyList<JobKey> keys)
+    {
+        writer.VarInt(keys.Count);
+        foreach (var key in keys)
+        {
+            writer.Bytes(key.Bytes);
+        }
+    }
+
+    /// <summary>How much of the wait has passed is unknown, so it begins again.</summary>
+    private void Rearm(ApplyContext vnode, JobKey key, JobRow row)
+    {
+        var debounce = row.Debounce;
+        vnode.EmitDisarmed(key, row);
+        vnode.Wait(key, row, row with
+        {
+            ArmedAt = Time,
+            Due = row.NotBeforeTrigger(Corrected(row.Due)),
+            Debounce = debounce is null ? null : debounce with { NotBefore = Corrected(debounce.NotBefore) },
+        });
+
+        UnixMs Corrected(UnixMs end) => end <= Time ? end : Time + Math.Max(0, end - row.ArmedAt);
+    }
+}
