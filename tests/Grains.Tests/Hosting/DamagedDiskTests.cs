@@ -10,7 +10,6 @@ namespace TimeMachine.Grains.Tests.Hosting;
 public sealed class DamagedDiskTests : IDisposable
 {
     private const int Jobs = 40;
-    private const int PageBytes = 4_096;
     private static readonly GroupId Group = GroupId.Of(new VNodeId(0));
     private readonly MachineCluster _cluster = new();
     private readonly List<CommandNumber> _versions = [];
@@ -32,7 +31,7 @@ public sealed class DamagedDiskTests : IDisposable
         var harmed = nodes.Last(node => node != leader.Core.Self.Value);
         var lost = _cluster[harmed].Core.Engine.Find(Group)!.Self;
 
-        Damage(harmed);
+        RowDamage.FlipEveryPage(_cluster, harmed, Group);
         if (isLeader)
         {
             leader.Core.Engine.TransferLeadership(Group, lost, leader.Loop.Now);
@@ -107,7 +106,8 @@ public sealed class DamagedDiskTests : IDisposable
     {
         StartAndFill();
         AwaitCheckpoint(1);
-        Damage(1);
+        Assert.Equal(ErrorCode.None, _cluster.Get(0, "1").Code);
+        RowDamage.FlipEveryPage(_cluster, node: 1, Group);
         var files = FilesOf(1);
 
         var answer = _cluster.Get(0, "1");
@@ -187,25 +187,6 @@ public sealed class DamagedDiskTests : IDisposable
         Assert.Equal(ErrorCode.None, found.Code);
         Assert.Equal(_versions[job], found.Version);
         Assert.Equal(JobState.Scheduled, found.State);
-    }
-
-    /// <summary>Turns a bit in every page of the rows.</summary>
-    private void Damage(int node)
-    {
-        var paths = FilesOf(node);
-        Assert.NotEmpty(paths);
-        foreach (var path in paths)
-        {
-            using var file = new FileStream(
-                path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            for (var at = 0L; at < file.Length; at += PageBytes)
-            {
-                file.Position = at;
-                var flipped = (byte)(file.ReadByte() ^ 0x10);
-                file.Position = at;
-                file.WriteByte(flipped);
-            }
-        }
     }
 
     private static bool IsSetAside(string store) => Path.GetExtension(store) == ".damaged";

@@ -6,7 +6,6 @@ namespace TimeMachine.Grains.Tests.Hosting;
 /// <summary>A vnode that is damaged or replaced does not disturb the other vnodes of its node.</summary>
 public sealed class DamagedVNodeTests
 {
-    private const int PageBytes = 4_096;
     private static readonly GroupId First = new(1);
     private static readonly GroupId Third = new(3);
 
@@ -26,7 +25,7 @@ public sealed class DamagedVNodeTests
             node.Loop.CheckpointOf(group) == node.Core.Find(group)!.Point.Index));
         for (var vnode = 0; vnode < damagedCount; vnode++)
         {
-            DamageRows(cluster, new GroupId(vnode + 1));
+            RowDamage.FlipEveryPage(cluster, node: 1, new GroupId(vnode + 1));
             Assert.Equal(ErrorCode.VNodeDamaged, cluster.Get(vnode, $"{vnode}").Code);
         }
 
@@ -62,7 +61,7 @@ public sealed class DamagedVNodeTests
         var index = cluster.Create(0, "a", delayMs: 1_000, metaBytes: 400).Version.Index;
         cluster.RunUntil(() => node.Core.Engine.Log.TryLocate(First, index, out _));
         Assert.True(node.Core.Engine.Log.TryLocate(First, index, out var place));
-        FlipBit(Path.Combine(cluster.DataOf(1), "..", "raft", $"{place.Slot:D5}.log"), place.Offset + 100);
+        RowDamage.Flip(Path.Combine(cluster.LogOf(1), $"{place.Slot:D5}.log"), place.Offset + 100);
 
         // Until the oldest segment is used again, which reads the entry.
         for (var job = 0; node.Loop.Stopped.Count == 0; job++)
@@ -120,28 +119,5 @@ public sealed class DamagedVNodeTests
         cluster.Start(1, forms: true);
         cluster.PutRoute();
         return cluster;
-    }
-
-    /// <summary>Turns a bit in every page of a group's rows.</summary>
-    private static void DamageRows(MachineCluster cluster, GroupId group)
-    {
-        var stores = Directory.GetDirectories(Path.Combine(cluster.DataOf(1), "store"), $"{group.Value}-*");
-        foreach (var path in stores.SelectMany(store => Directory.GetFiles(store, "*.z", SearchOption.AllDirectories)))
-        {
-            for (var at = 0L; at < new FileInfo(path).Length; at += PageBytes)
-            {
-                FlipBit(path, at);
-            }
-        }
-    }
-
-    private static void FlipBit(string path, long at)
-    {
-        using var file = new FileStream(
-            path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        file.Position = at;
-        var flipped = (byte)(file.ReadByte() ^ 0x10);
-        file.Position = at;
-        file.WriteByte(flipped);
     }
 }

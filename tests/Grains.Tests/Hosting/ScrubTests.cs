@@ -41,7 +41,7 @@ public sealed class ScrubTests : IDisposable
         Assert.Empty(_cluster[1].Loop.Stopped);
 
         var path = FilesOf(files).MaxBy(static path => new FileInfo(path).Length)!;
-        Flip(path, new FileInfo(path).Length / 2);
+        RowDamage.Flip(path, new FileInfo(path).Length / 2);
         AwaitScrubs(2);
 
         Assert.Equal(Group, Assert.Single(_cluster[1].Loop.Stopped.Keys));
@@ -54,7 +54,8 @@ public sealed class ScrubTests : IDisposable
         _cluster.Scrub = new ScrubOptions { PeriodMs = 300, StepBytes = 8_192 };
         StartAndFill();
 
-        Flip(Path.Combine(_cluster.LogOf(1), "00000.log"), LogFormat.BlockBytes + LogFormat.BatchHeaderBytes + 20);
+        var firstBatch = LogFormat.BlockBytes + LogFormat.BatchHeaderBytes;
+        RowDamage.Flip(Path.Combine(_cluster.LogOf(1), "00000.log"), firstBatch + 20);
         AwaitScrubs(2);
         _cluster.RunUntil(() => !_cluster[1].Core.Engine.Log.IsRenewing);
         _cluster.Stop(1);
@@ -75,7 +76,7 @@ public sealed class ScrubTests : IDisposable
         Request(JobRequestKind.Create, "b", onlyCopy);
         Assert.True(log.TryLocate(Group, index, out var place));
         _cluster.Stop(1);
-        Flip(Path.Combine(_cluster.LogOf(1), $"{place.Slot:D5}.log"), place.Offset + 100);
+        RowDamage.Flip(Path.Combine(_cluster.LogOf(1), $"{place.Slot:D5}.log"), place.Offset + 100);
         _cluster.Checkpoints = new() { AgeMsMax = 100 };
         _cluster.Scrub = new ScrubOptions { PeriodMs = 300, StepBytes = 8_192 };
 
@@ -169,21 +170,12 @@ public sealed class ScrubTests : IDisposable
         Assert.Equal((0, "checked the log and 4 job stores\nall is well\n"), Verify());
 
         var path = FilesOf("*.data.z").MaxBy(static path => new FileInfo(path).Length)!;
-        Flip(path, 5_000);
+        RowDamage.Flip(path, 5_000);
 
         Assert.Equal((1, $"BAD page 1 of '{path}' is not what was written{Environment.NewLine}"), Verify());
     }
 
     public void Dispose() => _cluster.Dispose();
-
-    private static void Flip(string path, long offset)
-    {
-        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        var bytes = new byte[1];
-        RandomAccess.Read(file, bytes, offset);
-        bytes[0] ^= 0x10;
-        RandomAccess.Write(file, bytes, offset);
-    }
 
     private void StartAndFill()
     {
