@@ -24,14 +24,15 @@ public sealed class SimClock
     /// <summary>Draws a good clock.</summary>
     /// <param name="world">The run.</param>
     /// <param name="goodErrorMs">A good wall clock is off by at most this, in milliseconds.</param>
-    public SimClock(World world, int goodErrorMs = 5)
+    /// <param name="driftPpmMax">The monotonic clock drifts by at most this, in parts per million.</param>
+    public SimClock(World world, int goodErrorMs = 5, int driftPpmMax = MonotonicDriftPpmMax)
     {
         _world = world;
         var draws = world.Draws.Clocks;
         GoodOffsetUs = draws.Between(-goodErrorMs * 1_000L, goodErrorMs * 1_000L);
         _offsetUs = GoodOffsetUs;
         _monotonicStartUs = draws.Between(1_000_000, 3_600_000_000);
-        _monotonicDriftPpm = (int)draws.Between(-MonotonicDriftPpmMax, MonotonicDriftPpmMax);
+        _monotonicDriftPpm = (int)draws.Between(-driftPpmMax, driftPpmMax);
     }
 
     /// <summary>The error of the wall clock when it is a good one, in microseconds.</summary>

@@ -81,8 +81,11 @@ public sealed record SwarmConfig
     /// </summary>
     public bool JudgesLateness { get; init; }
 
-    /// <summary>Whether the clients use the product's grains, and compare the replies with their own records. The
-    /// checkers that follow each job through the logs are off in such a run.</summary>
+    /// <summary>Whether the run skips idle time, and has the product's periods for scrubs and erasures.</summary>
+    public bool SpansMonths { get; init; }
+
+    /// <summary>Whether the clients compare the replies with their own records, usually those of the product's grains.
+    /// The checkers that follow each job through the logs are off in such a run.</summary>
     public bool UsesFront { get; init; }
 
     /// <summary>Whether the retention of finished jobs outlasts the run.</summary>

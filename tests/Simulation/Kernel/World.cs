@@ -9,6 +9,7 @@ public sealed partial class World
     private readonly EventHeap _queue;
     private readonly List<IChecker> _checkers = [];
     private readonly List<Violation> _violations = [];
+    private long _skippedToUs;
 
     /// <summary>Creates the world of a seed.</summary>
     /// <param name="seed">Everything drawn in the run follows from it.</param>
@@ -90,6 +91,13 @@ public sealed partial class World
         }
     }
 
+    /// <summary>Moves the clock forward without events. Those that become overdue follow at once, in order.</summary>
+    public void Skip(long us)
+    {
+        NowUs += us;
+        _skippedToUs = NowUs;
+    }
+
     /// <summary>Calls every checker's end-of-run look; stops at the first violation.</summary>
     public void CheckEnd()
     {
@@ -127,8 +135,9 @@ public sealed partial class World
     private void HandleNext()
     {
         var simEvent = _queue.Take(out var target);
-        Invariant.Require(simEvent.TimeUs >= NowUs);
-        NowUs = simEvent.TimeUs;
+        var atUs = Math.Max(simEvent.TimeUs, _skippedToUs);
+        Invariant.Require(atUs >= NowUs);
+        NowUs = atUs;
         EventCount++;
         var address = target.Address;
         Mix((ulong)simEvent.TimeUs ^ ((ulong)(uint)simEvent.Kind << 44) ^ ((ulong)(uint)address << 52));

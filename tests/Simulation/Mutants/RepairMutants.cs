@@ -9,6 +9,6 @@ internal static class RepairMutants
         new("repair-skips-the-entries-after-the-snapshot", "RaftCore.Snapshot.cs",
             "LacksRows ? index : Higher(_handedToApply, index);", "Higher(_handedToApply, index);"),
         new("leader-without-rows-stays", "RaftCore.Repair.cs",
-            "TransferLeadership(successor.Replica, now);", "_ = now;"),
+            "TransferLeadership(successor.Replica, now);", "_ = now;") { Rule = "damaged-leader" },
     ];
 }

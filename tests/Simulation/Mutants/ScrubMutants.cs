@@ -9,6 +9,8 @@ internal static class ScrubMutants
 
     public static IReadOnlyList<Mutant> All { get; } =
     [
+        new("scrub-reads-nothing", "Scrubber.cs",
+            "files.Scrub(from, options.StepBytes);", "default(ScrubStep);") { Rule = Unnoticed },
         new("scrub-reads-only-the-beginning", "Scrubber.cs",
             "Continue(step.Next, begunAt", "Continue(null, begunAt") { Rule = Unnoticed },
         new("scrub-skips-every-other-store", Pass,

@@ -5,11 +5,12 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>Flips bits in the cold files of running nodes and makes replicas diverge, where the group can afford to
-/// lose a replica.</summary>
+/// lose a replica. Also lets steps of scrubs fail.</summary>
 internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, ClusterDriver driver) : IEventTarget
 {
     private const long EveryUs = 1_000_000;
     private const int FlipOneIn = 25;
+    private const long FailureEveryUs = 30 * EveryUs;
     private static readonly Counter Erased = Counter.Reach("seconds of nodes after a complete erasure");
     private SplitMix64 _draws = new(run.World.Seed);
     private int _harmCount;
@@ -36,6 +37,11 @@ internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, Clust
         if (isInTime && working.Count > 0 && _draws.Chance(1, FlipOneIn))
         {
             Harm(working[(int)_draws.Below(working.Count)]);
+        }
+
+        if (isInTime && run.World.NowUs % FailureEveryUs == EveryUs)
+        {
+            working.ForEach(static node => node.Cold.FailsNextStep = true);
         }
 
         run.World.Schedule(run.World.NowUs + EveryUs, this, 0);

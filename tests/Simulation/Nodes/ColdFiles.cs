@@ -12,13 +12,17 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>The files of a node that only its scrubs read, and the bits that flip there. Checks the rule
 /// <c>damage-unnoticed</c>: a node that runs for several periods finds each flipped bit. Also makes replicas
 /// diverge, and checks the rule <c>divergence-unnoticed</c>.</summary>
-internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : IScrubDisk
+internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows, bool spansMonths) : IScrubDisk
 {
     public const long UnnoticedUsMax = 120_000_000;
 
+    /// <summary>The product's period of a week, and a day for the pass itself.</summary>
+    public const long UnnoticedUsMaxInMonths = 8 * TimeSpan.MicrosecondsPerDay;
+
     private const long DivergedUsMax = 60_000_000;
 
-    /// <summary>The size of a store that is only in memory. A step reads one page.</summary>
+    /// <summary>The size of a store that is only in memory. A step of <see cref="Options"/> reads one page.
+    /// </summary>
     private const int PageCount = 6;
 
     private const int PageBytes = 4_096;
@@ -34,6 +38,10 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
 
     /// <summary>The other runs keep their logs for as long as the product does between two erasures.</summary>
     public static bool AreScrubbed(ulong seed) => seed % 3 == 1;
+
+    /// <summary>Whether the next step of a scrub in a store meets a transient error. Random faults rarely hit one.
+    /// </summary>
+    public bool FailsNextStep { get; set; }
 
     public bool IsDamaged(GroupId group) => _flips.ContainsKey(group);
 
@@ -106,11 +114,11 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
             {
                 _flips.Remove(group);
             }
-            else if (flip is { Page: null, UnnoticedUs: > DivergedUsMax })
+            else if (flip.Page is null && flip.UnnoticedUs > (spansMonths ? UnnoticedUsMaxInMonths : DivergedUsMax))
             {
                 world.Violate("divergence-unnoticed", $"node {host.Address} still uses wrong rows of group {group}");
             }
-            else if (flip.UnnoticedUs > UnnoticedUsMax)
+            else if (flip.UnnoticedUs > (spansMonths ? UnnoticedUsMaxInMonths : UnnoticedUsMax))
             {
                 world.Violate("damage-unnoticed", $"node {host.Address} still uses a damaged file of group {group}");
             }
@@ -119,7 +127,11 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
 
     /// <summary>Returns the files of a store. <paramref name="real"/> is null if its rows are only in memory.</summary>
     public IStoreFiles FilesOf(GroupId group, ReplicaId replica, IStoreFiles? real) =>
-        new StoreFiles(host.DiskErrors, real, () => PageOfFlip(group, replica));
+        new StoreFiles(this, real, () => PageOfFlip(group, replica));
+
+    /// <summary>In a run that spans months, the flipped bits are in rows, so a snapshot finds them too.</summary>
+    public IRowSnapshot Watch(IRowSnapshot snapshot, GroupId group, ReplicaId replica) =>
+        spansMonths && PageOfFlip(group, replica) is not null ? new DamagedSnapshot(snapshot) : snapshot;
 
     public byte[]? ReadProgress()
     {
@@ -146,6 +158,18 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
         world.Count(Wiped);
     }
 
+    private void MeetStep()
+    {
+        host.DiskErrors.Meet(DiskUses.RowRead);
+        if (FailsNextStep)
+        {
+            FailsNextStep = false;
+            throw new PassingErrorException(DiskUses.RowRead);
+        }
+    }
+
+    private void MeetErasure() => host.DiskErrors.Meet(DiskUses.Checkpoint);
+
     private int? PageOfFlip(GroupId group, ReplicaId replica) =>
         _flips.TryGetValue(group, out var flip) && flip.Replica == replica ? flip.Page : null;
 
@@ -155,26 +179,37 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows) : I
         public long UnnoticedUs { get; set; }
     }
 
-    private sealed class StoreFiles(PassingErrors errors, IStoreFiles? real, Func<int?> damagedPage) : IStoreFiles
+    private sealed class DamagedSnapshot(IRowSnapshot rows) : IRowSnapshot
+    {
+        public bool TryRead(out StoredRow row) => throw new RowsDamagedException("a page is not what was written");
+
+        public void Dispose() => rows.Dispose();
+    }
+
+    private sealed class StoreFiles(ColdFiles cold, IStoreFiles? real, Func<int?> damagedPage) : IStoreFiles
     {
         public long Bytes => real?.Bytes ?? (PageCount * PageBytes);
 
         public ScrubStep Scrub(ScrubPlace from, int bytesMax)
         {
-            errors.Meet(DiskUses.RowRead);
+            cold.MeetStep();
             if (real is not null)
             {
                 return real.Scrub(from, bytesMax);
             }
 
-            return damagedPage() == from.Offset
-                ? throw new RowsDamagedException($"page {from.Offset} is not what was written")
-                : new ScrubStep(from.Offset + 1 < PageCount ? new ScrubPlace(1, from.Offset + 1) : null, PageBytes);
+            var end = Math.Min(PageCount, from.Offset + (bytesMax / Options.StepBytes));
+            if (damagedPage() is { } page && page >= from.Offset && page < end)
+            {
+                throw new RowsDamagedException($"page {page} is not what was written");
+            }
+
+            return new ScrubStep(end < PageCount ? new ScrubPlace(1, end) : null, (end - from.Offset) * PageBytes);
         }
 
         public bool TryErase(PurgeFilter floors)
         {
-            errors.Meet(DiskUses.Checkpoint);
+            cold.MeetErasure();
             return real?.TryErase(floors) ?? true;
         }
     }

@@ -187,7 +187,7 @@ internal sealed class FailingRowDisk(
         public IRowSnapshot Snapshot()
         {
             disk.Meet(DiskUses.Snapshot);
-            return store.Snapshot();
+            return disk.Cold.Watch(store.Snapshot(), group, replica);
         }
 
         public void Dispose()

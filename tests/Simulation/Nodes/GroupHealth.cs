@@ -24,6 +24,7 @@ public sealed class GroupHealth : IEventTarget
     private readonly SimRun _run;
     private readonly IReadOnlyList<SimNode> _nodes;
     private readonly HungLeaders _hungLeaders;
+    private readonly DamagedLeaders _damagedLeaders;
     private readonly Dictionary<GroupId, Majority> _majorities = [];
     private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
 
@@ -38,6 +39,7 @@ public sealed class GroupHealth : IEventTarget
     {
         ArgumentNullException.ThrowIfNull(run);
         (_run, _nodes, _hungLeaders) = (run, nodes, new HungLeaders(run));
+        _damagedLeaders = new DamagedLeaders(run);
         run.World.Schedule(EveryUs, this, 0);
     }
 
@@ -54,6 +56,7 @@ public sealed class GroupHealth : IEventTarget
         foreach (var node in _nodes)
         {
             _hungLeaders.Check(node);
+            _damagedLeaders.Check(node);
         }
 
         Look(GroupId.System);

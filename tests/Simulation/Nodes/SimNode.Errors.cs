@@ -56,7 +56,7 @@ public sealed partial class SimNode
         return new(rows, Host.DiskErrors, _deletions, () => _loop is not null && !_background.IsWorking)
         {
             Installs = new InstallChecker(_run.World.Violate, group => _background.OnSnapshotArrived(group)),
-            Cold = new ColdFiles(_run.World, Host, rows),
+            Cold = new ColdFiles(_run.World, Host, rows, _run.Swarm.SpansMonths),
             Violate = _run.World.Violate,
             FailsNextSnapshot = (_run.World.Seed + (ulong)Host.Address) % FailedSnapshotEvery == 0,
         };

@@ -86,6 +86,11 @@ public sealed partial class SimNode
             LeasesPerVNodeMax = _run.Swarm.VNodeClaimsMax / 2,
             RouteArmedMax = _run.World.Seed % SmallShareEvery == 2 ? SmallShare : LargeShare,
         };
+        if (_run.Swarm.SpansMonths)
+        {
+            return options with { FinishedRetentionMs = 365 * TimeSpan.MillisecondsPerDay };
+        }
+
         return _run.World.Seed % ShortRetentionEvery == 0 && !_run.Swarm.KeepsFinishedJobs
             ? options with { FinishedRetentionMs = 90_000, DeadRetentionMs = 180_000, FinishedFloorEveryMs = 60_000 }
             : options;

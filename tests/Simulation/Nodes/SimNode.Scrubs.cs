@@ -7,7 +7,7 @@ public sealed partial class SimNode
 {
     internal ColdFiles Cold => _rows!.Cold;
 
-    private ColdFiles? ScrubDisk => ColdFiles.AreScrubbed(_run.World.Seed) ? Cold : null;
+    private ColdFiles? ScrubDisk => _run.Swarm.SpansMonths || ColdFiles.AreScrubbed(_run.World.Seed) ? Cold : null;
 
     /// <inheritdoc/>
     public void OnLogDamaged(int slot, int offset)
@@ -23,6 +23,7 @@ public sealed partial class SimNode
     public void OnSkipped(string pass, string part, string reason) =>
         _run.World.Trace($"the {pass} of node {Id} skips {part}: {reason}");
 
-    private NodeLoopOptions WithScrubs(NodeLoopOptions options) =>
-        ScrubDisk is null ? options : options with { Node = options.Node with { Scrub = ColdFiles.Options } };
+    private NodeLoopOptions WithScrubs(NodeLoopOptions options) => ScrubDisk is null || _run.Swarm.SpansMonths
+        ? options
+        : options with { Node = options.Node with { Scrub = ColdFiles.Options } };
 }

@@ -29,7 +29,8 @@ public sealed class VersionMix : IEventTarget
         (_run, _nodes, _draws) = (run, nodes, run.World.Draws.Versions);
 
         // An old node would delay healing, the first start and a recovery until its upgrade.
-        var mayMix = run.Swarm is { HealAfterMs: null, ExpectedNodes: 1, HasDisaster: false, JudgesLateness: false };
+        var mayMix = run.Swarm is { HealAfterMs: null, ExpectedNodes: 1, HasDisaster: false }
+            and { JudgesLateness: false, SpansMonths: false };
         IsMixed = (_draws.Chance(1, MixedEvery) && mayMix) || isMixed;
         _upgradeUs = _draws.Between(UpgradeUsMin, UpgradeUsMax);
         if (IsMixed)

@@ -42,7 +42,9 @@ public sealed class SimRun
     /// <summary>Adds a node's host with a clock and disks as the configuration says.</summary>
     public SimHost AddNode(int node, ISimProcess process)
     {
-        var host = Network.AddHost(node, process, new SimClock(World, Swarm.GoodClockErrorMs));
+        // A node corrects drift as it happens. The drift of a skipped day would look like a step of its wall clock.
+        var driftPpmMax = Swarm.SpansMonths ? 0 : SimClock.MonotonicDriftPpmMax;
+        var host = Network.AddHost(node, process, new SimClock(World, Swarm.GoodClockErrorMs, driftPpmMax));
         host.AddDisks(Swarm.LogDisk, Swarm.CheckpointDisk);
         return host;
     }

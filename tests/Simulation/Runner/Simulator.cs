@@ -94,6 +94,7 @@ public static class Simulator
             { JudgesLateness: true } => typeof(Lateness.LatenessSetup),
             { UsesFront: true } => typeof(Front.FrontSetup),
             { IsTogether: true } => typeof(Together.TogetherSetup),
+            { SpansMonths: true } => typeof(Months.MonthsSetup),
             _ => typeof(Setups),
         };
         var runner = new MutantRunner(setups, print);

@@ -51,8 +51,8 @@ public sealed class DiskPasses
     /// <summary>The number of complete erasures since the start.</summary>
     public long ErasureCount => _eraser.CompletedCount;
 
-    // While the log is lost, nothing on the disks may change.
-    internal MonoMs NextDeadline => _loop.IsLogLost ? MonoMs.Never : MonoMs.Min(_scrubber.NextAt, _eraser.NextAt);
+    /// <summary>When the next step is due. While the log is lost, nothing on the disks may change.</summary>
+    public MonoMs NextDeadline => _loop.IsLogLost ? MonoMs.Never : MonoMs.Min(_scrubber.NextAt, _eraser.NextAt);
 
     /// <summary>Called at the end of each turn.</summary>
     internal void Advance(MonoMs now)
