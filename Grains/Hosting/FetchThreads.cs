@@ -4,7 +4,8 @@ namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Runs reads of the disk, many at once and the urgent ones first.</summary>
 /// <remarks>A read from the system's cache takes less time than waking a thread. So one thread does the reads of a
-/// turn while reads are quick, and each read gets its own thread while they are slow.</remarks>
+/// turn while reads are quick, and each read gets its own thread while they are slow. One group gets at
+/// most three quarters of the threads, because all reads of one of its files may hang.</remarks>
 internal sealed class FetchThreads : IDisposable
 {
     /// <summary>One read in this many takes the lowest priority, so that a saturated disk starves no work.</summary>
@@ -17,7 +18,9 @@ internal sealed class FetchThreads : IDisposable
 
     private static readonly TimeSpan QuickMax = TimeSpan.FromMicroseconds(150);
     private readonly object _gate = new();
-    private readonly Queue<Action>[] _queues = [.. Enum.GetValues<FetchPriority>().Select(_ => new Queue<Action>())];
+    private readonly Queue<Read>[] _queues = [.. Enum.GetValues<FetchPriority>().Select(_ => new Queue<Read>())];
+    private readonly Dictionary<GroupId, Share> _shares = [];
+    private readonly int _groupThreadsMax;
     private readonly BackgroundThreads _threads;
     private volatile int _waitingCount;
     private int _score;
@@ -27,6 +30,7 @@ internal sealed class FetchThreads : IDisposable
     /// <summary>Starts the threads. If a read throws, its thread calls <paramref name="fail"/> and ends.</summary>
     public FetchThreads(int count, Action<Exception> fail)
     {
+        _groupThreadsMax = Math.Max(1, count * 3 / 4);
         _threads = new BackgroundThreads("fetches", count, fail);
         for (var i = 0; i < count; i++)
         {
@@ -35,11 +39,11 @@ internal sealed class FetchThreads : IDisposable
     }
 
     /// <summary>Queues a read. It may not begin before the next <see cref="Wake"/>.</summary>
-    public void Add(FetchPriority priority, Action read)
+    public void Add(FetchPriority priority, Action read, GroupId? group = null)
     {
         lock (_gate)
         {
-            _queues[(int)priority].Enqueue(read);
+            _queues[(int)priority].Enqueue(new Read(read, group is { } known ? ShareOf(known) : null));
             _waitingCount++;
         }
     }
@@ -74,37 +78,83 @@ internal sealed class FetchThreads : IDisposable
         _threads.Dispose();
     }
 
+    private Share ShareOf(GroupId group)
+    {
+        if (!_shares.TryGetValue(group, out var share))
+        {
+            share = new Share();
+            _shares.Add(group, share);
+        }
+
+        return share;
+    }
+
     private void RunAll()
     {
         var wasSlow = false;
-        while (Take(wasSlow) is { } read)
+        Share? ended = null;
+        while (Take(ended, wasSlow) is { } read)
         {
             var begun = TimeProvider.System.GetTimestamp();
-            read();
+            read.Run();
             wasSlow = TimeProvider.System.GetElapsedTime(begun) > QuickMax;
+            ended = read.Share;
         }
     }
 
-    private Action? Take(bool wasSlow)
+    private Read? Take(Share? ended, bool wasSlow)
     {
         lock (_gate)
         {
             _score = Math.Clamp(_score + (wasSlow ? SlowScore : -1), 0, 4 * SlowScore);
-            while (_waitingCount == 0 && !_isEnding)
+            if (!_isEnding && ended is not null && ended.Deferred.TryDequeue(out var deferred))
             {
-                Monitor.Wait(_gate);
+                return deferred;
             }
 
-            if (_isEnding)
+            ended?.ThreadCount -= 1;
+            while (WaitForRead() is { } read)
             {
-                return null;
+                if (read.Share is not { } share || share.ThreadCount < _groupThreadsMax)
+                {
+                    read.Share?.ThreadCount += 1;
+                    return read;
+                }
+
+                share.Deferred.Enqueue(read);
             }
 
-            _waitingCount--;
-            var queue = ++_takenCount % LowestEvery == 0
-                ? Array.FindLast(_queues, static queue => queue.Count > 0)
-                : Array.Find(_queues, static queue => queue.Count > 0);
-            return queue!.Dequeue();
+            return null;
         }
+    }
+
+    /// <summary>The caller holds the lock.</summary>
+    private Read? WaitForRead()
+    {
+        while (_waitingCount == 0 && !_isEnding)
+        {
+            Monitor.Wait(_gate);
+        }
+
+        if (_isEnding)
+        {
+            return null;
+        }
+
+        _waitingCount--;
+        var queue = ++_takenCount % LowestEvery == 0
+            ? Array.FindLast(_queues, static queue => queue.Count > 0)
+            : Array.Find(_queues, static queue => queue.Count > 0);
+        return queue!.Dequeue();
+    }
+
+    private readonly record struct Read(Action Run, Share? Share);
+
+    private sealed class Share
+    {
+        public int ThreadCount { get; set; }
+
+        /// <summary>Reads whose turn came while the group had all its threads. Those threads run them next.</summary>
+        public Queue<Read> Deferred { get; } = new();
     }
 }

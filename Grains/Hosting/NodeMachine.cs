@@ -66,7 +66,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _blockIdleSeconds = options.JobStore.BlockIdleSeconds;
         _merges = new BackgroundThreads("merges", count: 1, OnFailed);
         _fetches = new FetchThreads(options.JobStore.ReadsAtOnceMax, OnFailed);
-        _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax, OnFailed);
+
+        // The extra thread stands in for one whose checkpoint hangs.
+        _checkpoints = new BackgroundThreads("checkpoints", options.Node.Checkpoints.AtOnceMax + 1, OnFailed);
         _snapshots = new BackgroundThreads("snapshots", count: 1, OnFailed);
         _notes = new BackgroundThreads("notes", count: 1, OnFailed);
         var ports = new LoopPorts
@@ -181,6 +183,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         }).Run(work);
 
     void IBackground.Fetch(FetchPriority priority, Action read) => _fetches.Add(priority, read);
+
+    void IBackground.Fetch(GroupId group, FetchPriority priority, Action read) => _fetches.Add(priority, read, group);
 
     /// <summary>Returns the link through which a sender asks for permission and reports the outcome.</summary>
     public IAttemptLink LinkOf(in SendRequest attempt) =>

@@ -37,6 +37,8 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
         }
     }
 
+    public void OnStoreHangs(GroupId group) => LogHangingStore(group.Value);
+
     public void OnLogDamaged(int slot, int offset) => LogDamagedLog(slot, offset);
 
     public void OnSkipped(string pass, string part, string reason) => LogSkipped(pass, part, reason);
@@ -74,4 +76,9 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
     [LoggerMessage(LogLevel.Error,
         "A file operation for group {Group} failed. Nothing was deleted, and the node tries again: {Reason}")]
     private partial void LogDiskError(int group, string reason);
+
+    [LoggerMessage(LogLevel.Error,
+        "A read or write for group {Group} hangs. Other nodes take over this node's vnodes if they can. If it does not "
+        + "end, check the disk, and restart the node.")]
+    private partial void LogHangingStore(int group);
 }

@@ -17,7 +17,7 @@ public sealed partial class MultiRaft
             return ProposeStatus.NotLeader;
         }
 
-        if (_log.IsFull || payload.Length > _options.PayloadBytesMax
+        if (_log.IsFull || payload.Length > _options.PayloadBytesMax || !Shares.MayPropose(slot.Core)
             || !TryTakeRoom(1, payload.Length, _log.EntryRoomKeptBytes))
         {
             return ProposeStatus.Overloaded;

@@ -17,7 +17,8 @@ public sealed partial class MultiRaft
     {
         // No checkpoint frees the entries of a replica that lacks rows, so they must leave room for the other groups.
         // But its leader may need them to commit as far as a snapshot has to reach.
-        if (core.LacksRows && !_log.HasRoomForPeers && message.Commit >= core.AppliedIndex)
+        if ((core.LacksRows && !_log.HasRoomForPeers && message.Commit >= core.AppliedIndex)
+            || (message.EntryCount > 0 && !Shares.MayAccept(core)))
         {
             return message with { EntryCount = 0, EntriesBytes = default };
         }

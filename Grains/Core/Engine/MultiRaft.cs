@@ -48,6 +48,7 @@ public sealed partial class MultiRaft
         _entryRoomBytes = log.EntryRoomBytes;
         Self = self;
         Entries = new EntryCache(options, _arena, _open);
+        Shares = new GroupShares(options, log, _cores);
         _dead = [.. deadReplicas];
         _seeds = new SplitMix64(seed);
         _session = _seeds.Next() | 1;
@@ -62,6 +63,8 @@ public sealed partial class MultiRaft
     public PayloadArena Arena => _arena;
 
     public EntryCache Entries { get; }
+
+    public GroupShares Shares { get; }
 
     /// <summary>The open groups, in the order in which they were opened.</summary>
     public IReadOnlyList<RaftCore> Groups => _cores;

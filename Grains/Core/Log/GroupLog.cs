@@ -12,6 +12,9 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     private readonly List<(LogIndex Index, byte[] Configuration)> _configurations = [];
     private StrongBox<long>? _totalLagBytes;
 
+    /// <summary>The size of the applied entries in a range, as <see cref="UnappliedBytes"/> last added it up.</summary>
+    private (LogIndex After, LogIndex Through, long Bytes) _applied;
+
     public GroupId Group { get; } = group;
 
     public ReplicaId Replica { get; } = replica;
@@ -76,6 +79,24 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         _totalLagBytes?.Value -= LagBytes;
         _totalLagBytes = IsDamaged ? null : totalLagBytes;
         _totalLagBytes?.Value += LagBytes;
+    }
+
+    /// <summary>Returns the size of the entries after the applied index, which must not fall between calls. Each call
+    /// visits only the entries that were applied since the last call or checkpoint.</summary>
+    public long UnappliedBytes(LogIndex applied)
+    {
+        if (_applied.After != Checkpoint)
+        {
+            _applied = (Checkpoint, Checkpoint, 0);
+        }
+
+        while (_applied.Through < applied && _applied.Through < Entries.Last)
+        {
+            _applied.Through += 1;
+            _applied.Bytes += Entries[_applied.Through].Length;
+        }
+
+        return LagBytes - _applied.Bytes;
     }
 
     public void MarkDamaged()

@@ -42,7 +42,7 @@ public sealed partial class NodeLog
 
     /// <summary>Whether new work must be refused: the free bytes are below the reserve, the log is full, or little room
     /// is left for entries.</summary>
-    public bool IsAtReserve => FreeBytes < _options.ReserveBytes || IsFull || EntryRoomBytes < EntryReserveBytes;
+    public bool IsAtReserve => FreeBytes < _options.ReserveBytes || IsFull || NewWorkRoomBytes < 0;
 
     /// <summary>Whether no slot is free for ordinary records, and none can be allocated or recycled (storage_full).
     /// This ends when a checkpoint advances, a group is ended, or an allocation succeeds.</summary>
@@ -61,6 +61,9 @@ public sealed partial class NodeLog
     /// <summary>How many more bytes of entries fit into the log at its configured size. Entries without a checkpoint
     /// may fill half of it. The value is negative if they have exceeded that, and the log then grows.</summary>
     public long EntryRoomBytes => EntryBytesMax - TotalLagBytes;
+
+    /// <summary>The entry room above the reserve, in bytes. New work is refused while it is negative.</summary>
+    public long NewWorkRoomBytes => EntryRoomBytes - EntryReserveBytes;
 
     /// <summary>The part of the entry room, in bytes, that a leader leaves for entries from other leaders.</summary>
     public long EntryRoomKeptBytes => EntryBytesMax / 8;

@@ -82,6 +82,9 @@ public sealed partial class NodeLog
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>
     public long LagBytes(GroupId group) => Find(group).LagBytes;
 
+    /// <inheritdoc cref="GroupLog.UnappliedBytes"/>
+    public long UnappliedBytes(GroupId group, LogIndex applied) => Find(group).UnappliedBytes(applied);
+
     /// <summary>How many bytes a checkpoint at <paramref name="index"/> would free. The cost is linear in the number of
     /// entries after that index.</summary>
     /// <exception cref="InvariantViolationException">The group has no replica here.</exception>

@@ -70,10 +70,10 @@ public sealed partial class NodeLoop
         }
     }
 
-    /// <summary>A replica that waits for the disk gets no turns until its read has ended.</summary>
+    /// <summary>A replica that waits for the disk gets no turns until its read or write has ended.</summary>
     private void PauseIfCold(GroupReplica replica, RaftLog log)
     {
-        if (replica.ApplyRows.IsWaiting)
+        if (replica.ApplyRows.IsWaiting || Core.Fitness.DataDisk.Holds(replica.Group))
         {
             _toApply.Pause(replica.Group);
         }

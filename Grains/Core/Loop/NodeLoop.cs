@@ -17,7 +17,7 @@ public sealed partial class NodeLoop : IDisposable
     private readonly INodeClock _clock;
     private readonly INodeDisk _disk;
     private readonly IRowDisk _rows;
-    private readonly IBackground _background;
+    private readonly WatchedBackground _background;
     private readonly ILoopOutlets _outlets;
     private readonly INodeObserver _observer;
     private readonly NodeOutput _output = new();
@@ -36,7 +36,8 @@ public sealed partial class NodeLoop : IDisposable
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(ports);
         (_options, _clock, _disk, _rows) = (options, ports.Clock, ports.Disk, ports.Rows);
-        (_background, _outlets, _observer) = (ports.Background, ports.Outlets, ports.Observer);
+        (_background, _outlets, _observer) = (new(this, ports, _toApply), ports.Outlets, ports.Observer);
+        ports = ports with { Background = _background };
         _logReads = new LogReads(this, ports, _toApply);
         _outgoing = new OutgoingSnapshots(this, _background, group => _stores[group]);
         var isOpen = false;
@@ -133,6 +134,7 @@ public sealed partial class NodeLoop : IDisposable
 
         _observer.OnStep(LoopStep.Sent, _output);
         var planned = Now;
+        _background.Advance();
         Apply(engine, planned + AppliedMsMax);
         _observer.OnStep(LoopStep.Applied, _output);
         LoseDamaged();
@@ -251,7 +253,6 @@ public sealed partial class NodeLoop : IDisposable
     {
         foreach (var fetch in _output.Fetches)
         {
-            Core.Fitness.DataDisk.OnFetchBegun(Now);
             new RowLoads(fetch, _background, EndFetch).Begin();
         }
     }
@@ -263,7 +264,6 @@ public sealed partial class NodeLoop : IDisposable
             NoteDiskError(fetch.Group, failure);
         }
 
-        Core.Fitness.DataDisk.OnFetchEnded(Now);
         fetch.End(hasFailed: failure is not null, Now, _output);
         _toApply.Resume(fetch.Group);
     }

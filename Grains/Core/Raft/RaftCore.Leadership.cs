@@ -6,7 +6,8 @@ public sealed partial class RaftCore
     private LogIndex _firstOfTerm;
     private MonoMs _quorumCheckAt;
     private long _round;
-    private long _uncommittedBytes;
+
+    internal long UncommittedBytes { get; private set; }
 
     /// <summary>Whether this replica leads and has committed an entry of the current term.</summary>
     public bool HasCommittedInTerm => Role == RaftRole.Leader && CommitIndex >= _firstOfTerm;
@@ -102,7 +103,7 @@ public sealed partial class RaftCore
 
         _quorumCheckAt = now + _options.ElectionMinMs;
         (_round, _roundAtWake) = (0, 0);
-        _uncommittedBytes = Log.PayloadBytes(CommitIndex + 1, Log.LastIndex);
+        UncommittedBytes = Log.PayloadBytes(CommitIndex + 1, Log.LastIndex);
         _firstOfTerm = AppendOwn(EntryKind.Empty, default);
     }
 
@@ -123,7 +124,7 @@ public sealed partial class RaftCore
     {
         Invariant.Require(Role == RaftRole.Leader);
         Log.Append(Term, kind, payload);
-        _uncommittedBytes += payload.Length;
+        UncommittedBytes += payload.Length;
         _mustSend = true;
         return Log.LastIndex;
     }
@@ -149,7 +150,7 @@ public sealed partial class RaftCore
     /// <summary>A single large entry is accepted if no other bytes are uncommitted.</summary>
     private bool IsOverloaded(int bytes)
     {
-        var isFull = _uncommittedBytes > 0 && _uncommittedBytes + bytes > _options.UncommittedBytesMax;
+        var isFull = UncommittedBytes > 0 && UncommittedBytes + bytes > _options.UncommittedBytesMax;
         return isFull || CommitIndex.Value - QuorumApplied() > _options.ApplyLagEntriesMax;
     }
 

@@ -133,7 +133,7 @@ public sealed partial class RaftCore
         if (reached > CommitIndex && Log.TermAt(reached) == Term)
         {
             RepeatProbesAfterTransfer();
-            _uncommittedBytes -= Log.PayloadBytes(CommitIndex + 1, reached);
+            UncommittedBytes -= Log.PayloadBytes(CommitIndex + 1, reached);
             CommitThrough(reached);
         }
 

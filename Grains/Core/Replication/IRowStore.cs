@@ -17,6 +17,10 @@ public interface IRowStore
     /// <summary>Whether rows arrive faster than the store can merge them, so that new work must wait.</summary>
     public bool IsBehind => false;
 
+    /// <summary>A number that keeps changing while a checkpoint or merge makes progress; null while none runs.
+    /// </summary>
+    public long? WriteProgress => null;
+
     /// <summary>Null while all rows are in memory.</summary>
     public IRowCache? Cache => null;
 

@@ -57,6 +57,8 @@ public sealed class RowTree : IRowStore, IDisposable
 
     public bool IsBehind => _compactions.IsBehind;
 
+    public long? WriteProgress => _levels.Turns.Progress;
+
     public IRowCache? Cache => SegmentCount > 0 ? _disk : null;
 
     /// <inheritdoc cref="IReplicaStore.Files"/>

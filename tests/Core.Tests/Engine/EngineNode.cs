@@ -53,6 +53,9 @@ internal sealed class EngineNode
     /// <summary>Whether batches are written and not synced.</summary>
     public bool IsSyncHeld { get; set; }
 
+    /// <summary>The entries of this group are never applied.</summary>
+    public GroupId? StuckGroup { get; set; }
+
     /// <summary>How many batches are written and not synced.</summary>
     public int UnsyncedCount => _unsynced.Count;
 
@@ -88,7 +91,7 @@ internal sealed class EngineNode
     {
         Engine.Advance(new TurnContext(now, new UnixMs(now.Value), default), _output);
         var batches = _output.Batches.ConvertAll(batch => (batch.Peer, batch.Bytes.ToArray()));
-        foreach (var range in _output.Applies)
+        foreach (var range in _output.Applies.Where(range => range.Group != StuckGroup))
         {
             Engine.OnApplied(range.Group, range.Last);
         }

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Engine;
+using TimeMachine.Core.Log;
 using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Tests.Engine;
@@ -103,16 +104,21 @@ public sealed class RoomDeadlockTests
         Run(2_000, isCut: false);
     }
 
-    /// <summary>Proposes entries until the leader refuses one. Returns the index of the last.</summary>
+    /// <summary>Appends as many entries as a leader's log has room for. Returns the index of the last.</summary>
+    /// <remarks>It bypasses <see cref="GroupShares"/>, so that one group stands for the many groups of a node.
+    /// </remarks>
     private LogIndex Fill(int leader, int entryBytes)
     {
         var (engine, last) = (_nodes[leader].Engine, default(LogIndex));
-        while (engine.Propose(GroupOf(leader), new byte[entryBytes], out var index) == ProposeStatus.Accepted)
+        var core = engine.Find(GroupOf(leader))!;
+        var roomBytes = engine.Log.EntryRoomBytes - engine.Log.EntryRoomKeptBytes;
+        for (var left = roomBytes / (entryBytes + LogFormat.RecordHeaderBytes); left > 0; left--)
         {
-            last = index;
+            Assert.Equal(ProposeStatus.Accepted, core.Propose(EntryKind.Commands, new byte[entryBytes], out last));
         }
 
-        Assert.True(last > engine.Find(GroupOf(leader))!.CommitIndex);
+        engine.Beat(core.Group);
+        Assert.True(last > core.CommitIndex);
         return last;
     }
 

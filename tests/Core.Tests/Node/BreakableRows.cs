@@ -15,6 +15,8 @@ internal sealed class BreakableRows : IRowStore
 
     public bool IsBehind { get; set; }
 
+    public long? WriteProgress { get; set; }
+
     public IRowCache? Cache { get; set; }
 
     /// <summary>Makes the rows seem to use more memory.</summary>

@@ -10,6 +10,26 @@ public sealed class CheckpointPolicyTests
     private readonly List<GroupId> _taken = [];
 
     [Fact]
+    public void A_checkpoint_whose_rows_are_never_fetched_does_not_keep_the_others_waiting()
+    {
+        var policy = new CheckpointPolicy(new CheckpointOptions { EntriesMax = 10 });
+        var hanging = new GroupId(1);
+        var other = new GroupId(2);
+        var begun = new List<GroupId>();
+        policy.Add(hanging, default);
+        policy.Add(other, default);
+        policy.OnApplied(hanging, new LogIndex(20), freshBytes: 1, default);
+        policy.OnApplied(other, new LogIndex(10), freshBytes: 1, default);
+        policy.Take(default, begun, group => group != hanging);
+        Assert.Empty(begun);
+
+        policy.Hanging = hanging;
+        policy.Take(default, begun, group => group != hanging);
+
+        Assert.Equal([other], begun);
+    }
+
+    [Fact]
     public void A_group_is_taken_when_it_is_far_enough_behind_its_checkpoint()
     {
         _policy.Add(Group, new LogIndex(5));

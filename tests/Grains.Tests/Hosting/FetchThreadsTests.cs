@@ -30,4 +30,44 @@ public sealed class FetchThreadsTests
 
         Assert.Equal("ddddddbddcccccbcccbbbbbb", string.Concat(order));
     }
+
+    [Fact]
+    public async Task The_hanging_reads_of_one_group_leave_a_thread_for_the_others()
+    {
+        const int ThreadCount = 4;
+        using var gate = new ManualResetEventSlim();
+        using var hangingEnded = new CountdownEvent(3 * ThreadCount);
+        var otherEnded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var threads = new FetchThreads(ThreadCount, otherEnded.SetException);
+        var cancellation = TestContext.Current.CancellationToken;
+        for (var i = 0; i < hangingEnded.InitialCount; i++)
+        {
+            threads.Add(FetchPriority.Due, Hang, new GroupId(1));
+        }
+
+        threads.Add(FetchPriority.Due, otherEnded.SetResult, new GroupId(2));
+
+        // Each turn of a node wakes a thread.
+        for (var i = 0; i < ThreadCount; i++)
+        {
+            threads.Wake();
+        }
+
+        try
+        {
+            await otherEnded.Task.WaitAsync(TimeSpan.FromMinutes(1), cancellation);
+        }
+        finally
+        {
+            gate.Set();
+        }
+
+        Assert.True(hangingEnded.Wait(TimeSpan.FromMinutes(1), cancellation));
+
+        void Hang()
+        {
+            gate.Wait(cancellation);
+            hangingEnded.Signal();
+        }
+    }
 }

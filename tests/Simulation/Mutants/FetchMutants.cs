@@ -11,7 +11,7 @@ internal static class FetchMutants
         },
         new("fetch-leaves-its-vnode-paused", "NodeLoop.cs", "_toApply.Resume(fetch.Group);", ""),
         new("fetch-forgets-a-scan", "Triggers.cs", "OnFetched(scan, rows) });\n            return 0;",
-            "_fetchingCount-- });", "A page that is not in memory counts as empty."),
+            "_fetching.Remove(scan.Group) });", "A page that is not in memory counts as empty."),
         new("fetch-ends-a-search", "JobSearch.cs", "if (Jobs.Probe.HasMissed)", "if (jobsMax < 0)"),
         new("fetch-keeps-its-key", "ColdCalls.cs", "_held.Remove(key, out var calls);", "var calls = _held[key];",
             "Later calls for the job wait forever."),

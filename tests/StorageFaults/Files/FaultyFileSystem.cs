@@ -88,12 +88,13 @@ public sealed class FaultyFileSystem(IFileSystem inner, Action<SyncFailedExcepti
     /// <param name="operation">Which.</param>
     /// <param name="nth">Those from the how-manieth on, from 1.</param>
     /// <param name="name">Only those on files of this name; null for all.</param>
-    public Gate HoldAt(DiskOperation operation, int nth = 1, string? name = null)
+    /// <param name="below">Only those on files below this directory; null for all.</param>
+    public Gate HoldAt(DiskOperation operation, int nth = 1, string? name = null, string? below = null)
     {
         var held = new Gate();
         lock (_gate)
         {
-            _faults.Add(new Fault(operation, nth) { Gate = held, Name = name });
+            _faults.Add(new Fault(operation, nth) { Gate = held, Name = name, Below = below });
         }
 
         return held;
@@ -169,8 +170,10 @@ public sealed class FaultyFileSystem(IFileSystem inner, Action<SyncFailedExcepti
         return done;
     }
 
-    private bool IsBelowFull(string path) =>
-        FullDirectory is { } full && path.StartsWith(full + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+    private bool IsBelowFull(string path) => FullDirectory is { } full && IsBelow(path, full);
+
+    private static bool IsBelow(string path, string directory) =>
+        path.StartsWith(directory + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     /// <summary>Counts the operation; throws if it is to fail.</summary>
     /// <returns>The gates that hold it.</returns>
@@ -180,7 +183,8 @@ public sealed class FaultyFileSystem(IFileSystem inner, Action<SyncFailedExcepti
         {
             var name = Path.GetFileName(path);
             var met = _faults.FindAll(fault =>
-                fault.Operation == operation && (fault.Name ?? name) == name && --fault.Left <= 0);
+                fault.Operation == operation && (fault.Name ?? name) == name
+                && (fault.Below is null || IsBelow(path, fault.Below)) && --fault.Left <= 0);
             if (met.Exists(static fault => fault is { Gate: null, Left: 0 }))
             {
                 throw ErrorOf(operation, path);
@@ -249,6 +253,8 @@ public sealed class FaultyFileSystem(IFileSystem inner, Action<SyncFailedExcepti
         public Gate? Gate { get; init; }
 
         public string? Name { get; init; }
+
+        public string? Below { get; init; }
     }
 
     private sealed class FaultyFile : IStorageFile

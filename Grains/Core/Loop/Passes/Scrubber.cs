@@ -21,7 +21,7 @@ internal sealed class Scrubber(NodeLoop loop, LoopPorts ports, ScrubOptions opti
     {
         var from = Progress.Place;
         var begunAt = Loop.Now;
-        Ports.Background.Fetch(FetchPriority.Bulk, () => RunOnStore(replica.Group, files, () =>
+        Ports.Background.Fetch(replica.Group, FetchPriority.Bulk, () => RunOnStore(replica.Group, files, () =>
         {
             var step = files.Scrub(from, options.StepBytes);
             return () => End(step, begunAt);

@@ -28,6 +28,9 @@ public interface IBackground
     /// <summary>Like <see cref="Run"/>, for a read of the disk. Many run at once, and end in any order.</summary>
     public void Fetch(FetchPriority priority, Action read);
 
+    /// <summary>A read for one group. Those of a group must not take all threads, because they may hang.</summary>
+    public void Fetch(GroupId group, FetchPriority priority, Action read) => Fetch(priority, read);
+
     /// <summary>Runs an action between two turns, on the thread of the node. Called by background work.</summary>
     public void Post(Action input);
 }

@@ -63,6 +63,11 @@ public interface INodeObserver
     {
     }
 
+    /// <summary>Called when a read or write for a group is found to hang.</summary>
+    public void OnStoreHangs(GroupId group)
+    {
+    }
+
     /// <summary>Called when a scrub has found a damaged batch in the log. The node then renews the log.</summary>
     public void OnLogDamaged(int slot, int offset)
     {

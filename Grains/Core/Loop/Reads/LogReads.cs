@@ -21,7 +21,7 @@ internal sealed class LogReads(NodeLoop loop, LoopPorts ports, ApplyQueue toAppl
 
     private MultiRaft Engine => loop.Core.Engine;
 
-    public void ReadForPeer(EntryReadRequest request) => ports.Background.Fetch(FetchPriority.Call, () =>
+    public void ReadForPeer(EntryReadRequest request) => ports.Background.Fetch(request.Group, FetchPriority.Call, () =>
     {
         var entries = new List<Entry>();
         try
@@ -70,7 +70,7 @@ internal sealed class LogReads(NodeLoop loop, LoopPorts ports, ApplyQueue toAppl
         }
 
         _reading.Add(replica);
-        ports.Background.Fetch(FetchPriority.Due, () =>
+        ports.Background.Fetch(replica.Group, FetchPriority.Due, () =>
         {
             // A failed read ends the process: the entry may be intact.
             var entries = new List<Entry>();

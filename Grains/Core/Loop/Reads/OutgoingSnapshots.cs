@@ -74,7 +74,7 @@ internal sealed class OutgoingSnapshots(NodeLoop loop, IBackground background, F
         {
             var isFree = _reading.Add(snapshot);
             Invariant.Require(isFree);
-            background.Fetch(FetchPriority.Bulk, () => Fill(snapshot, read));
+            background.Fetch(read.Group, FetchPriority.Bulk, () => Fill(snapshot, read));
         }
     }
 

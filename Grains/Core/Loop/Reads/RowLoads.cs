@@ -21,7 +21,7 @@ internal sealed class RowLoads(RowFetch fetch, IBackground background, Action<Ro
         for (var i = 0; i < PartCount; i++)
         {
             var part = i;
-            background.Fetch(fetch.Priority, () => Run(part));
+            background.Fetch(fetch.Group, fetch.Priority, () => Run(part));
         }
     }
 

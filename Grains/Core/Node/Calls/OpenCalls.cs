@@ -47,7 +47,8 @@ internal sealed class OpenCalls(MultiRaft engine, ReplicaSet replicas, int calls
             return false;
         }
 
-        if (Count >= callsMax)
+        // The calls of a hanging store may never end.
+        if (Count >= (group == replicas.Checkpoints.Hanging ? callsMax / 2 : callsMax))
         {
             Refuse(token, ErrorCode.Overloaded, output);
             return false;

@@ -24,6 +24,6 @@ public sealed record CheckpointOptions
     /// <summary>The minimum delay before a failed checkpoint is retried, in ms: 1 to 60,000.</summary>
     public long RetryMs { get; init; } = 1_000;
 
-    /// <summary>How many replicas of a node are checkpointed at the same time: 1 to 16.</summary>
+    /// <summary>How many replicas of a node are checkpointed at once, besides one that hangs: 1 to 16.</summary>
     public int AtOnceMax { get; init; } = 2;
 }

@@ -6,7 +6,8 @@ namespace TimeMachine.Core.Node;
 /// run at a time, so that merges do not slow down applying.
 /// </summary>
 /// <remarks>Under load, all replicas of all nodes reach their age limit in the same second, and their merges would
-/// delay requests and jobs. So the node begins earlier, with one replica at a time and pauses in between.</remarks>
+/// delay requests and jobs. So the node begins earlier, with one replica at a time and pauses in between.
+/// A <see cref="Hanging"/> replica is left out: the others share the rest of the budget.</remarks>
 public sealed class CheckpointPolicy(CheckpointOptions options)
 {
     /// <summary>A checkpoint may begin early, at the age limit divided by this number.</summary>
@@ -30,9 +31,12 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// <summary>The memory of all rows that are not on disk yet.</summary>
     public long Bytes => _freshBytes + _endingBytes + _unwrittenBytes;
 
+    /// <summary>The group whose store hangs. It begins no checkpoint, and no other group waits for it.</summary>
+    public GroupId? Hanging { get; set; }
+
     /// <summary>Whether new jobs must wait for a running checkpoint. The rest of the budget is for deliveries and
     /// cancels.</summary>
-    public bool IsShort => IsBusy && _failedCount == 0 && Bytes >= options.FreshBytesMax / 4 * 3;
+    public bool IsShort => IsBusy && _failedCount == 0 && WorkingBytes >= WorkingBytesMax / 4 * 3;
 
     /// <summary>Whether rows fill the memory budget, so that applying must wait for a running checkpoint.</summary>
     public bool IsFull => IsBusy && IsOverBudget;
@@ -54,11 +58,27 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// A shorter one would rewrite the newest segments more often.</summary>
     private long TurnMs => (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _byGroup.Count;
 
-    private bool IsHalfFull => _freshBytes >= options.FreshBytesMax / 2;
+    private Progress? Hung => Hanging is { } group ? _byGroup.GetValueOrDefault(group) : null;
 
-    private bool IsBusy => _running > 0 || _chosen is not null;
+    private long WorkingBytes => Bytes - (Hung?.Bytes ?? 0);
 
-    private bool IsOverBudget => Bytes >= options.FreshBytesMax;
+    /// <summary>A replica may take the whole budget before it is found to hang. The others still get a quarter.
+    /// </summary>
+    private long WorkingBytesMax => Math.Max(options.FreshBytesMax - (Hung?.Bytes ?? 0), options.FreshBytesMax / 4);
+
+    private int WorkingCount => _running - (Hung is { IsRunning: true } ? 1 : 0);
+
+    private bool IsHalfFull => _freshBytes - (Hung?.FreshBytes ?? 0) >= WorkingBytesMax / 2;
+
+    private bool IsBusy => WorkingCount > 0 || (_chosen is not null && _chosen != Hung);
+
+    private bool IsOverBudget => WorkingBytes >= WorkingBytesMax;
+
+    /// <summary>Returns whether one group's rows take half of the budget.</summary>
+    public bool UsesHalf(GroupId group) => _byGroup.GetValueOrDefault(group)?.Bytes >= options.FreshBytesMax / 2;
+
+    /// <summary>Returns whether a group must apply nothing more, because its store hangs.</summary>
+    public bool IsHeld(GroupId group) => group == Hanging && UsesHalf(group);
 
     /// <summary>Starts tracking a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
     public void Add(GroupId group, LogIndex checkpoint) => _byGroup[group] = new Progress(group, checkpoint);
@@ -142,8 +162,8 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     public void Take(MonoMs now, List<GroupId> into, Predicate<GroupId>? isReady = null)
     {
         HasNews = false;
-        _chosen = _chosen is { HeldFor: null } ? _chosen : null;
-        while (_running < options.AtOnceMax && (_chosen ?? FindDue(now) ?? TakeEarly(now)) is { } due)
+        _chosen = _chosen is { HeldFor: null } && _chosen != Hung ? _chosen : null;
+        while (WorkingCount < options.AtOnceMax && (_chosen ?? FindDue(now) ?? TakeEarly(now)) is { } due)
         {
             if (isReady?.Invoke(due.Group) == false)
             {
@@ -167,7 +187,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         Progress? first = null;
         foreach (var progress in _changed)
         {
-            if (progress.IsFree(now) && (isHalfFull ? progress.MayFreeMemory : IsDue(progress, now))
+            if (IsFree(progress, now) && (isHalfFull ? progress.MayFreeMemory : IsDue(progress, now))
                 && (first is null || Weight(progress, isHalfFull) > Weight(first, isHalfFull)))
             {
                 first = progress;
@@ -181,7 +201,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// pause then begins.</summary>
     private Progress? TakeEarly(MonoMs now)
     {
-        if (_running > 0 || now < _pauseEnd)
+        if (WorkingCount > 0 || now < _pauseEnd)
         {
             return null;
         }
@@ -190,7 +210,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         var earlyMs = options.AgeMsMax / EarlyPart;
         foreach (var progress in _changed)
         {
-            if (progress.IsFree(now) && progress.DirtySince is { } since && now - since >= earlyMs
+            if (IsFree(progress, now) && progress.DirtySince is { } since && now - since >= earlyMs
                 && (first is null || since < first.DirtySince))
             {
                 first = progress;
@@ -208,6 +228,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
     private static long Weight(Progress progress, bool isHalfFull) =>
         isHalfFull ? progress.FreshBytes : progress.Behind;
+
+    private bool IsFree(Progress progress, MonoMs now) =>
+        progress is { IsRunning: false, HeldFor: null } && now >= progress.NotBefore && progress.Group != Hanging;
 
     private bool IsDue(Progress progress, MonoMs now) =>
         progress.Behind >= options.EntriesMax
@@ -285,11 +308,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         /// <summary>The rows of a failed checkpoint, which stay in memory until it succeeds.</summary>
         public long UnwrittenBytes { get; set; }
 
+        public long Bytes => FreshBytes + EndingBytes + UnwrittenBytes;
+
         public long Behind => Applied - Checkpoint;
 
         /// <summary>A checkpoint without a new entry would count as failed.</summary>
         public bool MayFreeMemory => FreshBytes > 0 && Behind > 0;
-
-        public bool IsFree(MonoMs now) => !IsRunning && HeldFor is null && now >= NotBefore;
     }
 }

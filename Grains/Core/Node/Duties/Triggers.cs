@@ -18,12 +18,19 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _scans = new();
     private readonly Queue<(ScanRequest Request, RowWait Rows)> _fetched = new();
     private readonly Dictionary<GroupId, (Term Term, NodeId Node, CommandNumber Claim)> _firstClaims = [];
-    private int _fetchingCount;
+
+    /// <summary>The group of each scan that waits for the disk.</summary>
+    private readonly List<GroupId> _fetching = [];
 
     /// <summary>Counts created, dead and unknown jobs.</summary>
     public JobTally Tally { get; } = new();
 
-    private bool MayScan => _fetched.Count > 0 || (_scans.Count > 0 && _fetchingCount < FetchingMax);
+    private bool MayScan => _fetched.Count > 0 || (_scans.Count > 0 && FetchingCount < FetchingMax);
+
+    /// <summary>The scans of a hanging store may never end, so they do not count.</summary>
+    private int FetchingCount => node.Replicas.Checkpoints.Hanging is { } hanging
+        ? _fetching.Count - CollectionsMarshal.AsSpan(_fetching).Count(hanging)
+        : _fetching.Count;
 
     public override bool HasWork(MonoMs now) => MayScan || node.Trigger.NextDeadline <= now;
 
@@ -237,6 +244,12 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
             return 0;
         }
 
+        if (scan.Group == node.Replicas.Checkpoints.Hanging && _fetching.Contains(scan.Group))
+        {
+            // The engine repeats a scan that gets no response.
+            return 0;
+        }
+
         ScanAnswer answer;
         try
         {
@@ -251,7 +264,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
         if (rows.End(jobs.Probe, scan.Group) is { } fetch)
         {
-            _fetchingCount++;
+            _fetching.Add(scan.Group);
             output.Fetches.Add(fetch with { Resume = (_, _) => OnFetched(scan, rows) });
             return 0;
         }
@@ -262,7 +275,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
     private void OnFetched(ScanRequest scan, RowWait rows)
     {
-        _fetchingCount--;
+        _fetching.Remove(scan.Group);
         _fetched.Enqueue((scan, rows));
     }
 

@@ -1,38 +1,96 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>Detects that the node waits for its data disk, and that the disk makes no progress.</summary>
-internal sealed class DataDiskWatch(CheckpointPolicy checkpoints)
+/// <summary>Detects that the node waits for its data disk, and that the disk or one store makes no progress.</summary>
+/// <remarks>See docs/adr/0056-a-stuck-vnode-leaves-room.md.</remarks>
+internal sealed class DataDiskWatch(ReplicaSet replicas)
 {
     private const int StallMs = 5_000;
+
+    /// <summary>A write may rest for this long while it delays nothing, because the sync of a large file is slow.
+    /// </summary>
+    private const int HarmlessStallMs = 30_000;
+
+    private const int WriteCheckMs = 500;
+
+    /// <summary>The open reads, oldest first.</summary>
+    private readonly LinkedList<Stall> _reads = new();
+
+    private readonly Dictionary<GroupId, (long Progress, MonoMs Since)> _writes = [];
+    private Stall? _stillestWrite;
+    private MonoMs _nextWriteCheck;
     private MonoMs? _shortSince;
-    private MonoMs _fetchesWaitSince;
-    private int _fetchCount;
 
-    public bool IsStalled(MonoMs now) =>
-        AreCheckpointsStalled(now) || (_fetchCount > 0 && now - _fetchesWaitSince > StallMs);
+    /// <summary>The group whose read or write hangs. If there are several, it is only one of them.</summary>
+    public GroupId? Hanging => Checkpoints.Hanging;
 
-    /// <summary>Whether a stall keeps all groups of the node from applying, including the system group.</summary>
-    public bool StopsAllGroups(MonoMs now) => checkpoints.IsFull && AreCheckpointsStalled(now);
+    private CheckpointPolicy Checkpoints => replicas.Checkpoints;
+
+    public bool IsStalled(MonoMs now) => Hanging is not null || AreCheckpointsStalled(now);
+
+    /// <summary>Whether a stall keeps the node from applying the entries of the system group.</summary>
+    public bool StopsSystemGroup(MonoMs now) =>
+        Holds(GroupId.System) || (Checkpoints.IsFull && AreCheckpointsStalled(now));
+
+    /// <inheritdoc cref="CheckpointPolicy.IsHeld"/>
+    public bool Holds(GroupId group) => Checkpoints.IsHeld(group);
 
     public void Advance(MonoMs now)
     {
-        var isShort = checkpoints.IsShort || checkpoints.IsFull;
+        var isShort = Checkpoints.IsShort || Checkpoints.IsFull;
         _shortSince = isShort ? _shortSince ?? now : null;
+        if (now >= _nextWriteCheck)
+        {
+            _nextWriteCheck = now + WriteCheckMs;
+            CheckWrites(now);
+        }
+
+        Checkpoints.Hanging = FindHangingWrite(now, isShort) ?? FindHangingRead(now);
     }
 
-    public void OnFetchBegun(MonoMs now)
+    /// <returns>The argument for <see cref="OnReadEnded"/>.</returns>
+    public LinkedListNode<Stall> OnReadBegun(GroupId group, MonoMs now) => _reads.AddLast(new Stall(group, now));
+
+    public void OnReadEnded(LinkedListNode<Stall> read) => _reads.Remove(read);
+
+    private GroupId? FindHangingRead(MonoMs now) =>
+        _reads.First?.Value is { } oldest && now - oldest.Since > StallMs ? oldest.Group : null;
+
+    private GroupId? FindHangingWrite(MonoMs now, bool isShort)
     {
-        _fetchesWaitSince = _fetchCount == 0 ? now : _fetchesWaitSince;
-        _fetchCount++;
+        if (_stillestWrite is not { } write)
+        {
+            return null;
+        }
+
+        var isHarmful = isShort || write.Group == Hanging || Checkpoints.UsesHalf(write.Group);
+        return now - write.Since > (isHarmful ? StallMs : HarmlessStallMs) ? write.Group : null;
     }
 
-    public void OnFetchEnded(MonoMs now)
+    private void CheckWrites(MonoMs now)
     {
-        _fetchesWaitSince = now;
-        _fetchCount--;
+        _stillestWrite = null;
+        foreach (var replica in replicas.InOrder)
+        {
+            if (replica.Store.WriteProgress is not { } progress)
+            {
+                _writes.Remove(replica.Group);
+                continue;
+            }
+
+            var isStill = _writes.TryGetValue(replica.Group, out var last) && last.Progress == progress;
+            var since = isStill ? last.Since : now;
+            _writes[replica.Group] = (progress, since);
+            if (_stillestWrite is not { } stillest || since < stillest.Since)
+            {
+                _stillestWrite = new Stall(replica.Group, since);
+            }
+        }
     }
 
     /// <summary>A long checkpoint delays nothing while memory is free.</summary>
     private bool AreCheckpointsStalled(MonoMs now) =>
-        _shortSince is { } since && now - since > StallMs && now - checkpoints.LastEndedAt > StallMs;
+        _shortSince is { } since && now - since > StallMs && now - Checkpoints.LastEndedAt > StallMs;
+
+    /// <summary>A read or write of a group, and the time of its last progress.</summary>
+    internal readonly record struct Stall(GroupId Group, MonoMs Since);
 }

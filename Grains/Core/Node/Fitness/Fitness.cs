@@ -25,7 +25,7 @@ internal sealed class Fitness : Duty
         _node = node;
         var lastingMs = IntervalsMin * IntervalMs;
         Contacts = new Contacts(node.Self, lastingMs);
-        DataDisk = new DataDiskWatch(node.Replicas.Checkpoints);
+        DataDisk = new DataDiskWatch(node.Replicas);
         _cut = new Symptom(lastingMs, gapMs: 0, HoldMs);
         _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, HoldMs);
         _unconfirmed = new Symptom(lastingMs, gapMs: 0, holdMs: 0);
@@ -54,7 +54,7 @@ internal sealed class Fitness : Duty
     public bool MayLead(MonoMs now) =>
         _node.Clock.Due.MayLead(now)
         && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs
-        && !(DataDisk.StopsAllGroups(now) && !_node.Gate.IsConfirmed(now));
+        && !(DataDisk.StopsSystemGroup(now) && !_node.Gate.IsConfirmed(now));
 
     /// <summary>Whether this node would pass on a group that it gets. If all nodes are impaired, none does.</summary>
     public bool IsYielding(MonoMs now) => IsImpaired && _peers.Exists(peer => Contacts.TakesLeaders(peer, now));
@@ -64,6 +64,7 @@ internal sealed class Fitness : Duty
     public override void Advance(MonoMs now, NodeOutput output)
     {
         DataDisk.Advance(now);
+        _node.Engine.Shares.Hanging = DataDisk.Hanging;
         _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs || DataDisk.IsStalled(now), now);
         if (now >= _nextRound && _node.Engine.Level >= FeatureLevel.Contacts)
         {

@@ -62,7 +62,8 @@ internal sealed class Applier(NodeContext node, DutyList duties)
                 continue;
             }
 
-            if (replica.ApplyRows.IsWaiting || !replica.TryGetEntry(core.Log, index, out var entry))
+            if (replica.ApplyRows.IsWaiting || node.Replicas.Checkpoints.IsHeld(range.Group)
+                || !replica.TryGetEntry(core.Log, index, out var entry))
             {
                 return;
             }

@@ -8,13 +8,17 @@ internal sealed class MergeTurns
     private readonly object _gate = new();
     private volatile int _interruptCount;
     private volatile bool _isClosed;
-    private bool _isTaken;
+    private volatile bool _isTaken;
+    private volatile int _stepCount;
     private volatile bool _mayPause = true;
 
     /// <summary>Whether a compaction waits in <see cref="GiveWay"/>. No other compaction may begin.</summary>
     public bool IsPaused { get; private set; }
 
     public bool IsClosed => _isClosed;
+
+    /// <summary>Changes with each turn and each merged row; null between turns. Any thread may ask.</summary>
+    public int? Progress => _isTaken ? _stepCount : null;
 
     /// <summary>Called when work begins to wait for its turn. For tests.</summary>
     public Action? OnWait { get; set; }
@@ -35,6 +39,7 @@ internal sealed class MergeTurns
             }
 
             _interruptCount -= interrupts ? 1 : 0;
+            _stepCount++;
             _isTaken = true;
         }
 
@@ -70,6 +75,7 @@ internal sealed class MergeTurns
     /// <exception cref="OperationCanceledException">The tree is being closed.</exception>
     public void GiveWay()
     {
+        _stepCount++;
         if (_isClosed)
         {
             throw new OperationCanceledException();

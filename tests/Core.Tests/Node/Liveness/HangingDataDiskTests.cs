@@ -60,21 +60,59 @@ public sealed class HangingDataDiskTests
     }
 
     [Theory]
-    [InlineData(1_000, false)]
-    [InlineData(9_000, true)]
-    public void Waiting_reads_move_the_leader_only_if_none_ends(int readMs, bool moves)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_hanging_read_moves_the_leader_although_the_other_reads_end(bool hangs)
     {
         var disk = _pull.First.Core.Fitness.DataDisk;
-        disk.OnFetchBegun(World.Now);
-
-        for (var ms = 0; ms < 9_000; ms += readMs)
+        if (hangs)
         {
-            disk.OnFetchBegun(World.Now);
-            World.Run(readMs);
-            disk.OnFetchEnded(World.Now);
+            disk.OnReadBegun(PullWorld.Group, World.Now);
+        }
+
+        for (var second = 0; second < 9; second++)
+        {
+            var read = disk.OnReadBegun(PullWorld.Group, World.Now);
+            World.Run(1_000);
+            disk.OnReadEnded(read);
+        }
+
+        Assert.Equal(hangs, _pull.Leader != _pull.First);
+        Assert.Equal(hangs, _pull.First.Core.Fitness.IsDiskSlow);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_merge_moves_the_leader_only_if_it_makes_no_progress(int rowsPerSecond, bool moves)
+    {
+        var rows = _pull.First.Rows[PullWorld.Group];
+        rows.WriteProgress = 0;
+
+        for (var second = 0; second < 34; second++)
+        {
+            Assert.True(second > 30 || _pull.Leader == _pull.First);
+            World.Run(1_000);
+            rows.WriteProgress += rowsPerSecond;
         }
 
         Assert.Equal(moves, _pull.Leader != _pull.First);
+        Assert.Equal(moves, _pull.First.Core.Fitness.IsDiskSlow);
+    }
+
+    [Fact]
+    public void A_hanging_checkpoint_that_fills_the_memory_leaves_the_other_vnodes_working()
+    {
+        var node = World.Nodes[0];
+        node.Rows[PullWorld.Group].WriteProgress = 0;
+        BeginCheckpoint(node, Budget);
+        Assert.Equal(ErrorCode.Overloaded, World.Answer(World.Create(node, vnode: 0, "early")).Code);
+
+        World.Run(9_000);
+
+        Assert.True(World.Answer(World.Create(node, vnode: 0, "late")).IsOk);
+        Assert.NotEqual(node, _pull.Leader);
+        Assert.True(node.Core.Fitness.IsDiskSlow);
     }
 
     private void BeginCheckpoint(TestNode node, long bytes)
