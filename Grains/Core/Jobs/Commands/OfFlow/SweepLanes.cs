@@ -1,5 +1,4 @@
 using TimeMachine.Core.Encoding;
-using TimeMachine.Core.Jobs.Lanes;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
