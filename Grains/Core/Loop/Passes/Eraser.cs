@@ -17,7 +17,10 @@ internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, lon
     /// <summary>The last applied entry of each group when the pass began or the node resumed it.</summary>
     private Dictionary<GroupId, LogIndex>? _applied;
 
-    private MonoMs _waitEndsAt = MonoMs.Never;
+    /// <summary>The sum of the waits for a checkpoint. A pause of the machine does not count, because the checkpoint
+    /// pauses too.</summary>
+    private long _waitedMs;
+
     private bool _hasBegunRenewal;
 
     protected override void OnBegun() => _applied = null;
@@ -35,7 +38,7 @@ internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, lon
             return;
         }
 
-        _waitEndsAt = MonoMs.Never;
+        _waitedMs = 0;
         var floors = isAllDurable && replica.Machine is JobStateMachine jobs ? jobs.PurgeFilter : default;
         Ports.Background.Run(BackgroundLane.Merges, () => RunOnStore(replica.Group, files, () =>
             files.TryErase(floors) ? EndStore : () => Fail("a snapshot or a failed checkpoint still uses its files")));
@@ -75,14 +78,14 @@ internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, lon
 
     private void WaitForCheckpoint()
     {
-        _waitEndsAt = MonoMs.Min(_waitEndsAt, Loop.Now + checkpointMs);
-        if (Loop.Now < _waitEndsAt)
+        if (_waitedMs < checkpointMs)
         {
+            _waitedMs += WaitMs;
             Wait();
             return;
         }
 
-        _waitEndsAt = MonoMs.Never;
+        _waitedMs = 0;
         Skip("no checkpoint has ended in time");
     }
 
