@@ -33,6 +33,9 @@ public sealed partial class JobStateMachine
     /// <summary>Returns the jobs and bytes of a database, by its name in UTF-8.</summary>
     public DatabaseUse UseOf(ReadOnlySpan<byte> database) => Jobs.Databases.Of(database);
 
+    /// <summary>The timestamp of the last move of the floors of finished jobs; 0 if none is recorded.</summary>
+    public UnixMs FloorsMovedAt => Jobs.Finished.Clock.MovedAt;
+
     /// <summary>Returns how far the floors are from where a clock puts them, in either direction, in ms. It is 0 until
     /// they have moved once.</summary>
     public long RetentionLagMs(UnixMs time, long finishedRetentionMs, long deadRetentionMs)

@@ -20,7 +20,13 @@ public sealed record LeadingState(
     /// <summary>The leader of the previous term, and its first claim; null if that is unknown.</summary>
     public (NodeId Node, CommandNumber FirstClaim)? Predecessor { get; init; }
 
+    /// <inheritdoc cref="JobStateMachine.FloorsMovedAt"/>
+    public UnixMs FloorsMovedAt { get; init; }
+
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(
-        reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog]);
+        reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog])
+    {
+        FloorsMovedAt = reader.FloorsMovedAt,
+    };
 }

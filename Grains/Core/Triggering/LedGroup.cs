@@ -62,6 +62,10 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
 
     public MonoMs NextFinishedFloorAt { get; set; }
 
+    /// <summary>When an earlier leader last moved the floors of finished jobs; 0 once this leader has. Without it,
+    /// frequent changes of the leader would stop the retention.</summary>
+    public UnixMs InheritedMoveAt { get; set; }
+
     /// <summary>The due floor that was last proposed; initially the applied one.</summary>
     public UnixMs FloorProposed { get; set; } = dueFloor;
 

@@ -40,6 +40,7 @@ internal sealed class DueJobs
         group.Sweep.NextAt = now + Options.SweepMs + _context.Draws.Below(Options.SweepMs);
         group.NextFloorAt = now + Options.FloorStepMs;
         group.NextFinishedFloorAt = now + Options.FinishedFloorEveryMs;
+        group.InheritedMoveAt = state.FloorsMovedAt;
         _groups.SetTimer(group, now);
     }
 

@@ -113,11 +113,14 @@ internal sealed class DueSweep(
 
     public void MoveFinishedFloor(LedGroup group)
     {
-        if (context.Now < group.NextFinishedFloorAt || !group.Clock.IsValid)
+        var isOverdue = group.InheritedMoveAt != default
+            && group.Clock.Now - group.InheritedMoveAt >= Options.FinishedFloorEveryMs;
+        if (!group.Clock.IsValid || (context.Now < group.NextFinishedFloorAt && !isOverdue))
         {
             return;
         }
 
+        group.InheritedMoveAt = default;
         group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
         buffer.Post(group, new AdvanceFinishedFloor
         {
