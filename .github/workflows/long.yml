@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, mutants, chaos, upgrade, workers, clients, reminders, console, aspire]
+        part: [seeds, mutants, chaos, decade, upgrade, workers, clients, reminders, console, aspire]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -261,7 +261,8 @@ internal sealed class ChaosCluster : IDisposable
         _clients.ForEach(static client => client.Dispose());
     }
 
-    private static async Task WaitUntilAsync(string what, Func<Task<bool>> isThere)
+    /// <exception cref="TimeoutException">The condition is not met within five minutes.</exception>
+    public static async Task WaitUntilAsync(string what, Func<Task<bool>> isThere)
     {
         using var limit = new CancellationTokenSource(WaitMax);
         while (!await isThere())

@@ -109,8 +109,8 @@ internal sealed record ChaosOptions
     /// <summary>The number of nodes in the run <c>memory</c>, each with a copy of all jobs: 1 or 3.</summary>
     public int Copies { get; init; } = 1;
 
-    /// <summary>The number of cuts in the run <c>links</c>, or of drains and restarts in the run <c>drains</c>: 1 to
-    /// 1,000; null for the default of each run.</summary>
+    /// <summary>The number of cuts in the run <c>links</c>, of drains and restarts in the run <c>drains</c>, or of
+    /// years in the run <c>decade</c>: 1 to 1,000; null for the default of each run.</summary>
     public int? Rounds { get; init; }
 
     /// <summary>Whether each node runs on its own host of a <see cref="Links.HostNetwork"/>.</summary>

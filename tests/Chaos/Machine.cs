@@ -3,14 +3,16 @@ using System.Diagnostics;
 
 namespace TimeMachine.Chaos;
 
-/// <summary>What a node's process sees of its machine: its wall clock may be wrong, and its disks may hang.</summary>
+/// <summary>What a node's process sees of its machine: time may pass in steps, its wall clock may be wrong, and
+/// its disks may hang.</summary>
 internal sealed class Machine : IDisposable
 {
     private const int WallErrorAt = 0;
     private const int LogHangsAt = 8;
     private const int DataHangsAt = 16;
     private const int ReadDelayAt = 24;
-    private const int StateBytes = 32;
+    private const int AgeAt = 32;
+    private const int StateBytes = 40;
     private const long NsPerMs = 1_000_000;
     private readonly FileStream _state;
 
@@ -56,6 +58,9 @@ internal sealed class Machine : IDisposable
 
     /// <summary>Sets the error of the wall clock, in ms.</summary>
     public void SetWallError(long ms) => Write(WallErrorAt, ms * NsPerMs);
+
+    /// <summary>Sets how far all its clocks are ahead of the real ones, in ms. The value must never fall.</summary>
+    public void SetAge(long ms) => Write(AgeAt, ms * NsPerMs);
 
     /// <summary>Lets syncs of the log hang, or return again.</summary>
     public void HangLog(bool isHanging) => Write(LogHangsAt, isHanging ? 1 : 0);

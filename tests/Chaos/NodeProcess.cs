@@ -99,6 +99,10 @@ internal sealed class NodeProcess : IDisposable
         static (ref entry) => entry.IsDirectory ? 0 : entry.Length,
         new EnumerationOptions { RecurseSubdirectories = true }).Sum();
 
+    /// <summary>Counts the lines with a text that its processes have printed.</summary>
+    public int CountLines(string text) => File.ReadLines(Path.Combine(Directory, "node.log"))
+        .Count(line => line.Contains(text, StringComparison.Ordinal));
+
     /// <summary>Kills the process. The supervisor restarts it.</summary>
     public void Kill()
     {

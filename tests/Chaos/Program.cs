@@ -58,12 +58,15 @@ const string Usage = """
       manual   each tm and curl command of the user manual, in a cluster of the scripts on ports 22000 to 22999
       soak     two hours (--seconds) of --creates, workers and 100 schedules (--jobs), with a fault every five minutes
                (--fault-seconds, --seed). Memory, descriptors, disk and lateness must be flat in the second half (Linux)
+      decade   ten years (--rounds) in steps of a quarter, with restarts, new disks, flipped bits, wrong clocks and
+               renewed certificates. Nothing may grow. Then it loads a history of 1,200,000 minutes (needs Linux and
+               a C compiler)
       fleet    twenty minutes (--minutes) of all four workers, with failing requests, deployments, killed nodes, and
                jobs that hang or throw. No worker may end, stall or grow (Linux; '.ci/long workers' builds them)
       memory   one node (--copies) with 512 MiB (--limit-mib), and five times as much (--multiple, or --jobs) in jobs
                of 2,000 bytes (--meta-bytes): all kinds of work at full speed (--seconds), and a kill (Linux).
                With --older-silo, that build cancels jobs until it aborts, and this build opens its directory
-    Without a name, all runs but none, soak, fleet and memory are performed.
+    Without a name, all runs but none, soak, decade, fleet and memory are performed.
     """;
 
 var names = args.TakeWhile(Runs.All.ContainsKey).Distinct().ToList();
@@ -74,7 +77,8 @@ if (ChaosOptions.Parse(args[args.TakeWhile(Runs.All.ContainsKey).Count()..]) is 
 }
 
 var areGood = true;
-foreach (var name in names.Count > 0 ? names : [.. Runs.All.Keys.Except(["none", "soak", "fleet", "memory"])])
+var usual = Runs.All.Keys.Except(["none", "soak", "decade", "fleet", "memory"]);
+foreach (var name in names.Count > 0 ? names : usual)
 {
     areGood &= await Runs.All[name](options, Console.Out);
 }

@@ -1,3 +1,4 @@
+using TimeMachine.Chaos.Decade;
 using TimeMachine.Chaos.Imports;
 using TimeMachine.Chaos.Lanes;
 using TimeMachine.Chaos.Links;
@@ -58,6 +59,7 @@ internal static class Runs
                 AloneAsync(SoakRun.Adapt(options), cluster => new SoakRun(options, cluster, output).RunAsync()),
             [FleetRun.Name] = static (options, output) => AloneAsync(
                 options with { ApiKey = FleetRun.Key }, cluster => new FleetRun(options, cluster, output).RunAsync()),
+            [DecadeRun.Name] = DecadeRun.RunAsync,
             [LinksRun.Name] = LinksRun.RunAsync,
             [DrainsRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new DrainsRun(options, cluster, output).RunAsync()),

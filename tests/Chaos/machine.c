@@ -1,15 +1,19 @@
 // Loaded into the process of a node (LD_PRELOAD), this library changes what the process sees of its machine: the time
-// of the wall clock, and disks that read slowly or whose syncs do not return. The monotonic clock stays true.
+// of its clocks, and disks that read slowly or whose syncs do not return.
 //
-// The file MACHINE_STATE holds four 64-bit integers, which may change while the process runs:
+// The file MACHINE_STATE holds five 64-bit integers, which may change while the process runs:
 //   the error of the wall clock in nanoseconds;
 //   1 while syncs below the directory MACHINE_LOG hang, else 0;
 //   1 while syncs below the directory MACHINE_DATA hang, else 0;
-//   the microseconds that are added to each read of a job store's file.
+//   the microseconds that are added to each read of a job store's file;
+//   the age in nanoseconds, which is added to the wall clock and to the monotonic clocks. It must never fall.
+// A wait that began before a step of a clock keeps its real length.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
+#include <semaphore.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,18 +23,24 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { WALL_ERROR, LOG_HANGS, DATA_HANGS, READ_DELAY, COUNT };
+enum { WALL_ERROR, LOG_HANGS, DATA_HANGS, READ_DELAY, AGE, COUNT };
+
+#define NS_PER_SECOND INT64_C(1000000000)
+
+// Declares "next" as the function that this library hides.
+#define NEXT(function) \
+    static __typeof__(function) *next; \
+    if (!next) \
+        next = dlsym(RTLD_NEXT, #function)
 
 static const int64_t nothing[COUNT];
 static const volatile int64_t *state = nothing;
-static int (*real_clock_gettime)(clockid_t, struct timespec *);
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static ssize_t (*real_pread64)(int, void *, size_t, off64_t);
 
 __attribute__((constructor)) static void begin(void)
 {
-    real_clock_gettime = dlsym(RTLD_NEXT, "clock_gettime");
     real_fsync = dlsym(RTLD_NEXT, "fsync");
     real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
     real_pread64 = dlsym(RTLD_NEXT, "pread64");
@@ -44,17 +54,68 @@ __attribute__((constructor)) static void begin(void)
         state = mapped;
 }
 
+static int64_t offset_of(clockid_t clock)
+{
+    switch (clock) {
+    case CLOCK_REALTIME:
+    case CLOCK_REALTIME_COARSE:
+        return state[AGE] + state[WALL_ERROR];
+    case CLOCK_MONOTONIC:
+    case CLOCK_MONOTONIC_COARSE:
+    case CLOCK_MONOTONIC_RAW:
+    case CLOCK_BOOTTIME:
+        return state[AGE];
+    default:
+        return 0;
+    }
+}
+
+static struct timespec add(struct timespec time, int64_t ns)
+{
+    __int128 sum = (__int128)time.tv_sec * NS_PER_SECOND + time.tv_nsec + ns;
+    if (sum < 0)
+        sum = 0;
+    return (struct timespec){ .tv_sec = sum / NS_PER_SECOND, .tv_nsec = sum % NS_PER_SECOND };
+}
+
 int clock_gettime(clockid_t clock, struct timespec *time)
 {
-    if (!real_clock_gettime)
-        real_clock_gettime = dlsym(RTLD_NEXT, "clock_gettime");
-    int result = real_clock_gettime(clock, time);
-    if (result == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {
-        int64_t now = time->tv_sec * INT64_C(1000000000) + time->tv_nsec + state[WALL_ERROR];
-        time->tv_sec = now / 1000000000;
-        time->tv_nsec = now % 1000000000;
-    }
+    NEXT(clock_gettime);
+    int result = next(clock, time);
+    if (result == 0)
+        *time = add(*time, offset_of(clock));
     return result;
+}
+
+// The kernel needs a deadline by its own clock.
+int pthread_cond_clockwait(
+    pthread_cond_t *condition, pthread_mutex_t *mutex, clockid_t clock, const struct timespec *end)
+{
+    NEXT(pthread_cond_clockwait);
+    struct timespec kernel_end = add(*end, -offset_of(clock));
+    return next(condition, mutex, clock, &kernel_end);
+}
+
+// A condition does not tell its clock. The two are decades apart, so the deadline belongs to the nearer one.
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *end)
+{
+    struct timespec wall, monotonic;
+    clock_gettime(CLOCK_REALTIME, &wall);
+    clock_gettime(CLOCK_MONOTONIC, &monotonic);
+    int is_wall = end->tv_sec > (wall.tv_sec + monotonic.tv_sec) / 2;
+    return pthread_cond_clockwait(condition, mutex, is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC, end);
+}
+
+int sem_clockwait(sem_t *semaphore, clockid_t clock, const struct timespec *end)
+{
+    NEXT(sem_clockwait);
+    struct timespec kernel_end = add(*end, -offset_of(clock));
+    return next(semaphore, clock, &kernel_end);
+}
+
+int sem_timedwait(sem_t *semaphore, const struct timespec *end)
+{
+    return sem_clockwait(semaphore, CLOCK_REALTIME, end);
 }
 
 int gettimeofday(struct timeval *restrict time, void *restrict zone)

@@ -8,19 +8,20 @@ internal static class Flatness
 {
     private const int SamplesMin = 8;
 
-    /// <summary>A quantity may rise by its percentage plus its slack.</summary>
-    private static readonly (string Name, Func<SoakSample, long> Read, int Percent, int Slack)[] Quantities =
+    private static readonly Quantity<SoakSample>[] OfSoak =
     [
-        ("memory (MiB)", static sample => sample.MemoryMib, 10, 16),
-        ("descriptors", static sample => sample.DescriptorCount, 5, 16),
-        ("job stores (MiB)", static sample => sample.StoreMib, 15, 8),
-        ("log (MiB)", static sample => sample.LogMib, 0, 64),
-        ("p99 lateness (ms)", static sample => sample.P99Ms, 25, 5),
+        new("memory (MiB)", static sample => sample.MemoryMib, 10, 16),
+        new("descriptors", static sample => sample.DescriptorCount, 5, 16),
+        new("job stores (MiB)", static sample => sample.StoreMib, 15, 8),
+        new("log (MiB)", static sample => sample.LogMib, 0, 64),
+        new("p99 lateness (ms)", static sample => sample.P99Ms, 25, 5),
     ];
+
+    public static void Judge(IReadOnlyList<SoakSample> samples, Report report) => Judge(samples, OfSoak, report);
 
     /// <summary>Adds a finding and a check for each quantity. The samples are evenly spaced, the oldest first.
     /// </summary>
-    public static void Judge(IReadOnlyList<SoakSample> samples, Report report)
+    public static void Judge<T>(IReadOnlyList<T> samples, IEnumerable<Quantity<T>> quantities, Report report)
     {
         if (samples.Count < SamplesMin)
         {
@@ -29,7 +30,7 @@ internal static class Flatness
         }
 
         var quarter = samples.Count / 4;
-        foreach (var (name, read, percent, slack) in Quantities)
+        foreach (var (name, read, percent, slack) in quantities)
         {
             var third = MedianOf(samples.SkipLast(quarter).TakeLast(quarter).Select(read));
             var last = MedianOf(samples.TakeLast(quarter).Select(read));

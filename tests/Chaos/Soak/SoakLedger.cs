@@ -60,6 +60,15 @@ internal sealed class SoakLedger
         }
     }
 
+    /// <summary>Returns whether a job that was due before a time has not arrived yet.</summary>
+    public bool HasOpen(long dueBeforeMs)
+    {
+        lock (_gate)
+        {
+            return _dueMs.Values.Any(dueMs => dueMs < dueBeforeMs);
+        }
+    }
+
     /// <summary>Counts the open jobs that were due before a time as lost.</summary>
     public void GiveUp(long dueBeforeMs)
     {
