@@ -11,7 +11,7 @@ public sealed class LoneCopyTests
 
     private static readonly string[] Settings =
     [
-        "--Webhooks:AllowLoopback=true", "--Checkpoints:AgeSecondsMax=1",
+        "--Node:Replicas=1", "--Webhooks:AllowLoopback=true", "--Checkpoints:AgeSecondsMax=1",
         "--Log:SegmentsMax=8", "--Log:RetainMib=0", "--Log:RetainSeconds=1",
     ];
 
