@@ -103,7 +103,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
     /// <summary>An operation may have finished on vnode 0 before its start reaches the others.</summary>
     private bool IsStarting(Known known) => known is { Operation.State: BulkStatus.Incomplete, IsStopped: false }
-        && time.GetUtcNow().ToUnixTimeMilliseconds() - known.Spec.CreatedAt.Value < StartMsMax;
+        && Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - known.Spec.CreatedAt.Value) < StartMsMax;
 
     private OperationSpec SpecOf(BulkSpec operation, RequestOptions? options)
     {

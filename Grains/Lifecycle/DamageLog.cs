@@ -6,10 +6,12 @@ namespace TimeMachine.Grains.Lifecycle;
 /// <summary>Logs damaged replicas and failed file operations. Called on the node's thread.</summary>
 internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INodeObserver
 {
-    /// <summary>A failed checkpoint is repeated every second, for each vnode.</summary>
+    /// <summary>A failed checkpoint is repeated every second, for each vnode. On a slow disk, one store after the
+    /// other seems to hang.</summary>
     private static readonly TimeSpan ErrorPause = TimeSpan.FromSeconds(10);
 
     private long? _errorLoggedAt;
+    private long? _hangLoggedAt;
 
     public void OnLost(ReplicaLoss loss)
     {
@@ -30,14 +32,19 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
 
     public void OnDiskError(GroupId group, Exception failure)
     {
-        if (_errorLoggedAt is not { } at || time.GetElapsedTime(at) >= ErrorPause)
+        if (IsPauseOver(ref _errorLoggedAt))
         {
-            _errorLoggedAt = time.GetTimestamp();
             LogDiskError(group.Value, failure.Message);
         }
     }
 
-    public void OnStoreHangs(GroupId group) => LogHangingStore(group.Value);
+    public void OnStoreHangs(GroupId group)
+    {
+        if (IsPauseOver(ref _hangLoggedAt))
+        {
+            LogHangingStore(group.Value);
+        }
+    }
 
     public void OnLogDamaged(int slot, int offset) => LogDamagedLog(slot, offset);
 
@@ -49,6 +56,18 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
         {
             LogIndexFull();
         }
+    }
+
+    /// <summary>Begins the next pause if the last one is over.</summary>
+    private bool IsPauseOver(ref long? loggedAt)
+    {
+        if (loggedAt is { } at && time.GetElapsedTime(at) < ErrorPause)
+        {
+            return false;
+        }
+
+        loggedAt = time.GetTimestamp();
+        return true;
     }
 
     [LoggerMessage(LogLevel.Error, "The indexes of the job stores fill their part of the memory, so the node refuses "

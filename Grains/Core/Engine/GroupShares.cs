@@ -5,8 +5,8 @@ namespace TimeMachine.Core.Engine;
 
 /// <summary>Keeps a group that cannot commit or apply from using up the log and the memory that all groups share.
 /// </summary>
-/// <remarks>A group's waiting entries may take half as much as they leave free. So a share shrinks as more groups
-/// wait, and room remains for those that do not. See docs/adr/0056-a-stuck-vnode-leaves-room.md.</remarks>
+/// <remarks>A group's waiting entries may take up to half of the space that is still free. So a share shrinks as
+/// more groups wait, and room remains for the others. See docs/adr/0056-a-stuck-vnode-leaves-room.md.</remarks>
 public sealed class GroupShares
 {
     /// <summary>A group may always have this many uncommitted bytes in memory.</summary>

@@ -6,7 +6,7 @@ namespace TimeMachine.Chaos.Decade;
 /// <summary>Lets time pass for a cluster, and waits for its background work.</summary>
 internal sealed class AgingCluster(ChaosCluster cluster, Calendar calendar)
 {
-    /// <summary>Retention takes a much longer step for a wrong clock.</summary>
+    /// <summary>Retention would treat a much longer step as a wrong clock.</summary>
     public const long StepMs = 15 * Calendar.MinuteMs;
 
     private const int StepsMax = 96;
@@ -84,12 +84,21 @@ internal sealed class AgingCluster(ChaosCluster cluster, Calendar calendar)
         }
     }
 
+    /// <summary>Returns a line for each series.</summary>
+    public static async Task<string[]> ReadMetricsAsync(NodeProcess node)
+    {
+        string? metrics = null;
+        await ChaosCluster.WaitUntilAsync(
+            $"the metrics of {node.Name}", async () => (metrics = await node.ReadAsync("/metrics")) is not null);
+        return Array.FindAll(metrics!.Split('\n'), static line => line is [not '#', ..]);
+    }
+
     /// <summary>Describes the first node on which a metric in seconds is above a limit, or is not reported.</summary>
     private async Task<string?> FindAboveAsync(string metric, long limitMs)
     {
         foreach (var node in cluster.Nodes)
         {
-            var lines = (await node.ReadAsync("/metrics") ?? "").Split('\n');
+            var lines = await ReadMetricsAsync(node);
             var line = Array.Find(lines, line => line.StartsWith(metric, StringComparison.Ordinal));
             if (line is null || double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture) * 1_000 > limitMs)
             {

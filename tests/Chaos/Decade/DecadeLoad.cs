@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using TimeMachine.AspNetCore;
 using TimeMachine.Chaos.Lanes;
 using TimeMachine.Chaos.Soak;
@@ -14,6 +15,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
     private const int RetainedQuarters = 5;
 
     private const string Database = RunJobs.Database;
+    private const string Tenant = "tenant";
     private const int DueAfterMs = 2_000;
     private const int OldCount = 2_000;
     private const int WebhookCount = 200;
@@ -49,14 +51,13 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
         var limits = $$"""{"finished_retention_ms":{{RetentionMs}},"dead_retention_ms":{{RetentionMs}}}""";
         await aging.AskAsync("PUT", $"/database/{Database}", limits);
         var route = new RouteSpec { WebhookUrl = recipientUrl, BackoffInitial = TimeSpan.FromMilliseconds(100) };
-        foreach (var name in (string[])[Webhook, InLane, Retried, Cancelled])
+        foreach (var name in (string[])[Webhook, InLane, Retried, Dying, Cancelled])
         {
             await _jobs.Routes.PutAsync(name, route);
         }
 
         var pause = TimeSpan.FromMinutes(10);
         await _jobs.Routes.PutAsync(SlowlyRetried, route with { BackoffInitial = pause, BackoffMax = pause });
-        await _jobs.Routes.PutAsync(Dying, route with { AttemptsMax = 1 });
         await _jobs.Routes.PutAsync(Pulled, RouteSpec.ForWorkers);
         var every = TimeSpan.FromMilliseconds(AgingCluster.StepMs);
         await aging.Cluster.Client.Schedules("schedules", Database)
@@ -87,7 +88,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
     /// <summary>Creates, uses and deletes a database and a route whose names are never used again.</summary>
     public async Task VisitAsTenantAsync(int quarter)
     {
-        var name = $"tenant{quarter}";
+        var name = $"{Tenant}{quarter}";
         var tenant = new RunJobs(aging.Cluster, "jobs", name);
         await aging.AskAsync("PUT", $"/database/{name}", """{"jobs_max":10}""");
         await tenant.Routes.PutAsync(name, RouteSpec.ForWorkers);
@@ -95,6 +96,19 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
         await tenant.Jobs.CancelAsync("job");
         await tenant.Routes.DeleteAsync(name);
         await aging.AskAsync("DELETE", $"/database/{name}");
+    }
+
+    /// <summary>Requires that no metric names a tenant. The last one was deleted hours ago.</summary>
+    public async Task CheckTenantsAsync()
+    {
+        foreach (var node in aging.Cluster.Nodes)
+        {
+            var metrics = await AgingCluster.ReadMetricsAsync(node);
+            if (Array.Find(metrics, static line => line.Contains(Tenant, StringComparison.Ordinal)) is { } left)
+            {
+                _broken.Enqueue($"{node.Name} still has the series {left}");
+            }
+        }
     }
 
     /// <summary>Waits until the jobs of the present quarter have finished. The others count as lost.</summary>
@@ -155,8 +169,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
         {
             var id = Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString());
             var dueMs = long.Parse(headers["Time-Machine-Trigger-Time"].ToString(), CultureInfo.InvariantCulture);
-            var isAccepted = Receive(headers["Time-Machine-Route"].ToString(), id, dueMs);
-            http.Response.StatusCode = isAccepted ? StatusCodes.Status200OK : StatusCodes.Status500InternalServerError;
+            http.Response.StatusCode = (int)Receive(headers["Time-Machine-Route"].ToString(), id, dueMs);
         }
 
         return http.Request.Body.CopyToAsync(Stream.Null, http.RequestAborted);
@@ -174,26 +187,25 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
         report.Require(_broken);
     }
 
-    /// <returns>Whether the recipient accepts the job.</returns>
-    private bool Receive(string route, string id, long dueMs)
+    private HttpStatusCode Receive(string route, string id, long dueMs)
     {
         var isFirst = _requestCounts.AddOrUpdate(id, 1, static (_, count) => count + 1) == 1;
         switch (route)
         {
+            case Retried or SlowlyRetried when isFirst:
+                return HttpStatusCode.InternalServerError;
             case SlowlyRetried:
-                return !isFirst;
-            case Retried when isFirst:
-                return false;
+                return HttpStatusCode.OK;
             case Cancelled:
                 _broken.Enqueue($"{id} was sent");
-                return true;
+                return HttpStatusCode.OK;
             case InLane:
                 _lanes.NoteArrival(id);
                 break;
         }
 
         _ledger.NoteArrival(id, dueMs, Calendar.NowMs);
-        return route != Dying;
+        return route == Dying ? HttpStatusCode.Gone : HttpStatusCode.OK;
     }
 
     private void NoteRun(long nominalMs, string webhookId)

@@ -57,6 +57,7 @@ internal sealed class DecadeRun
         await using var recipient = await Recipient.StartAsync(port: 0, _load.ReceiveAsync);
         await _load.PrepareAsync(recipient.Url);
         await PassYearsAsync();
+        await _load.CheckTenantsAsync();
         _load.Judge(_report);
         Flatness.Judge(_samples, DecadeSample.Quantities, _report);
         Flatness.Judge(_faults.StartsMs, [new("time of a start (ms)", static ms => ms, 20, 2_000)], _report);

@@ -22,8 +22,7 @@ internal sealed record DecadeSample(
     public static async Task<DecadeSample> ReadAsync(ChaosCluster cluster)
     {
         var node = cluster.Nodes[0];
-        var metrics = await node.ReadAsync("/metrics")
-            ?? throw new HttpRequestException($"{node.Name} does not serve its metrics");
+        var metrics = await AgingCluster.ReadMetricsAsync(node);
         using var process = Process.GetProcessById(node.ProcessId);
         return new DecadeSample(
             process.WorkingSet64 >> 20,
@@ -31,7 +30,7 @@ internal sealed record DecadeSample(
             node.BytesIn("data") >> 10,
             node.BytesIn("raft") >> 20,
             new FileInfo(cluster.SqlFile).Length >> 10,
-            metrics.Split('\n').Count(static line => line is [not '#', ..]));
+            metrics.Length);
     }
 
     public override string ToString() => $"{MemoryMib} MiB, {DescriptorCount} descriptors, stores {StoreKib} KiB, "

@@ -42,18 +42,26 @@ internal static class RowDamage
     private static void AwaitRunningReads(MachineCluster cluster, int node)
     {
         IBackground background = cluster[node].Machine;
+        var gate = new object();
         var leftCount = cluster.JobStore.ReadsAtOnceMax;
         for (var i = 0; i < cluster.JobStore.ReadsAtOnceMax; i++)
         {
-            background.Fetch(FetchPriority.Bulk, () =>
-            {
-                Interlocked.Decrement(ref leftCount);
-                SpinWait.SpinUntil(AreAllOccupied);
-            });
+            background.Fetch(FetchPriority.Bulk, Occupy);
         }
 
-        cluster.RunUntil(AreAllOccupied);
+        cluster.RunUntil(() => Volatile.Read(ref leftCount) == 0);
 
-        bool AreAllOccupied() => Volatile.Read(ref leftCount) == 0;
+        void Occupy()
+        {
+            lock (gate)
+            {
+                leftCount--;
+                Monitor.PulseAll(gate);
+                while (leftCount > 0)
+                {
+                    Monitor.Wait(gate);
+                }
+            }
+        }
     }
 }

@@ -6,8 +6,8 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
 {
     private const int StallMs = 5_000;
 
-    /// <summary>A write may rest for this long while it delays nothing, because the sync of a large file is slow.
-    /// </summary>
+    /// <summary>A write that delays nothing may make no progress for this long, because the sync of a large file is
+    /// slow.</summary>
     private const int HarmlessStallMs = 30_000;
 
     private const int WriteCheckMs = 500;
@@ -16,7 +16,7 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
     private readonly LinkedList<Stall> _reads = new();
 
     private readonly Dictionary<GroupId, (long Progress, MonoMs Since)> _writes = [];
-    private Stall? _stillestWrite;
+    private Stall? _oldestWriteStall;
     private MonoMs _nextWriteCheck;
     private MonoMs? _shortSince;
 
@@ -57,7 +57,7 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
 
     private GroupId? FindHangingWrite(MonoMs now, bool isShort)
     {
-        if (_stillestWrite is not { } write)
+        if (_oldestWriteStall is not { } write)
         {
             return null;
         }
@@ -68,7 +68,7 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
 
     private void CheckWrites(MonoMs now)
     {
-        _stillestWrite = null;
+        _oldestWriteStall = null;
         foreach (var replica in replicas.InOrder)
         {
             if (replica.Store.WriteProgress is not { } progress)
@@ -80,9 +80,9 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
             var isStill = _writes.TryGetValue(replica.Group, out var last) && last.Progress == progress;
             var since = isStill ? last.Since : now;
             _writes[replica.Group] = (progress, since);
-            if (_stillestWrite is not { } stillest || since < stillest.Since)
+            if (_oldestWriteStall is not { } oldest || since < oldest.Since)
             {
-                _stillestWrite = new Stall(replica.Group, since);
+                _oldestWriteStall = new Stall(replica.Group, since);
             }
         }
     }

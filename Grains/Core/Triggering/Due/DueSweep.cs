@@ -114,7 +114,7 @@ internal sealed class DueSweep(
     public void MoveFinishedFloor(LedGroup group)
     {
         var isOverdue = group.InheritedMoveAt != default
-            && group.Clock.Now - group.InheritedMoveAt >= Options.FinishedFloorEveryMs;
+            && Math.Abs(group.Clock.Now - group.InheritedMoveAt) >= Options.FinishedFloorEveryMs;
         if (!group.Clock.IsValid || (context.Now < group.NextFinishedFloorAt && !isOverdue))
         {
             return;
