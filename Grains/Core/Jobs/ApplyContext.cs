@@ -112,6 +112,12 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     {
         next = next.InBacklog || next.IsParked ? next with { InBacklog = false, IsParked = false } : next;
         next = next.IsInLane ? Places.Place(key, old, next with { ArmedAt = default }) : next;
+        if (IsTakenBack(next.ArmedAt) && next.TriggerTime < old?.TriggerTime)
+        {
+            // A sweep has deferred this wait until the old trigger time, so the leader must begin another one.
+            Jobs.Waits.Clock.Raise(next.ArmedAt);
+        }
+
         if (next.IsParked)
         {
             Jobs.Put(key, old, next);

@@ -34,6 +34,22 @@ public sealed class CorrectedNodeTests
         Assert.Single(_pull.Pull(_pull.Leader, waitMs: 10_000));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_retry_keeps_its_backoff_if_the_clocks_are_ahead_and_then_behind(bool changesLeader)
+    {
+        _pull.CreateDue();
+        StepTo(YearMs);
+        Assert.True(_pull.Fail(Assert.Single(_pull.Pull(_pull.Front)), delayMs: 12_000).IsOk);
+
+        StepTo(-7 * YearMs);
+        StepTo(0, changesLeader);
+
+        Assert.Empty(_pull.Pull(_pull.Leader));
+        Assert.Single(_pull.Pull(_pull.Leader, waitMs: 15_000));
+    }
+
     [Fact]
     public void A_retry_that_is_lost_on_its_way_during_the_correction_is_repeated()
     {

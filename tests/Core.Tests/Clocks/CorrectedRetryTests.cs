@@ -64,8 +64,31 @@ public sealed class CorrectedRetryTests
         _vnode.Run("a", OutcomeKind.Retry);
 
         _vnode.SetBack(YearMs);
+        Assert.InRange(WaitMs, HourMs, long.MaxValue);
 
-        Assert.Equal(HourMs, WaitMs);
+        _vnode.Now += HourMs;
+        _vnode.SweepWaits();
+        Assert.Equal(BackoffMs, WaitMs);
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("{lane}a")]
+    public void A_postponement_outlasts_a_clock_that_is_behind(string id)
+    {
+        Assert.True(_vnode.Apply(id == "a" ? _vnode.CreateOf(id) : _vnode.EntryOf(id)).IsOk);
+        _vnode.Now += HourMs;
+        var due = _vnode.Now + (24 * HourMs);
+        _vnode.Apply(_vnode.OutcomeOf(id, _vnode.Claim(id), OutcomeKind.Postpone) with { Due = due });
+
+        _vnode.SetBack(YearMs);
+        _vnode.Sweep();
+        _vnode.Enter("{lane}b");
+        _vnode.Now += YearMs;
+        _vnode.SweepWaits();
+        _vnode.Sweep();
+
+        Assert.Equal(due, _vnode.Get(id)!.Due);
     }
 
     [Fact]
@@ -130,6 +153,7 @@ public sealed class CorrectedRetryTests
         _vnode.SetBack(YearMs);
 
         _vnode.Debounce("corrected");
+        _vnode.SweepWaits();
 
         Assert.Equal(BackoffMs, WaitMs);
     }

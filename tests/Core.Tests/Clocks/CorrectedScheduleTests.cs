@@ -72,20 +72,101 @@ public sealed class CorrectedScheduleTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_timing_that_was_set_under_the_wrong_clock_begins_at_the_correction(bool isUpdate)
+    public void No_time_runs_before_the_start_of_its_timing(bool isUpdate)
     {
         if (isUpdate)
         {
             Put(EachMinute with { Timetable = new Timetable { Cron = "0 0 1 1 *" } });
+            RunRounds();
         }
 
-        _vnode.Now += YearMs;
+        _vnode.Now = At(100);
         Put(EachMinute);
-        _vnode.SetBack(YearMs);
-
+        _vnode.SetBack(50 * MinuteMs);
         Pass(2);
 
-        Assert.Equal([1, 2], Minutes.Where(static minute => minute < 100));
+        _vnode.Now = At(100);
+        _vnode.SweepWaits();
+        Pass(2);
+
+        Assert.Equal([101, 102], Minutes);
+        Assert.Equal(0, Row.SkippedCount);
+    }
+
+    [Fact]
+    public void A_clock_that_is_years_behind_does_not_use_up_the_count()
+    {
+        Put(EachMinute with { Timetable = new Timetable { Cron = "30 * * * *", Count = 1 } });
+
+        RunBehind(27 * Year);
+        Pass(30);
+
+        Assert.Equal([30], Minutes);
+        Assert.Equal(0, Row.SkippedCount);
+    }
+
+    [Fact]
+    public void A_schedule_continues_if_the_clock_is_ahead_and_then_behind()
+    {
+        Put(EachMinute);
+        _vnode.Now += YearMs;
+        RunRounds();
+        _vnode.SetBack(8 * YearMs);
+        RunRounds();
+
+        _vnode.Now = At(0);
+        _vnode.SweepWaits();
+        Pass(2);
+
+        Assert.Equal([Year, 1, 2], Minutes);
+    }
+
+    [Theory]
+    [InlineData(160)]
+    [InlineData(151)]
+    public void A_clock_that_is_behind_repeats_no_run_from_before_a_restore(long step)
+    {
+        Put(EachMinute with { Timetable = new Timetable { Cron = "30 * * * *" } });
+        var row = _vnode.Machine.GetSchedule(Key)!.EncodeRow();
+        _vnode = new AVnode { Now = At(180) };
+        Assert.True(_vnode.Apply(new RestoreSchedule { Key = Key, Time = _vnode.Now, Row = row }).IsOk);
+
+        RunBehind(step, minutes: 2);
+        Pass(30);
+
+        Assert.Equal([210], Minutes);
+    }
+
+    [Theory]
+    [InlineData(SkipReason.Overlap, MissedPolicy.Latest)]
+    [InlineData(SkipReason.Overlap, MissedPolicy.All)]
+    [InlineData(SkipReason.Paused, MissedPolicy.Latest)]
+    [InlineData(SkipReason.Paused, MissedPolicy.None)]
+    [InlineData(SkipReason.Outage, MissedPolicy.None)]
+    public void A_clock_that_is_briefly_behind_runs_no_skipped_time(SkipReason reason, MissedPolicy policy)
+    {
+        var timetable = new Timetable { Cron = "*/10 * * * *" };
+        Put(WithAlert with { Timetable = timetable, Missed = policy, Overlap = OverlapPolicy.Skip });
+        if (reason == SkipReason.Overlap)
+        {
+            Pass(40, delivers: false);
+            _vnode.Run(_created[0].Id);
+        }
+        else if (reason == SkipReason.Paused)
+        {
+            _vnode.Apply(new PauseSchedule { Key = Key, Time = _vnode.Now });
+            _vnode.Apply(new ResumeSchedule { Key = Key, Time = _vnode.Now = At(40) });
+        }
+
+        _vnode.Now = At(40) + 30_000;
+        RunRounds();
+        Assert.Contains(Row.Skips, skipped => skipped.Reason == reason);
+        _created.Clear();
+
+        RunBehind(15);
+        Pass(10);
+
+        Assert.Equal([50], Minutes);
     }
 
     [Fact]
@@ -269,6 +350,17 @@ public sealed class CorrectedScheduleTests
         _vnode.Now += step * MinuteMs;
         Pass(minutes, delivers);
         _vnode.SetBack(step * MinuteMs);
+    }
+
+    /// <summary>Steps the clock back, lets it run, and corrects it.</summary>
+    private void RunBehind(long step, int minutes = 0)
+    {
+        RunRounds();
+        _vnode.SetBack(step * MinuteMs);
+        Pass(minutes);
+        _vnode.Restart();
+        _vnode.Now += step * MinuteMs;
+        _vnode.SweepWaits();
     }
 
     private void Pass(int minutes, bool delivers = true)

@@ -46,6 +46,16 @@ public sealed class WaitCodecTests
         Assert.Equal("000302080406", Convert.ToHexString(writer.Written));
     }
 
+    [Fact]
+    public void The_former_cursor_follows_the_flags()
+    {
+        var writer = new ByteWriter();
+
+        (FilledRanges.Empty with { RewoundFrom = new(3) }).Write(writer);
+
+        Assert.Equal("000406", Convert.ToHexString(writer.Written));
+    }
+
     [Theory]
     [InlineData(4, "")]
     [InlineData(5, "0077=0180C0E285E36800;0E800001A3185C500073686F7000696E766F696365730061=01")]

@@ -113,6 +113,42 @@ public sealed class LaneClockTests
     }
 
     [Fact]
+    public void A_backoff_keeps_its_length_if_the_clock_is_ahead_and_then_behind()
+    {
+        _vnode.Enter(A);
+        _vnode.Now += HourMs;
+        _vnode.Run(A, OutcomeKind.Retry);
+        _vnode.Now -= 3 * HourMs;
+        _vnode.Sweep();
+
+        _vnode.Now += 2 * HourMs;
+        _vnode.Sweep();
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_gap_outlasts_a_clock_that_is_behind(bool isEmpty)
+    {
+        _vnode.Enter(A, gapMs: HourMs);
+        _vnode.Run(A);
+        if (!isEmpty)
+        {
+            _vnode.Enter(B, gapMs: HourMs);
+        }
+
+        _vnode.Now -= 24 * HourMs;
+        _vnode.Sweep();
+        _vnode.Now += 24 * HourMs;
+        _vnode.Sweep();
+        _vnode.Enter(C, gapMs: HourMs);
+
+        Assert.Equal(_vnode.Now + HourMs, _vnode.Get(isEmpty ? C : B)!.Due);
+    }
+
+    [Fact]
     public void A_step_back_ends_the_gap_of_an_empty_lane()
     {
         _vnode.Enter(A, gapMs: 2_000);

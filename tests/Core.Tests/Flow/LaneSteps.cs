@@ -27,7 +27,7 @@ internal static class LaneSteps
     {
         var sweeper = new LaneSweeper(vnode.Machine.VNode);
         var entryCount = vnode.Log.Count;
-        while (vnode.Level >= FeatureLevel.LaneOrder && vnode.Machine.VNode.Jobs.Lanes.Clock.NeedsSweep(vnode.Now))
+        while (vnode.Level >= FeatureLevel.LaneOrder && sweeper.IsNeeded(vnode.Now))
         {
             if (sweeper.Plan(vnode.Now) is { } sweep)
             {

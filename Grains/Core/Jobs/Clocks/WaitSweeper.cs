@@ -10,12 +10,13 @@ internal sealed class WaitSweeper(ApplyContext vnode)
 {
     private const int RowsMax = 128;
 
+    private readonly SweepPause _pause = new(vnode.Jobs.Waits.Clock);
     private CommandNumber _sweep;
     private byte[] _from = [RowSpace.Schedules];
 
     private ClockSteps Clock => vnode.Jobs.Waits.Clock;
 
-    public bool IsNeeded(UnixMs time) => Clock.IsWatching && Clock.NeedsSweep(time);
+    public bool IsNeeded(UnixMs time) => Clock.IsWatching && _pause.NeedsSweep(time);
 
     /// <summary>Reads the next rows. It has no effect if the probe misses.</summary>
     /// <returns>Null if none of them needs a command, and more follow.</returns>
@@ -28,14 +29,14 @@ internal sealed class WaitSweeper(ApplyContext vnode)
         }
 
         var from = Clock.Sweep == _sweep ? _from : [RowSpace.Schedules];
-        byte[] end = [(byte)(from[0] + 1)];
-        if (!vnode.Jobs.Probe.HasPage(from, end, RowsMax))
+        var rows = new List<StoredRow>();
+        if (!TryReadPage(from, rows, out var isCut))
         {
             return null;
         }
 
         var keys = new List<JobKey>();
-        var next = Read(from, end, time, keys);
+        var next = Choose(rows, time, keys) ?? (isCut ? [.. rows[^1].Key.Span, 0] : null);
         _sweep = Clock.Sweep;
         if (from[0] == RowSpace.Schedules)
         {
@@ -44,16 +45,38 @@ internal sealed class WaitSweeper(ApplyContext vnode)
         }
 
         _from = next ?? [RowSpace.Schedules];
-        return keys.Count == 0 && next is not null
+        var ends = next is null ? _pause.EndPass(time) : CommandNumber.None;
+        return keys.Count == 0 && ends == CommandNumber.None
             ? null
-            : new SweepWaits { Time = time, Jobs = keys, Ends = next is null ? _sweep : CommandNumber.None };
+            : new SweepWaits { Time = time, Jobs = keys, Ends = ends };
     }
 
-    /// <returns>Where to continue; null at the end.</returns>
-    private byte[]? Read(byte[] from, byte[] end, UnixMs time, List<JobKey> into)
+    private static JobKey JobOf(StoredRow wait) => RowKeys.ReadPosition(wait.Key.Span, 1).Key;
+
+    /// <returns>False if the page, or a job that it names, must be loaded first.</returns>
+    private bool TryReadPage(byte[] from, List<StoredRow> rows, out bool isCut)
     {
-        var rows = new List<StoredRow>();
-        var isCut = vnode.Store.ScanPage(from, end, RowsMax, rows);
+        isCut = false;
+        byte[] end = [(byte)(from[0] + 1)];
+        var hasJobs = from[0] == RowSpace.Waits;
+        var rowsMax = hasJobs ? vnode.Probe.AheadCount : RowsMax;
+        if (!vnode.Jobs.Probe.HasPage(from, end, rowsMax))
+        {
+            return false;
+        }
+
+        isCut = vnode.Store.ScanPage(from, end, rowsMax, rows);
+        foreach (var row in rows.FindAll(row => hasJobs && !row.IsDeleted))
+        {
+            vnode.Probe.HasJob(JobOf(row));
+        }
+
+        return !vnode.Jobs.Probe.HasMissed;
+    }
+
+    /// <returns>The first row that does not fit into the command; null if all do.</returns>
+    private byte[]? Choose(List<StoredRow> rows, UnixMs time, List<JobKey> into)
+    {
         foreach (var row in rows.FindAll(static row => !row.IsDeleted))
         {
             if (into.Count == SweepWaits.KeysMax)
@@ -61,16 +84,26 @@ internal sealed class WaitSweeper(ApplyContext vnode)
                 return row.Key.ToArray();
             }
 
-            if (from[0] == RowSpace.Waits)
+            if (row.Key.Span[0] == RowSpace.Waits)
             {
-                into.Add(RowKeys.ReadPosition(row.Key.Span, 1).Key);
+                var job = JobOf(row);
+                if (!_pause.TryDefer(vnode.Jobs.Find(job)!.TriggerTime, time))
+                {
+                    into.Add(job);
+                }
             }
-            else if (ScheduleRewind.IsNeeded(ScheduleTable.Decode(row.Value), time))
+            else if (NeedsRewind(ScheduleTable.Decode(row.Value), time))
             {
                 into.Add(RowKeys.JobOf(row.Key.Span[1..]));
             }
         }
 
-        return isCut ? [.. rows[^1].Key.Span, 0] : null;
+        return null;
     }
+
+    /// <summary>A repeat does not wake the waiting schedules again, which would renew the deadlines of their alerts.
+    /// </summary>
+    private bool NeedsRewind(ScheduleRow row, UnixMs time) =>
+        !_pause.TryDefer(ScheduleRewind.StartOf(row), time)
+        && ScheduleRewind.IsNeeded(_pause.IsRepeat ? row with { IsWaiting = false } : row, time);
 }

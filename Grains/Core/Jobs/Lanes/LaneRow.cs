@@ -126,10 +126,6 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>Returns whether the clock has stepped back since the gap was computed.</summary>
     public bool IsGapAheadOf(UnixMs time) => ClockSteps.IsTakenBack(GapEnd - Terms.GapMs, time);
 
-    /// <summary>Returns whether the clock has stepped back since the gap or a holder's wait was computed.</summary>
-    public bool IsAheadOf(UnixMs time) =>
-        IsGapAheadOf(time) || Holders.Exists(holder => ClockSteps.IsTakenBack(holder.ArmedAt, time));
-
     /// <returns>-1 if the job holds no place.</returns>
     public int IndexOfHolder(JobKey job) => Holders.FindIndex(holder => holder.Position.Job == job);
 

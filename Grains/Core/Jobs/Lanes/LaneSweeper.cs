@@ -9,8 +9,11 @@ internal sealed class LaneSweeper(ApplyContext vnode)
 {
     private const int RowsMax = 128;
 
+    private readonly SweepPause _pause = new(vnode.Jobs.Lanes.Clock);
     private CommandNumber _sweep;
     private byte[] _from = [RowSpace.Lanes];
+
+    public bool IsNeeded(UnixMs time) => _pause.NeedsSweep(time);
 
     /// <summary>Reads the next lanes. It has no effect if the probe has missed.</summary>
     /// <returns>Null if none of them needs a command, and more follow.</returns>
@@ -33,9 +36,10 @@ internal sealed class LaneSweeper(ApplyContext vnode)
         var next = Read(from, time, lanes);
         _sweep = clock.Sweep;
         _from = next ?? [RowSpace.Lanes];
-        return lanes.Count == 0 && next is not null
+        var ends = next is null ? _pause.EndPass(time) : CommandNumber.None;
+        return lanes.Count == 0 && ends == CommandNumber.None
             ? null
-            : new SweepLanes { Time = time, Lanes = lanes, Ends = next is null ? _sweep : CommandNumber.None };
+            : new SweepLanes { Time = time, Lanes = lanes, Ends = ends };
     }
 
     /// <returns>Where to continue; null at the end.</returns>
@@ -51,12 +55,25 @@ internal sealed class LaneSweeper(ApplyContext vnode)
             }
 
             var lane = LaneRow.Decode(RowKeys.JobOf(row.Key.Span[1..]), row.Value.Span);
-            if (!lane.IsUpgraded || lane.IsAheadOf(time))
+            if (HasWaitToShorten(lane, time) || !lane.IsUpgraded)
             {
                 into.Add(lane.Key);
             }
         }
 
         return isCut ? [.. rows[^1].Key.Span, 0] : null;
+    }
+
+    /// <summary>A gap alone needs no sweep. The command that gives a job its place shortens it.</summary>
+    private bool HasWaitToShorten(LaneRow lane, UnixMs time)
+    {
+        var hasWait = false;
+        foreach (var holder in lane.Holders)
+        {
+            var isAhead = lane.IsGapAheadOf(time) || ClockSteps.IsTakenBack(holder.ArmedAt, time);
+            hasWait |= isAhead && !_pause.TryDefer(holder.Position.TriggerTime, time);
+        }
+
+        return hasWait;
     }
 }

@@ -17,6 +17,12 @@ internal static class LaneWaits
         {
             var holder = lane.Holders[i];
             var isTakenBack = ClockSteps.IsTakenBack(holder.ArmedAt, vnode.Time);
+            if (isTakenBack && ClockSteps.IsTakenBack(holder.Position.TriggerTime, vnode.Time))
+            {
+                // The clock may be wrongly behind. The sweep returns at the trigger time; see SweepPause.
+                continue;
+            }
+
             var mayBeShorter = isTakenBack || IsOldAndUntried(holder) || lane.GapEnd < latestGapEnd;
             if (mayBeShorter && !vnode.Jobs.IsClaimed(holder.Position.Job))
             {

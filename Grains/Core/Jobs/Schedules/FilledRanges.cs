@@ -65,6 +65,7 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
 
     private const byte ForgottenFlag = 1;
     private const byte GapFlag = 2;
+    private const byte RewoundFlag = 4;
 
     public static FilledRanges Empty { get; } = new([], null);
 
@@ -72,6 +73,14 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
     /// listed ranges. A schedule can return to it after a step back of the clock. It is the default value if there is
     /// none, and null if it is not recorded; see <see cref="WithGapRecorded"/>.</summary>
     public TimeRange? Gap { get; init; }
+
+    /// <summary>The time that the cursor had reached before it last returned; 0 if it never has. Each time up to this
+    /// one has had a job or was skipped. That needs <see cref="FeatureLevel.Corrections"/>.</summary>
+    public UnixMs RewoundFrom { get; init; }
+
+    private int Flags => (Forgotten is null ? 0 : ForgottenFlag)
+        | (Gap is null ? 0 : GapFlag)
+        | (RewoundFrom == default ? 0 : RewoundFlag);
 
     public bool Contains(Occurrence occurrence)
     {
@@ -134,7 +143,12 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
         ranges.Insert(ranges.FindLastIndex(range => range.Times.To < added.Times.From) + 1, added);
         return ranges.Count <= RangesMax
             ? this with { Ranges = [.. ranges] }
-            : new([.. ranges[1..]], ranges[0].Times.Joined(Forgotten ?? default)) { Gap = GapWith(ranges[0].Times) };
+            : this with
+            {
+                Ranges = [.. ranges[1..]],
+                Forgotten = ranges[0].Times.Joined(Forgotten ?? default),
+                Gap = GapWith(ranges[0].Times),
+            };
     }
 
     /// <summary>Drops the local times, which mean other instants after a change of the zone.</summary>
@@ -144,18 +158,23 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
     internal void Write(ByteWriter writer)
     {
         writer.List(Ranges, static (to, range) => range.Write(to));
-        writer.U8((byte)((Forgotten is null ? 0 : ForgottenFlag) | (Gap is null ? 0 : GapFlag)));
+        writer.U8((byte)Flags);
         Forgotten?.Write(writer);
         Gap?.Write(writer);
+        if (RewoundFrom != default)
+        {
+            writer.VarI64(RewoundFrom.Value);
+        }
     }
 
     internal static FilledRanges Read(ref ByteReader reader)
     {
         var ranges = reader.List(RangesMax, FilledRange.Read);
-        var flags = reader.Closed(0, ForgottenFlag | GapFlag);
+        var flags = reader.Closed(0, ForgottenFlag | GapFlag | RewoundFlag);
         return new FilledRanges(ranges, (flags & ForgottenFlag) == 0 ? null : TimeRange.Read(ref reader))
         {
             Gap = (flags & GapFlag) == 0 ? null : TimeRange.Read(ref reader),
+            RewoundFrom = (flags & RewoundFlag) == 0 ? default : reader.NominalTime(),
         };
     }
 

@@ -56,7 +56,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
             return plan with { Next = next.Time, ZoneEdition = ScheduleRow.HeldEdition };
         }
 
-        plan = plan with { Missed = MissedOf(row, delay.DueOf(next.Time), now) };
+        plan = plan with { Missed = MissedOf(row, delay, next.Time, now) };
         var skipped = Skipped(row, timeline, plan.Missed, delay);
         if (skipped.First <= row.Watch.Succeeded && row.Watch.Succeeded < skipped.Last)
         {
@@ -91,11 +91,19 @@ public sealed class SchedulePlanner(ITimeZones zones)
 
     /// <summary>Returns up to when times count as missed, and why. After an outage, that is now. Otherwise the last
     /// minute would count as merely late, and would get its jobs even under <see cref="MissedPolicy.None"/>.</summary>
-    private static MissedTimes MissedOf(ScheduleRow row, UnixMs due, UnixMs now)
+    private static MissedTimes MissedOf(ScheduleRow row, JobDelay delay, UnixMs nominal, UnixMs now)
     {
+        var due = delay.DueOf(nominal);
         if (due <= row.RestoredAt)
         {
             return new MissedTimes(row.RestoredAt, SkipReason.Restored);
+        }
+
+        var handledUntil = delay.DueOf(row.Settled.RewoundFrom);
+        if (nominal <= row.Settled.RewoundFrom && handledUntil <= now && ClockSteps.IsTakenBack(now, due))
+        {
+            // The clock is back where it was before its step, so these times have been handled once.
+            return new MissedTimes(handledUntil, SkipReason.Duplicate);
         }
 
         if (row.IsWaiting)
@@ -114,7 +122,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
     {
         var policy = (missed.Reason, row.Definition.Missed) switch
         {
-            (SkipReason.Restored, _) => MissedPolicy.None,
+            (SkipReason.Restored or SkipReason.Duplicate, _) => MissedPolicy.None,
             (SkipReason.Overlap, MissedPolicy.None) => MissedPolicy.Latest,
             (_, var chosen) => chosen,
         };

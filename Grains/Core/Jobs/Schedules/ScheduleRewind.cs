@@ -9,7 +9,12 @@ internal static class ScheduleRewind
 {
     /// <summary>A waiting schedule always needs it, because it may wait for a job that is no longer due.</summary>
     public static bool IsNeeded(ScheduleRow row, UnixMs now) =>
-        row.State != ScheduleState.Deleted && (row.IsWaiting || MovesCursor(row, now) || HasTimeAhead(row, now));
+        row.State != ScheduleState.Deleted && !ClockSteps.IsTakenBack(StartOf(row), now)
+        && (row.IsWaiting || MovesCursor(row, now) || HasTimeAhead(row, now));
+
+    /// <summary>Returns the time before which the cursor never returns: the start of the timetable, the last return
+    /// or the restore. An earlier clock may be wrongly behind, so the schedule waits for this time.</summary>
+    public static UnixMs StartOf(ScheduleRow row) => UnixMs.Max(row.Cursor.Since, row.RestoredAt);
 
     /// <summary>Returns whether a nominal time is from before a step back, and no longer counts as reached.</summary>
     public static bool IsLeftAhead(ApplyContext vnode, ScheduleRow row, UnixMs nominal) =>
@@ -25,7 +30,6 @@ internal static class ScheduleRewind
         row = row with
         {
             Missed = row.Missed.Until > now ? row.Missed with { Until = now } : row.Missed,
-            RestoredAt = Min(row.RestoredAt, now),
             Watch = row.Definition.Alert is null ? row.Watch : WatchOf(row, now),
         };
         return row.Replanned(vnode);
@@ -38,11 +42,14 @@ internal static class ScheduleRewind
 
     /// <summary>If all times up to the cursor have had their jobs, there is nothing to plan again.</summary>
     private static bool MovesCursor(ScheduleRow row, UnixMs now) =>
-        ClockSteps.IsTakenBack(row.Cursor.Reached, now) && row.Filled.FilledThrough(now) < row.Cursor.Reached;
+        ClockSteps.IsTakenBack(row.Cursor.Reached, now) && FreeAfter(row, now) < row.Cursor.Reached;
+
+    private static UnixMs FreeAfter(ScheduleRow row, UnixMs now) =>
+        row.Filled.FilledThrough(UnixMs.Max(now, StartOf(row)));
 
     private static bool HasTimeAhead(ScheduleRow row, UnixMs now)
     {
-        var latest = UnixMs.Max(UnixMs.Max(row.Missed.Until, row.RestoredAt), row.Watch.NotBefore);
+        var latest = UnixMs.Max(row.Missed.Until, row.Watch.NotBefore);
         var isWakeLate = row.Next != default && row.WakeAt > UnixMs.Max(now, row.Next + row.Definition.JitterMs);
         return isWakeLate || ClockSteps.IsTakenBack(latest, now) || IsAhead(row, row.Watch.Succeeded, now);
     }
@@ -52,19 +59,21 @@ internal static class ScheduleRewind
     /// applies to those that have really passed meanwhile.</remarks>
     private static ScheduleRow Rewound(ScheduleRow row, UnixMs now)
     {
-        var since = row.Filled.FilledThrough(now);
+        var since = FreeAfter(row, now);
         var skips = row.Skips;
         var skippedCount = row.SkippedCount;
-        while (skips is [.., var last] && last.Last > since && (last.First > since || IsMissed(last, row)))
+        while (skips is [.., var last] && last.Last > since && (last.First > since || IsOutage(last, row)))
         {
             since = Min(since, last.First - 1);
             skippedCount -= last.Count;
             skips = skips.RemoveAt(skips.Length - 1);
         }
 
-        return row.WithNewestSettled() with
+        return row with
         {
+            Newest = null,
             Cursor = new TimetableCursor(since),
+            Settled = row.Filled with { RewoundFrom = row.Cursor.Reached },
             Next = since + 1,
             IsWaiting = false,
             Skips = skips,
@@ -73,8 +82,8 @@ internal static class ScheduleRewind
     }
 
     /// <summary>The times of an earlier timetable do not count, because a new one never applies to the past.</summary>
-    private static bool IsMissed(SkippedTimes skipped, ScheduleRow row) =>
-        skipped.Reason is SkipReason.Outage or SkipReason.Paused && skipped.First > row.Cursor.Since;
+    private static bool IsOutage(SkippedTimes skipped, ScheduleRow row) =>
+        skipped.Reason == SkipReason.Outage && skipped.First > row.Cursor.Since;
 
     /// <summary>Waits count from now. An overdue schedule stays so until its next success.</summary>
     private static SuccessWatch WatchOf(ScheduleRow row, UnixMs now)

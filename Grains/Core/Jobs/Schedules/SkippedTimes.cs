@@ -23,7 +23,7 @@ public enum SkipReason : byte
     /// <summary>The database or the vnode had reached a limit.</summary>
     Limit = 5,
 
-    /// <summary>It already had a job, such as one from a backfill.</summary>
+    /// <summary>It already had a job, such as one from a backfill, or was skipped before a step back.</summary>
     Duplicate = 6,
 
     /// <summary>It had passed without a job when the timetable was replaced.</summary>

@@ -99,7 +99,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
     }
 
     private bool NeedsSweep(LedLanes led, UnixMs time) =>
-        node.Engine.Level >= FeatureLevel.LaneOrder && led.VNode.Jobs.Lanes.Clock.NeedsSweep(time);
+        node.Engine.Level >= FeatureLevel.LaneOrder && led.Sweeper.IsNeeded(time);
 
     private void Watch(GroupReplica replica, MonoMs now)
     {

@@ -204,7 +204,7 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
                 model.Owe(nominal, schedule.DueOf(nominal)!.Value);
             }
         }
-        else if (skipped.Count > 0 && skipped.Reason != SkipReason.Paused)
+        else if (skipped.Count > 0 && skipped.Reason is not (SkipReason.Paused or SkipReason.Duplicate))
         {
             UnixMs[] ends = [skipped.First, skipped.Last];
             foreach (var missed in ends.Where(time => schedule.DueOf(time) > model.FreshAt))

@@ -60,8 +60,8 @@ public sealed partial class ScheduleChecker
         reach.Hit(Reach.OccurrenceWaited, schedule.IsWaiting ? 1 : 0);
     }
 
-    /// <summary>A cursor returns only from the future. The rule <c>schedule-twice</c> judges the times that it passes
-    /// again.</summary>
+    /// <summary>A cursor returns only from the future, and never to before its start. The rule <c>schedule-twice</c>
+    /// judges the times that it passes again.</summary>
     private void Rewound(ScheduleModel schedule, UnixMs since, UnixMs time)
     {
         Released(schedule, time);
@@ -72,11 +72,13 @@ public sealed partial class ScheduleChecker
             return;
         }
 
-        if (!jobs.IsTakenBack(schedule.Cursor.Reached.Value, time.Value) || since >= schedule.Cursor.Reached)
+        if (!jobs.IsTakenBack(schedule.Cursor.Reached.Value, time.Value) || since >= schedule.Cursor.Reached
+            || since < schedule.Cursor.Since)
         {
             violations.Add("schedule-update", $"{schedule} returns from {schedule.Cursor} to {since} at {time}");
         }
 
+        schedule.RewoundFrom = schedule.Cursor.Reached;
         schedule.Cursor = new TimetableCursor(since);
         schedule.IsWaiting = false;
     }
@@ -106,6 +108,16 @@ public sealed partial class ScheduleChecker
     {
         if (step.Occurrence is null && step.Skipped.Count == 0)
         {
+            return;
+        }
+
+        if (step.Missed.Reason == SkipReason.Duplicate)
+        {
+            if (step.Missed.Until != schedule.DueOf(schedule.RewoundFrom) || step.Missed.Until > step.Time)
+            {
+                violations.Add("schedule-missed", $"{schedule} has not handled the times until {step.Missed.Until}");
+            }
+
             return;
         }
 
@@ -230,7 +242,10 @@ public sealed partial class ScheduleChecker
             && job.Key.Contains(OccurrenceId.Of(schedule.Key.Id, occurrence.Name), StringComparison.Ordinal));
 
     private static MissedPolicy PolicyOf(ScheduleModel schedule, AdvanceSchedule step) =>
-        step.Missed.Reason == SkipReason.Overlap && schedule.Definition.Missed == MissedPolicy.None
-            ? MissedPolicy.Latest
-            : schedule.Definition.Missed;
+        (step.Missed.Reason, schedule.Definition.Missed) switch
+        {
+            (SkipReason.Duplicate, _) => MissedPolicy.None,
+            (SkipReason.Overlap, MissedPolicy.None) => MissedPolicy.Latest,
+            (_, var chosen) => chosen,
+        };
 }

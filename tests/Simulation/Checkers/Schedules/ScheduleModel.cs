@@ -35,6 +35,9 @@ internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinitio
     /// <summary>The time of a resume that no step has followed yet; otherwise 0.</summary>
     public UnixMs ResumedAt { get; set; }
 
+    /// <summary>What the cursor had reached before its last return; otherwise 0.</summary>
+    public UnixMs RewoundFrom { get; set; }
+
     public bool IsWaiting { get; set; }
 
     public long CreatedCount { get; set; }

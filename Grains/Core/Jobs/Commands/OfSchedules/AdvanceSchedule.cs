@@ -139,7 +139,7 @@ public sealed record AdvanceSchedule : KeyedCommand
         var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored with { Watch = WithClosedTime(stored.Watch) });
         row = row with { Step = vnode.Number, ZoneEdition = ZoneEdition };
         row = vnode.Rules >= FeatureLevel.Corrections ? row with { Settled = row.Settled.WithGapRecorded() } : row;
-        var missed = Missed.Reason == SkipReason.Restored ? stored.Missed : Missed;
+        var missed = Missed.Reason is SkipReason.Restored or SkipReason.Duplicate ? stored.Missed : Missed;
         var next = stored.State == ScheduleState.Deleted ? null
             : IsZoneUnknown ? Postponed(vnode, row)
             : row.IsHeld ? row with { Next = Next, WakeAt = default, IsWaiting = false }
@@ -195,7 +195,7 @@ public sealed record AdvanceSchedule : KeyedCommand
         }
 
         var skipped = new SkippedTimes(Missed.Reason, Skipped.Count, Skipped.First, Skipped.Last);
-        row = ScheduleAlerts.AwaitingMissed(row, skipped, DelayOf(row));
+        row = skipped.Reason == SkipReason.Duplicate ? row : ScheduleAlerts.AwaitingMissed(row, skipped, DelayOf(row));
         return Sleeping(Skip(vnode, row, skipped, Skipped.Cursor));
     }
 
