@@ -75,5 +75,5 @@ public sealed class LoneCopyTests
     }
 
     private static async Task<int> CountAsync(TmShell tm, string collection) =>
-        (int)JsonNode.Parse(await tm.OutputAsync($"job count shop --collection {collection} -o json"))!["total"]!;
+        (int)JsonNode.Parse(await tm.OutputAsync($"job count shop {collection} -o json"))!["total"]!;
 }
