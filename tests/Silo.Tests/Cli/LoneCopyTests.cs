@@ -7,12 +7,11 @@ namespace TimeMachine.Silo.Tests.Cli;
 public sealed class LoneCopyTests
 {
     private const int JobCount = 20;
-    private const int FillerCount = 60;
 
     private static readonly string[] Settings =
     [
         "--Node:Replicas=1", "--Webhooks:AllowLoopback=true", "--Checkpoints:AgeSecondsMax=1",
-        "--Log:SegmentsMax=8", "--Log:RetainMib=0", "--Log:RetainSeconds=1",
+        "--Log:RetainMib=0", "--Log:RetainSeconds=1",
     ];
 
     [Fact]
@@ -27,7 +26,7 @@ public sealed class LoneCopyTests
             await CreateAsync(tm, "early");
             await tm.OutputAsync("backup create ~/shop.backup");
             await CreateAsync(tm, "late");
-            await RecycleLogAsync(tm);
+            await RecycleLogAsync(tm, place);
         }
 
         DamageFirstVNode(place);
@@ -56,13 +55,24 @@ public sealed class LoneCopyTests
     }
 
     /// <summary>A log that still begins with the first entry could rebuild the rows.</summary>
-    private static async Task RecycleLogAsync(TmShell tm)
+    private static async Task RecycleLogAsync(TmShell tm, NodePlace place)
     {
-        var meta = $"\"{new string('x', 200_000)}\"";
-        for (var number = 0; number < FillerCount; number++)
+        var meta = $"\"{new string('x', 100_000)}\"";
+        var log = Path.Combine(place.Path, place.Name, "raft");
+        while (Directory.GetFiles(log, "*.log").Any(HasEarlyJob))
         {
-            await tm.OutputAsync($"job create shop filler --id {number} --route hook --in 1h --meta {meta}");
+            // A log that is full until the next checkpoint refuses the job.
+            var created = await tm.RunAsync($"job create shop filler --route hook --in 1h --meta {meta}");
+            Assert.True(created.Status == 0 || created.Errors.Contains("E019", StringComparison.Ordinal), $"{created}");
         }
+    }
+
+    private static bool HasEarlyJob(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var bytes = new MemoryStream();
+        file.CopyTo(bytes);
+        return bytes.GetBuffer().AsSpan().IndexOf("early"u8) >= 0;
     }
 
     private static void DamageFirstVNode(NodePlace place)
