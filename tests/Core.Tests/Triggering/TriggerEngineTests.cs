@@ -291,6 +291,20 @@ public sealed partial class TriggerEngineTests
     }
 
     [Fact]
+    public void An_inherited_claim_is_superseded_after_a_failed_proposal()
+    {
+        var rig = ARig();
+        rig.Create("a", 2_000);
+        rig.At(1_990, () => rig.Elect(1, isOldToldAtOnce: false));
+        rig.IsRefused = () => rig.Now is >= 1_990 and < 3_000;
+
+        rig.RunTo(8_000);
+
+        Assert.Equal(2, Assert.Single(rig.Arrivals).Attempt);
+        Assert.Equal(JobState.Delivered, rig.View("a").State);
+    }
+
+    [Fact]
     public void An_inherited_claim_is_superseded_no_earlier_than_its_trigger_time()
     {
         var rig = ARig(new TriggerOptions { InheritGraceMs = 1 });

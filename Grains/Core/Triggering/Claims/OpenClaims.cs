@@ -351,6 +351,7 @@ internal sealed class OpenClaims
     {
         if (claim.Group.ClaimsByNumber.TryGetValue(claim.Supersedes, out var inherited))
         {
+            inherited.AwaitsRepeat = false;
             _table.SetTimer(inherited, _context.Now + Options.ProposeAgainMs);
         }
         else if (claim.Unclaimed is { } job)
