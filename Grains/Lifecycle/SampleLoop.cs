@@ -26,6 +26,7 @@ internal sealed partial class SampleLoop(
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(500);
     private readonly RouteTroubles _troubles = new(time, log);
+    private readonly ClockStepLog _clockSteps = new(time, log);
 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
@@ -52,6 +53,7 @@ internal sealed partial class SampleLoop(
             readiness.Note(Explain(reason));
             metrics.Show(figures with { IsReady = readiness.IsReady(out _) }, host.Routes);
             _troubles.Look(figures);
+            _clockSteps.Look();
             Array.ForEach(figures.ScheduleEvents, LogSchedule);
         }
         while (await timer.WaitForNextTickAsync(stopping));

@@ -7,6 +7,9 @@ namespace TimeMachine.Grains.Offline;
 /// <summary>Checks a node's log and its job stores, and changes nothing. The node need not be running.</summary>
 public static class VerifyCommand
 {
+    internal const string StoreRemedy = "Check the disk. A running node repairs a damaged store from an intact replica "
+        + "when it next reads the file. See docs/troubleshooting.md.\n";
+
     /// <summary>Prints each damaged place.</summary>
     /// <param name="logDirectory">The node's log directory.</param>
     /// <param name="dataDirectory">Its data directory; null for <c>data</c> beside the log directory.</param>
@@ -35,6 +38,7 @@ public static class VerifyCommand
             output.WriteLine($"BAD {finding}");
         }
 
+        output.Write(findings.Count > 0 ? StoreRemedy : "");
         var isIntact = isLogIntact && findings.Count == 0;
         output.Write(isIntact ? $"checked the log and {storeCount} job stores\nall is well\n" : "");
         return isIntact ? 0 : 1;

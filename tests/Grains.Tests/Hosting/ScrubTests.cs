@@ -172,7 +172,8 @@ public sealed class ScrubTests : IDisposable
         var path = FilesOf("*.data.z").MaxBy(static path => new FileInfo(path).Length)!;
         RowDamage.Flip(path, 5_000);
 
-        Assert.Equal((1, $"BAD page 1 of '{path}' is not what was written{Environment.NewLine}"), Verify());
+        var finding = $"BAD page 1 of '{path}' is not what was written{Environment.NewLine}";
+        Assert.Equal((1, finding + VerifyCommand.StoreRemedy), Verify());
     }
 
     public void Dispose() => _cluster.Dispose();
