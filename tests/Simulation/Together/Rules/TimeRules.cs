@@ -16,10 +16,14 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
     /// <summary>How long the free slots of a pull route can stay unused. See docs/develop/leases.md.</summary>
     private const long SlotsUs = 7_000_000;
 
+    /// <summary>The largest fall of the clock that does not count as a step. See ADR 0055.</summary>
+    private const long StepToleranceMs = 5_000;
+
     private const long ClockErrorMs = 15;
     private static readonly long HoldUs = 1_000L * new TriggerOptions().HoldMaxMs;
     private static readonly Counter Stopped = Rule.Late.Excuse("paused-or-closed");
     private static readonly Counter InLane = Rule.Late.Excuse("lane");
+    private static readonly Counter SmallStep = Rule.Late.Excuse("gap-after-small-step");
     private static readonly Counter Limited = Rule.Late.Excuse("route-limit");
     private static readonly Counter Faulty = Rule.Late.Excuse("fault");
     private static readonly Counter Unused = Rule.Late.Excuse("unused-slots");
@@ -125,6 +129,7 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         if (promise.Work.Lane is { } lane && !promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs))
         {
             yield return (InLane, lanes[lane].Blocks(promise, wait));
+            yield return (SmallStep, UntilGapBeginsAgain(promise, wait));
         }
 
         var others = shop.Ledger.Arrivals.FindAll(each => each.Route == route && each.Id != promise.Id);
@@ -145,6 +150,18 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
             yield return (Held, HoldsOf(promise, wait, others.FindAll(static each => each.IsFailure)));
         }
     }
+
+    /// <summary>After a step back, a gap is shortened when the clock reaches the job's trigger time. If the gap began
+    /// within the tolerance after that time, it stays as it is.</summary>
+    private IEnumerable<Period> UntilGapBeginsAgain(Promise promise, Period wait) =>
+        from arrival in shop.Ledger.Arrivals
+        where promise.Work.Spec.Lane?.GapMs > 0 && arrival.During.ToUs < wait.ToUs
+            && shop.Ledger.Current.GetValueOrDefault(arrival.Id)?.Work.Lane == promise.Work.Lane
+        let beganMs = Timeline.WallMsMaxAt(arrival.During.ToUs)
+        where beganMs - promise.Position.TriggerTimeMs <= StepToleranceMs
+        from period in Timeline.Before(beganMs)
+        where period.FromUs > arrival.During.ToUs
+        select period;
 
     /// <summary>A recipient that seems to be down gets only probes. A job that has failed may wait for the next one.
     /// A job that has never failed waits only for other such jobs.</summary>
