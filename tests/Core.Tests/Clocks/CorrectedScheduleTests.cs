@@ -11,7 +11,7 @@ using static TimeMachine.Core.Tests.Clocks.CorrectionSteps;
 namespace TimeMachine.Core.Tests.Clocks;
 
 /// <summary>A schedule for each minute, whose clock is wrong for a while. Minutes count from its creation.</summary>
-public sealed class CorrectedScheduleTests
+public sealed partial class CorrectedScheduleTests
 {
     private const long MinuteMs = 60_000;
     private const long Year = YearMs / MinuteMs;

@@ -47,11 +47,11 @@ public sealed class WaitCodecTests
     }
 
     [Fact]
-    public void The_former_cursor_follows_the_flags()
+    public void The_last_skipped_time_follows_the_flags()
     {
         var writer = new ByteWriter();
 
-        (FilledRanges.Empty with { RewoundFrom = new(3) }).Write(writer);
+        (FilledRanges.Empty with { SkippedThrough = new(3) }).Write(writer);
 
         Assert.Equal("000406", Convert.ToHexString(writer.Written));
     }

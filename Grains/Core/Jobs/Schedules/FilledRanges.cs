@@ -65,7 +65,7 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
 
     private const byte ForgottenFlag = 1;
     private const byte GapFlag = 2;
-    private const byte RewoundFlag = 4;
+    private const byte SkippedFlag = 4;
 
     public static FilledRanges Empty { get; } = new([], null);
 
@@ -74,13 +74,13 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
     /// none, and null if it is not recorded; see <see cref="WithGapRecorded"/>.</summary>
     public TimeRange? Gap { get; init; }
 
-    /// <summary>The time that the cursor had reached before it last returned; 0 if it never has. Each time up to this
-    /// one has had a job or was skipped. That needs <see cref="FeatureLevel.Corrections"/>.</summary>
-    public UnixMs RewoundFrom { get; init; }
+    /// <summary>The latest skipped time that the cursor has returned over, apart from outages and duplicates; 0 for
+    /// none. That needs <see cref="FeatureLevel.Corrections"/>.</summary>
+    public UnixMs SkippedThrough { get; init; }
 
     private int Flags => (Forgotten is null ? 0 : ForgottenFlag)
         | (Gap is null ? 0 : GapFlag)
-        | (RewoundFrom == default ? 0 : RewoundFlag);
+        | (SkippedThrough == default ? 0 : SkippedFlag);
 
     public bool Contains(Occurrence occurrence)
     {
@@ -161,20 +161,20 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
         writer.U8((byte)Flags);
         Forgotten?.Write(writer);
         Gap?.Write(writer);
-        if (RewoundFrom != default)
+        if (SkippedThrough != default)
         {
-            writer.VarI64(RewoundFrom.Value);
+            writer.VarI64(SkippedThrough.Value);
         }
     }
 
     internal static FilledRanges Read(ref ByteReader reader)
     {
         var ranges = reader.List(RangesMax, FilledRange.Read);
-        var flags = reader.Closed(0, ForgottenFlag | GapFlag | RewoundFlag);
+        var flags = reader.Closed(0, ForgottenFlag | GapFlag | SkippedFlag);
         return new FilledRanges(ranges, (flags & ForgottenFlag) == 0 ? null : TimeRange.Read(ref reader))
         {
             Gap = (flags & GapFlag) == 0 ? null : TimeRange.Read(ref reader),
-            RewoundFrom = (flags & RewoundFlag) == 0 ? default : reader.NominalTime(),
+            SkippedThrough = (flags & SkippedFlag) == 0 ? default : reader.NominalTime(),
         };
     }
 

@@ -99,8 +99,8 @@ public sealed class SchedulePlanner(ITimeZones zones)
             return new MissedTimes(row.RestoredAt, SkipReason.Restored);
         }
 
-        var handledUntil = delay.DueOf(row.Settled.RewoundFrom);
-        if (nominal <= row.Settled.RewoundFrom && handledUntil <= now && ClockSteps.IsTakenBack(now, due))
+        var handledUntil = delay.DueOf(row.Settled.SkippedThrough);
+        if (nominal <= row.Settled.SkippedThrough && handledUntil <= now && ClockSteps.IsTakenBack(now, due))
         {
             // The clock is back where it was before its step, so these times have been handled once.
             return new MissedTimes(handledUntil, SkipReason.Duplicate);

@@ -62,7 +62,7 @@ internal static class ScheduleRewind
         var since = FreeAfter(row, now);
         var skips = row.Skips;
         var skippedCount = row.SkippedCount;
-        while (skips is [.., var last] && last.Last > since && (last.First > since || IsOutage(last, row)))
+        while (skips is [.., var last] && last.Last > since && (last.First > since || IsFromJump(last, row)))
         {
             since = Min(since, last.First - 1);
             skippedCount -= last.Count;
@@ -73,7 +73,7 @@ internal static class ScheduleRewind
         {
             Newest = null,
             Cursor = new TimetableCursor(since),
-            Settled = row.Filled with { RewoundFrom = row.Cursor.Reached },
+            Settled = row.Filled with { SkippedThrough = LastSkipped(row, since) },
             Next = since + 1,
             IsWaiting = false,
             Skips = skips,
@@ -82,8 +82,20 @@ internal static class ScheduleRewind
     }
 
     /// <summary>The times of an earlier timetable do not count, because a new one never applies to the past.</summary>
-    private static bool IsOutage(SkippedTimes skipped, ScheduleRow row) =>
-        skipped.Reason == SkipReason.Outage && skipped.First > row.Cursor.Since;
+    private static bool IsFromJump(SkippedTimes skipped, ScheduleRow row) =>
+        MayBeFromJump(skipped) && skipped.First > row.Cursor.Since;
+
+    /// <summary>A step forward skips times as an outage, and as duplicates if the cursor has returned before.</summary>
+    private static bool MayBeFromJump(SkippedTimes skipped) =>
+        skipped.Reason is SkipReason.Outage or SkipReason.Duplicate;
+
+    /// <summary>The clock may be wrongly behind, so the skips must hold if it jumps forward again. Those of an outage
+    /// need no record, because that jump is an outage too, and the policy skips them again.</summary>
+    private static UnixMs LastSkipped(ScheduleRow row, UnixMs since)
+    {
+        var last = Array.FindLast([.. row.Skips], static (SkippedTimes run) => !MayBeFromJump(run)).Last;
+        return UnixMs.Max(row.Settled.SkippedThrough, last > since ? last : default);
+    }
 
     /// <summary>Waits count from now. An overdue schedule stays so until its next success.</summary>
     private static SuccessWatch WatchOf(ScheduleRow row, UnixMs now)

@@ -146,7 +146,7 @@ public sealed record ScheduleRow
         FeatureLevel.ScheduleBounds,
         Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated))
         .With(FeatureLevel.OpenAlerts, Watch.Closed != default)
-        .With(FeatureLevel.Corrections, Settled.Gap is not null || Settled.RewoundFrom != default);
+        .With(FeatureLevel.Corrections, Settled.Gap is not null || Settled.SkippedThrough != default);
 
     internal NewestOccurrence? Newest { get; init; }
 

@@ -78,7 +78,7 @@ public sealed partial class ScheduleChecker
             violations.Add("schedule-update", $"{schedule} returns from {schedule.Cursor} to {since} at {time}");
         }
 
-        schedule.RewoundFrom = schedule.Cursor.Reached;
+        schedule.SkippedThrough = schedule.LastSkipped;
         schedule.Cursor = new TimetableCursor(since);
         schedule.IsWaiting = false;
     }
@@ -113,7 +113,7 @@ public sealed partial class ScheduleChecker
 
         if (step.Missed.Reason == SkipReason.Duplicate)
         {
-            if (step.Missed.Until != schedule.DueOf(schedule.RewoundFrom) || step.Missed.Until > step.Time)
+            if (step.Missed.Until > schedule.DueOf(schedule.SkippedThrough) || step.Missed.Until > step.Time)
             {
                 violations.Add("schedule-missed", $"{schedule} has not handled the times until {step.Missed.Until}");
             }
@@ -210,6 +210,11 @@ public sealed partial class ScheduleChecker
         for (var i = 0L; i < skipped.Count && violations.Count == 0; i++)
         {
             last = Pass(schedule, timeline, i == skipped.Count - 1 ? skipped.Last : i == 0 ? skipped.First : null);
+        }
+
+        if (skipped.Reason is not (SkipReason.Outage or SkipReason.Duplicate))
+        {
+            schedule.LastSkipped = UnixMs.Max(schedule.LastSkipped, skipped.Last);
         }
 
         var (due, definition) = (schedule.DueOf(skipped.Last), schedule.Definition);

@@ -35,8 +35,11 @@ internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinitio
     /// <summary>The time of a resume that no step has followed yet; otherwise 0.</summary>
     public UnixMs ResumedAt { get; set; }
 
-    /// <summary>What the cursor had reached before its last return; otherwise 0.</summary>
-    public UnixMs RewoundFrom { get; set; }
+    /// <summary>The latest time that was skipped, apart from outages and duplicates; otherwise 0.</summary>
+    public UnixMs LastSkipped { get; set; }
+
+    /// <summary>What <see cref="LastSkipped"/> was at the cursor's last return.</summary>
+    public UnixMs SkippedThrough { get; set; }
 
     public bool IsWaiting { get; set; }
 
