@@ -95,12 +95,25 @@ public sealed record RestoreJobs : KeyedCommand
             ? vnode.LaneWrites.WithLimitsOfLane(key, row.Content) with { LaneRank = row.LaneRank }
             : row.Content;
 
+    /// <summary>A last attempt in the future shows that the backup's clock was ahead, so the wait begins again. Before
+    /// the trigger time, this clock may be wrongly behind instead.</summary>
+    private static UnixMs DueOf(ApplyContext vnode, JobRow row)
+    {
+        if (row.Attempts is not [.., var last] || !vnode.IsTakenBack(last.At) || vnode.IsTakenBack(row.TriggerTime))
+        {
+            return row.Due;
+        }
+
+        var due = row.NotBeforeTrigger(vnode.Time + Math.Max(0, row.Due - (last.At + last.DurationMs)));
+        return due < row.Due ? due : row.Due;
+    }
+
     private static void Store(ApplyContext vnode, JobKey key, JobRow? old, JobRow row)
     {
         var next = row with { Requests = row.Requests.At(vnode.Clock.Now, vnode.Options) };
         if (next.IsUnfinished)
         {
-            vnode.Wait(key, old, next);
+            vnode.Wait(key, old, next with { Due = DueOf(vnode, next) });
             return;
         }
 
