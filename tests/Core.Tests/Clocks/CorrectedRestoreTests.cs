@@ -1,6 +1,5 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
-using TimeMachine.Core.Tests.Flow;
 using TimeMachine.Core.Tests.Jobs;
 using static TimeMachine.Core.Tests.Clocks.CorrectionSteps;
 
