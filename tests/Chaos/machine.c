@@ -96,7 +96,7 @@ int pthread_cond_clockwait(
     return next(condition, mutex, clock, &kernel_end);
 }
 
-// A condition does not tell its clock. The two are decades apart, so the deadline belongs to the nearer one.
+// A condition variable's clock cannot be queried. The two clocks are decades apart, so this picks the nearer one.
 int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *end)
 {
     struct timespec wall, monotonic;

@@ -26,7 +26,7 @@ internal sealed class AgingCluster(ChaosCluster cluster, Calendar calendar)
         return JsonNode.Parse(response.Body)!;
     }
 
-    /// <summary>Passes time in short steps until nothing is missing.</summary>
+    /// <summary>Advances the clocks in short steps until a condition is met.</summary>
     /// <param name="findMissing">Describes what has not happened yet, or returns null.</param>
     /// <exception cref="TimeoutException">Something is still missing after a day.</exception>
     public async Task PassUntilAsync(Func<Task<string?>> findMissing)

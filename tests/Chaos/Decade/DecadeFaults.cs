@@ -74,7 +74,7 @@ internal sealed class DecadeFaults(AgingCluster aging, DecadeLoad load, Certific
         return $"{(replacesAuthority ? "a new authority" : "new certificates")}, and a start in {StartsMs[^1]:N0} ms";
     }
 
-    /// <summary>The clocks stay behind the next quarter, whose jobs would otherwise be due.</summary>
+    /// <summary>The wrong clocks never reach the next quarter, because its jobs would become due.</summary>
     private async Task<string> SetAllClocksAsync(int quarter)
     {
         var aheadMs = 30 * Calendar.DayMs;
@@ -105,7 +105,7 @@ internal sealed class DecadeFaults(AgingCluster aging, DecadeLoad load, Certific
         return $"the clock of {Restarted.Name} was 5 years ahead, and 200 days at a start";
     }
 
-    /// <summary>Then each node must serve requests that need grains, at the first try.</summary>
+    /// <summary>Sets the clocks, and requires that each node then serves requests without a retry.</summary>
     private async Task SetClocksAsync(IEnumerable<NodeProcess> wrong, long errorMs)
     {
         foreach (var node in wrong)
@@ -131,7 +131,7 @@ internal sealed class DecadeFaults(AgingCluster aging, DecadeLoad load, Certific
         return $"a bit flipped in vnode {vnode} on {node.Name}";
     }
 
-    /// <summary>The leader meets the bit while it fills the new disk, so only one replica has intact rows.</summary>
+    /// <summary>Damages the leader before it fills the new disk, so only one replica has intact rows.</summary>
     private async Task<string> FlipBitAndReplaceDiskAsync()
     {
         var replaced = Cluster.Nodes[2];
@@ -165,7 +165,7 @@ internal sealed class DecadeFaults(AgingCluster aging, DecadeLoad load, Certific
         return damageCount;
     }
 
-    /// <summary>After a week a scrub is due, but no job and no erasure, which would read the file too.</summary>
+    /// <summary>Waits until the node reports the damage. A week makes a scrub due, but not an erasure.</summary>
     private async Task AwaitRepairAsync(NodeProcess node, int damageCount)
     {
         if (node.CountLines(DamageLine) == damageCount)

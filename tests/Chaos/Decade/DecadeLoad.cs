@@ -111,7 +111,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
         }
     }
 
-    /// <summary>Waits until the jobs of the present quarter have finished. The others count as lost.</summary>
+    /// <summary>Waits until the jobs of a quarter have finished. A job that does not arrive counts as lost.</summary>
     public async Task AwaitJobsAsync(int quarter)
     {
         var endMs = Calendar.StartOf(quarter + 1);

@@ -10,7 +10,7 @@ internal sealed class DecadeRun
 {
     public const string Name = "decade";
 
-    /// <summary>A scrub or an erasure needs at least one step of the calendar for each vnode.</summary>
+    /// <summary>Few vnodes keep the run short, because a scrub needs one step of the clocks for each.</summary>
     public const int VNodes = 4;
 
     /// <summary>Each erasure overwrites the whole log.</summary>

@@ -45,7 +45,7 @@ internal sealed class LongHistory(AgingCluster aging, DecadeFaults faults, Repor
         }
     }
 
-    /// <summary>Copies a row with an earlier end (docs/formats/keyspace.md). The braces put all into one vnode.
+    /// <summary>Copies a row with an earlier end (docs/formats/keyspace.md). All copies belong to one vnode.
     /// </summary>
     private static BackupRow RowOf(byte[] model, int minute)
     {

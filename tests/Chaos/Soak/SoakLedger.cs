@@ -60,7 +60,7 @@ internal sealed class SoakLedger
         }
     }
 
-    /// <summary>Returns whether a job that was due before a time has not arrived yet.</summary>
+    /// <summary>Returns whether any job that was due before the given time is still missing.</summary>
     public bool HasOpen(long dueBeforeMs)
     {
         lock (_gate)

@@ -4,8 +4,9 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Plans a sweep of one vnode after a step back, on the leader. It reads all schedules, and then the retries
-/// that are ahead. If a command is lost, the leader discards the sweeper, and a new one begins again.</summary>
+/// <summary>Plans the leader's sweep of one vnode after the clock was set back. It reads all schedules, and then the
+/// retries whose waits began in the future.
+/// If a command is lost, the leader discards the sweeper, and a new one begins again.</summary>
 internal sealed class WaitSweeper(ApplyContext vnode)
 {
     private const int RowsMax = 128;

@@ -29,7 +29,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
     private const int KeptMax = 4_096;
 
-    /// <summary>An operation whose creation is further ahead is from before a step back of the clocks, in ms.</summary>
+    /// <summary>A creation time that is over this many ms ahead shows that the clocks were set back.</summary>
     private const int AheadMsMax = 60_000;
 
     private const int MarkPrefixBytes = 9;
