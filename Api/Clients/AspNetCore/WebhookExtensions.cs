@@ -38,6 +38,7 @@ public static class WebhookExtensions
             types,
             options.ReportExceptions ?? false,
             services.GetRequiredService<ILogger<WebhookEndpoint>>());
+        types.HasWebhookEndpoint = true;
         RequestDelegate handle = endpoint.HandleAsync;
         return endpoints.MapMethods(pattern, [HttpMethods.Post, HttpMethods.Put, HttpMethods.Patch], handle)
             .AllowAnonymous().DisableAntiforgery().ExcludeFromDescription();

@@ -24,7 +24,10 @@ public static class MessageSchedulerExtensions
             services.GetService<IScopedConsumeContextProvider>() is { HasContext: true } scope
                 ? scope.GetContext()
                 : null));
-        return builder.AddJob<StoredMessage>(collection, route).AddHandler<StoredMessage, StoredMessageHandler>();
+
+        // AddHandler would warn an application that only schedules messages.
+        builder.Services.AddScoped<IJobHandler<StoredMessage>, StoredMessageHandler>();
+        return builder.AddJob<StoredMessage>(collection, route);
     }
 
     /// <summary>Lets consumers, sagas and scheduled redelivery use the scheduler.</summary>

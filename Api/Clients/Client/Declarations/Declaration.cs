@@ -20,10 +20,17 @@ internal sealed record Declaration(
     /// <summary>Runs first, and throws if the declaration must not be applied.</summary>
     public Func<TimeMachineClient, CancellationToken, Task>? CheckAsync { get; init; }
 
-    public static Declaration OfRoute(string id, RouteSpec route)
+    public bool IsPullRoute { get; private init; }
+
+    /// <param name="id">The route's id.</param>
+    /// <param name="route">The fields that each start sets.</param>
+    /// <param name="keepsDelivered">Whether a new route keeps delivered jobs, unless it names that field.</param>
+    public static Declaration OfRoute(string id, RouteSpec route, bool keepsDelivered)
     {
         var path = RestPath.Of(id);
-        return new($"route '{id}'", id, options =>
+        return new($"route '{id}'", id, RequestsOfRoute) { IsPullRoute = route.Type == "pull" };
+
+        (string, string, string) RequestsOfRoute(TimeMachineOptions options)
         {
             var takesSecrets = route is { Secrets: null, Type: not "pull" } && options.WebhookSecrets.Count > 0;
             var whole = route with
@@ -34,9 +41,10 @@ internal sealed record Declaration(
 
             // Several secrets in the settings announce a rotation. A single one may be outdated, and must not undo one.
             var secrets = options.WebhookSecrets.Count > 1 ? whole.Secrets : route.Secrets;
-            var (create, patch) = (whole.ToJson(), (whole with { IsPaused = null, Secrets = secrets }).ToJson());
+            var create = (keepsDelivered ? whole with { KeepDelivered = whole.KeepDelivered ?? true } : whole).ToJson();
+            var patch = (whole with { IsPaused = null, Secrets = secrets }).ToJson();
             return (RestPath.Of("route", options.Database) + path, create.ToJsonString(), patch.ToJsonString());
-        });
+        }
     }
 
     public static Declaration OfSchedule(string collection, ScheduleSpec schedule)

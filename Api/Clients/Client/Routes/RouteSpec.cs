@@ -89,6 +89,14 @@ public sealed record RouteSpec
     /// <summary>Whether a delivered job keeps its meta and its attempts, so that it can be replayed.</summary>
     public bool? KeepDelivered { get; init; }
 
+    /// <summary>Returns a copy with the <see cref="AttemptsMax"/>, the backoff and the <see cref="RetryFor"/> of a
+    /// plan, such as <c>new(10, over: TimeSpan.FromHours(4))</c>.</summary>
+    public RouteSpec WithRetries(RetryPlan retries)
+    {
+        ArgumentNullException.ThrowIfNull(retries);
+        return retries.ApplyTo(this);
+    }
+
     /// <summary>Returns the properties, but not the private key of <see cref="ClientCertificate"/>.</summary>
     public override string ToString()
     {

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace TimeMachine.Client;
 
-/// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJob</c>, which gives it a collection
-/// and a route. An id is unique within its type.</summary>
+/// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJobType</c> or <c>AddJob</c>, which
+/// give it a collection and a route. An id is unique within its type.</summary>
 /// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails, and
 /// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now.</remarks>
 public interface IJobScheduler

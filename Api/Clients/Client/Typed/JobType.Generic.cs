@@ -69,7 +69,10 @@ public sealed class JobType<T> : JobType
     internal override JobType BindTo(IServiceProvider services)
     {
         var log = services.GetService<ILogger<JobTypes>>();
-        var report = new JobDataReport(Collection, log, services.GetService<LossyJobsRefused>() is not null);
+        var report = new JobDataReport(Collection, log, services.GetService<LossyJobsRefused>() is not null)
+        {
+            RequiresMembers = RequiresMembers,
+        };
         foreach (var loss in Losses)
         {
             report.OnLoss(loss);
@@ -79,6 +82,7 @@ public sealed class JobType<T> : JobType
         return new JobType<T>(Collection, Route, Json, _tags)
         {
             Losses = Losses,
+            RequiresMembers = RequiresMembers,
             FormerCollections = [.. formers.Select(static former => former.Name)],
             Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
             LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,

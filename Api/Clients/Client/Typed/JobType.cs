@@ -18,6 +18,9 @@ public abstract class JobType
     /// warnings when it starts. See <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
     public IReadOnlyList<string> Losses { get; internal init; } = [];
 
+    /// <summary>Whether a job that lacks a member without a default value cannot be read.</summary>
+    internal bool RequiresMembers { get; init; }
+
     /// <summary>The collections that may still have waiting jobs of this type.</summary>
     internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
 

@@ -21,11 +21,15 @@ public sealed class JobTypes
     /// <summary>All types, in the order of their registration.</summary>
     public IReadOnlyList<JobType> All { get; }
 
+    /// <summary>Whether the application has called <c>MapTimeMachineWebhooks</c>.</summary>
+    internal bool HasWebhookEndpoint { get; set; }
+
     /// <summary>Returns the registration of a type.</summary>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
     public JobType<T> Of<T>() => (JobType<T>?)_byType.GetValueOrDefault(typeof(T))
         ?? throw new InvalidOperationException(
-            $"{typeof(T).Name} is not a job type. Call AddJob<{typeof(T).Name}>(...) after AddTimeMachine(...).");
+            $"{typeof(T).Name} is not a job type. After AddTimeMachine(...), call AddJobType with its handler, or "
+            + $"AddJob<{typeof(T).Name}>(...).");
 
     /// <summary>Returns the type of a current or former collection; null if there is none.</summary>
     public JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);

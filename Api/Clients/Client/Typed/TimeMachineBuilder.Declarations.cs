@@ -22,13 +22,7 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddRoute(string id, RouteSpec route)
     {
         ArgumentNullException.ThrowIfNull(route);
-        if (route.Type != "pull")
-        {
-            ArgumentException.ThrowIfNullOrEmpty(route.WebhookUrl);
-            Services.Configure<TimeMachineOptions>(static options => options.ReportExceptions ??= true);
-        }
-
-        return Declare(Declaration.OfRoute(id, route));
+        return DeclareRoute(id, route, keepsDelivered: false);
     }
 
     /// <summary>Declares a schedule with a cron expression in UTC. See
@@ -75,6 +69,17 @@ public sealed partial class TimeMachineBuilder
                 CheckAsync = (client, token) =>
                     new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
             };
+    }
+
+    private TimeMachineBuilder DeclareRoute(string id, RouteSpec route, bool keepsDelivered)
+    {
+        if (route.Type != "pull")
+        {
+            ArgumentException.ThrowIfNullOrEmpty(route.WebhookUrl);
+            Services.Configure<TimeMachineOptions>(static options => options.ReportExceptions ??= true);
+        }
+
+        return Declare(Declaration.OfRoute(id, route, keepsDelivered));
     }
 
     private TimeMachineBuilder Declare(Declaration declaration)

@@ -63,11 +63,13 @@ public sealed partial class TimeMachineBuilder
 
     /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers. The
     /// handler of <see cref="JobNotification"/> gets the messages about dead jobs and overdue schedules.</summary>
+    /// <remarks>If neither a worker nor a webhook can reach the handler, the start logs a warning.</remarks>
     public TimeMachineBuilder AddHandler<
         TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
         where THandler : class, IJobHandler<TJob>
     {
         Services.AddScoped<IJobHandler<TJob>, THandler>();
+        NoteHandler<TJob>();
         return this;
     }
 

@@ -10,6 +10,9 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
 
     public bool RefusesLosses => refusesLosses;
 
+    /// <inheritdoc cref="JobType.RequiresMembers"/>
+    public bool RequiresMembers { get; init; }
+
     /// <exception cref="InvalidOperationException">The application refuses such jobs.</exception>
     public void OnLoss(string text)
     {

@@ -55,6 +55,20 @@ internal sealed class MemberMatch
         }
     }
 
+    /// <param name="read">Reads the object without this check.</param>
+    /// <exception cref="JsonException">The object lacks a member that is not optional.</exception>
+    public void RequireMembers(Func<object?> read)
+    {
+        // A member without a getter is never stored.
+        var stored = _missing.Where(static member => member.Get is not null && Contracts.IsAssigned(member));
+        if (stored.FirstOrDefault(member => !OptionalMembers.IsOptional(member, _contract, read)) is { } required)
+        {
+            throw new JsonException(
+                $"The stored job lacks '{required.Name}' of {Contracts.NameOf(_contract.Type)}. If the member is "
+                + "optional, declare it with ? or give it a default value in the constructor.");
+        }
+    }
+
     private bool TryMatch(JsonPropertyInfo member, string? storedName) =>
         storedName is not null && _unknown.Remove(storedName) && _known.TryAdd(storedName, member);
 

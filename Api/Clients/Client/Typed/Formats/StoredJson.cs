@@ -89,6 +89,11 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
             match.RequireFit(discriminator, report, () => ReadUnchecked(stored, contract));
         }
 
+        if (report is { RequiresMembers: true })
+        {
+            match.RequireMembers(() => ReadUnchecked(stored, contract));
+        }
+
         writer.WriteStartObject();
         foreach (var value in stored.EnumerateObject())
         {

@@ -9,8 +9,15 @@ namespace TimeMachine.Client;
 internal static class TypedHandlers
 {
     /// <summary>Returns the handler of a route's jobs, and logs each type of that route that it will decline.</summary>
+    /// <exception cref="InvalidOperationException">A handler lacks a service.</exception>
     public static JobHandler Create(IServiceProvider services, string route, WorkerLog log)
     {
+        // A test server runs workers without a host, whose start would have checked this.
+        if (services.GetService<SteppedWorkers>() is not null)
+        {
+            HandlerCheck.RunAll(services);
+        }
+
         var types = services.GetRequiredService<JobTypes>();
         var registered = services.GetService<IServiceProviderIsService>();
         foreach (var type in types.All.Where(type => type.Route == route))

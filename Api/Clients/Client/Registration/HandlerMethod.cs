@@ -1,0 +1,171 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Client;
+
+/// <summary>A lambda, or a method of a class, that handles jobs. Each parameter gets its value by its type.</summary>
+internal sealed class HandlerMethod
+{
+    public const string UsesReflection = "It calls the handler by reflection. Use AddJob, AddHandler and AddWorker.";
+
+    /// <summary>Any other result could stand for a failure, or for work that has not run yet.</summary>
+    private static readonly Type[] ResultTypes =
+    [
+        typeof(void), typeof(Task), typeof(ValueTask), typeof(JobOutcome), typeof(Task<JobOutcome>),
+        typeof(ValueTask<JobOutcome>), typeof(JobResult), typeof(Task<JobResult>),
+    ];
+
+    private readonly MethodInfo _method;
+    private readonly Func<IServiceProvider, object> _targetOf;
+    private readonly List<Func<Call, object?>> _arguments = [];
+    private readonly List<ServiceParameter> _services = [];
+
+    private HandlerMethod(
+        Type job, MethodInfo method, IEnumerable<ParameterInfo> parameters, Func<IServiceProvider, object> targetOf)
+    {
+        _method = method;
+        _targetOf = targetOf;
+        foreach (var parameter in parameters)
+        {
+            _arguments.Add(Bind(parameter, job));
+        }
+    }
+
+    /// <exception cref="ArgumentException">The end of the handler's work cannot be seen.</exception>
+    [RequiresUnreferencedCode(UsesReflection)]
+    public static HandlerMethod Of(Type job, Delegate handler)
+    {
+        if (!handler.HasSingleTarget)
+        {
+            throw new ArgumentException($"The handler of {job.Name} combines several delegates. Pass only one.");
+        }
+
+        RequireResult(job, handler.Method);
+        return new(job, InvokeOf(handler), ParametersOf(handler), _ => handler);
+    }
+
+    /// <exception cref="ArgumentException">The class does not have exactly one fitting method.</exception>
+    [RequiresUnreferencedCode(UsesReflection)]
+    public static HandlerMethod Of<TJob>(Type handler)
+    {
+        var method = handler.IsAssignableTo(typeof(IJobHandler<TJob>))
+            ? typeof(IJobHandler<TJob>).GetMethod(nameof(IJobHandler<>.HandleAsync))!
+            : FindMethod(typeof(TJob), handler);
+        RequireResult(typeof(TJob), method);
+        return new(typeof(TJob), method, method.GetParameters(), services => services.GetRequiredService(handler));
+    }
+
+    /// <summary>The delegate of an extension method has already bound that method's first parameter.</summary>
+    [RequiresUnreferencedCode(UsesReflection)]
+    public static IEnumerable<ParameterInfo> ParametersOf(Delegate handler) =>
+        handler.Method.GetParameters().TakeLast(InvokeOf(handler).GetParameters().Length);
+
+    /// <summary>Returns a sentence for each parameter that would get no value.</summary>
+    public IEnumerable<string> FindProblems(IServiceProvider services) =>
+        _services.Select(parameter => parameter.FindProblem(services)).OfType<string>();
+
+    /// <summary>Returns a handler that takes its services from the scope of one attempt.</summary>
+    public IJobHandler<T> In<T>(IServiceProvider scope) => new ScopedHandler<T>(this, scope);
+
+    [RequiresUnreferencedCode(UsesReflection)]
+    private static MethodInfo InvokeOf(Delegate handler) => handler.GetType().GetMethod(nameof(Action.Invoke))!;
+
+    [RequiresUnreferencedCode(UsesReflection)]
+    private static MethodInfo FindMethod(Type job, Type handler)
+    {
+        var methods = handler.GetMethods(BindingFlags.Public | BindingFlags.Instance)
+            .Where(static method => method is { Name: "Handle" or "HandleAsync", IsGenericMethod: false })
+            .Where(method => method.GetParameters().Any(parameter => parameter.ParameterType == job))
+            .ToList();
+        return methods is [var only]
+            ? only
+            : throw new ArgumentException(
+                $"{handler.Name} needs exactly one public instance method Handle or HandleAsync with a parameter of "
+                + $"the type {job.Name}, but has {methods.Count}.");
+    }
+
+    private static void RequireResult(Type job, MethodInfo method)
+    {
+        if (method.ReturnType == typeof(void) && method.IsDefined(typeof(AsyncStateMachineAttribute)))
+        {
+            throw new ArgumentException(
+                $"The handler of {job.Name} is async void, so its job would end before its work. Return a Task.");
+        }
+
+        if (!ResultTypes.Contains(method.ReturnType))
+        {
+            throw new ArgumentException(
+                $"The handler of {job.Name} returns {method.ReturnType}, which does not say how its job has ended. "
+                + "Return nothing, a Task or a JobOutcome. To drop the value of a lambda, write its body in braces, "
+                + "and await its task there.");
+        }
+    }
+
+    private Func<Call, object?> Bind(ParameterInfo parameter, Type job)
+    {
+        var type = parameter.ParameterType;
+        if (type == job)
+        {
+            return static call => call.Job;
+        }
+
+        if (type == typeof(CancellationToken))
+        {
+            return static call => call.Token;
+        }
+
+        if (type == typeof(AttemptContext))
+        {
+            return static call => new AttemptContext(call.Context);
+        }
+
+        if (type == typeof(WebhookContext))
+        {
+            return static call => call.Context;
+        }
+
+        var service = new ServiceParameter(parameter);
+        _services.Add(service);
+        return call => service.Resolve(call.Scope);
+    }
+
+    private async Task<JobResult> RunAsync(Call call)
+    {
+        var target = _targetOf(call.Scope);
+        var arguments = _arguments.Select(argument => argument(call)).ToArray();
+        switch (_method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null))
+        {
+            case JobOutcome outcome:
+                return outcome;
+            case JobResult result:
+                return result;
+            case Task<JobOutcome> task:
+                return await task.ConfigureAwait(false);
+            case Task<JobResult> task:
+                return await task.ConfigureAwait(false);
+            case ValueTask<JobOutcome> task:
+                return await task.ConfigureAwait(false);
+            case Task task:
+                await task.ConfigureAwait(false);
+                return JobResult.Done;
+            case ValueTask task:
+                await task.ConfigureAwait(false);
+                return JobResult.Done;
+            case null when _method.ReturnType == typeof(void):
+                return JobResult.Done;
+            default:
+                throw new InvalidOperationException("The handler returned null.");
+        }
+    }
+
+    private sealed record Call(object? Job, WebhookContext Context, IServiceProvider Scope, CancellationToken Token);
+
+    private sealed class ScopedHandler<T>(HandlerMethod method, IServiceProvider scope) : IJobHandler<T>
+    {
+        public Task<JobResult> HandleAsync(T job, WebhookContext context, CancellationToken cancellationToken) =>
+            method.RunAsync(new Call(job, context, scope, cancellationToken));
+    }
+}
