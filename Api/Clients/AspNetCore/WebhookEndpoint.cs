@@ -66,7 +66,7 @@ internal sealed partial class WebhookEndpoint(
             LogFailed(error, webhook.Collection, webhook.Context.JobId);
             Activity.Current?.AddException(error);
             http.Response.StatusCode = StatusCodes.Status500InternalServerError;
-            await WriteReasonAsync(http.Response, error.Message).ConfigureAwait(false);
+            await WriteReasonAsync(http.Response, ErrorText.Of(error)).ConfigureAwait(false);
         }
     }
 

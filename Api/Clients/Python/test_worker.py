@@ -29,6 +29,10 @@ def succeed(_job, _cancelled):
     return None
 
 
+def functions_of(report):
+    return [line.rsplit(" ", 1)[1] for line in report["error_stack"].split("\n")]
+
+
 class Unprintable(Exception):
     def __str__(self):
         raise SystemExit
@@ -75,7 +79,7 @@ class FailureTests(NodeTests):
         self.assertEqual(
             self.report_after(group)["error"], "both (2 sub-exceptions); caused by KeyError: 'k'; caused by OSError")
 
-    def test_a_long_failure_keeps_its_reason_and_its_ten_innermost_frames(self):
+    def test_a_long_failure_keeps_its_reason_and_its_first_and_last_frames(self):
         def descend(depth):
             if depth == 0:
                 raise ValueError("€" * 2000)
@@ -88,7 +92,23 @@ class FailureTests(NodeTests):
         report = self.node.report_of("a")
         self.assertRegex(report["error"], r"^€+ \(the job had to stop, because a client has cancelled it\)$")
         self.assertLessEqual(len(report["error"].encode()), 1024)
-        self.assertEqual([line.rsplit(" ", 1)[1] for line in report["error_stack"].split("\n")], ["descend"] * 10)
+        self.assertEqual(functions_of(report), [*["descend"] * 7, "frames", "descend", "<lambda>"])
+
+    def test_a_stack_begins_in_the_innermost_cause_and_lacks_the_frames_of_the_client(self):
+        def connect():
+            report_progress(object())
+
+        def save(_job, _cancelled):
+            try:
+                connect()
+            except Exception as error:
+                raise OSError("Not saved.") from error
+
+        self.work(save, job_of("a"))
+        report = self.node.report_of("a")
+        self.assertEqual(functions_of(report)[-3:], ["connect", "save", "save"])
+        self.assertNotIn("time_machine_client", report["error_stack"])
+        self.assertRegex(report["error"], "^Not saved; caused by ")
 
     def test_a_generator_does_not_count_as_done(self):
         self.work(lambda *_: (step for step in "ab"), job_of("a"))

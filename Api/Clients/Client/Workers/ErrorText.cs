@@ -6,7 +6,6 @@ namespace TimeMachine.Client;
 internal static class ErrorText
 {
     private const int CausesMax = 10;
-    private const int FramesMax = 10;
 
     /// <summary>An exception can name its own type in its data, under the key <c>error.type</c>.</summary>
     public static string TypeOf(Exception error) =>
@@ -19,13 +18,17 @@ internal static class ErrorText
     /// <summary>Returns a text, followed by an exception and its inner ones.</summary>
     public static string Of(string text, Exception cause) => WithCauses(text, WithInner(cause));
 
-    /// <summary>Returns the first frames, innermost first; null if there are none.</summary>
+    /// <summary>Returns the frames of the innermost cause, and then those of the exceptions around it; null if there
+    /// are none. Of several causes, it follows the first.</summary>
     public static string? StackOf(Exception error)
     {
-        var lines = (TryRead(() => error.StackTrace) ?? "")
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var frames = lines.Where(static line => !line.StartsWith("---", StringComparison.Ordinal)).Take(FramesMax);
-        return lines.Length == 0 ? null : string.Join('\n', frames);
+        var traces = new Stack<string>();
+        for (var cause = error; cause is not null; cause = cause.InnerException)
+        {
+            traces.Push(TryRead(() => cause.StackTrace) ?? "");
+        }
+
+        return StackText.Of(traces);
     }
 
     /// <summary>Returns the exception if a log or a trace can print it; otherwise null.</summary>
@@ -37,6 +40,11 @@ internal static class ErrorText
         var text = new StringBuilder(first);
         foreach (var cause in causes.Take(CausesMax))
         {
+            if (text is [.., '.'])
+            {
+                text.Length--;
+            }
+
             text.Append("; caused by ").Append(TypeOf(cause));
             if (MessageOf(cause) is { } message)
             {

@@ -1,9 +1,15 @@
 """Describes an error of the application, whose own code may fail."""
+import traceback
+
 from .errors import DELAY_MS_MAX, RetryLater
 
 ERROR_BYTES_MAX = 1024
 TYPE_BYTES_MAX = 128
 INNER_ERRORS_MAX = 10
+STACK_BYTES_MAX = 2048
+STACK_LINES_MAX = 10
+# The outermost frames show the line of the handler, however deep in a library the error arose.
+OUTER_FRAMES = 2
 CUT_DELAY = ("runs again after a day, because a handler cannot choose a longer delay. "
              "To wait longer, schedule a new job.")
 
@@ -19,8 +25,46 @@ def typed_text_of(error: BaseException) -> str:
 
 
 def _with_causes(first: str, error: BaseException, bytes_max: int) -> str:
-    causes = [_named(type_of(inner), inner) for inner in _inner_errors_of(error)]
-    return cut("; caused by ".join([first, *causes]), bytes_max)
+    text = first
+    for inner in _inner_errors_of(error):
+        text = f"{text.removesuffix('.')}; caused by {_named(type_of(inner), inner)}"
+    return cut(text, bytes_max)
+
+
+def stack_of(error: BaseException) -> str:
+    """Returns the frames from the innermost cause outwards, without those of this package."""
+    frames = [frame for link in reversed(_chain_of(error)) for frame in reversed(_frames_of(link))]
+    lines = frames
+    inner_count = min(len(frames), STACK_LINES_MAX + 1) - OUTER_FRAMES - 2
+    while inner_count > 0 and not _fits(lines):
+        gap = f"... {len(frames) - inner_count - OUTER_FRAMES} more frames"
+        lines = [*frames[:inner_count], gap, *frames[-OUTER_FRAMES:]]
+        inner_count -= 1
+    return cut("\n".join(lines), STACK_BYTES_MAX)
+
+
+def _fits(lines: list[str]) -> bool:
+    return len(lines) <= STACK_LINES_MAX and len("\n".join(lines).encode(errors="replace")) <= STACK_BYTES_MAX
+
+
+def _frames_of(error: BaseException) -> list[str]:
+    return [f'File "{frame.f_code.co_filename}", line {line}, in {frame.f_code.co_name}'
+            for frame, line in traceback.walk_tb(error.__traceback__)
+            if frame.f_globals.get("__package__") not in (__package__, f"{__package__}.worker")]
+
+
+def _chain_of(error: BaseException) -> list[BaseException]:
+    """Follows the first member of each group, and the cause of each other error."""
+    chain: dict[int, BaseException] = {}
+    current: BaseException | None = error
+    while current is not None and id(current) not in chain and len(chain) <= INNER_ERRORS_MAX:
+        chain[id(current)] = current
+        current = current.exceptions[0] if isinstance(current, BaseExceptionGroup) else _cause_of(current)
+    return list(chain.values())
+
+
+def _cause_of(error: BaseException) -> BaseException | None:
+    return error.__cause__ if error.__suppress_context__ else error.__context__
 
 
 def _named(name: str, error: BaseException) -> str:
@@ -50,8 +94,7 @@ def _inner_errors_of(error: BaseException) -> list[BaseException]:
         if id(current) in found:
             continue
         found[id(current)] = current
-        cause = current.__cause__ if current.__suppress_context__ else current.__context__
-        if cause is not None:
+        if (cause := _cause_of(current)) is not None:
             waiting.append(cause)
         if isinstance(current, BaseExceptionGroup):
             waiting.extend(reversed(current.exceptions[:INNER_ERRORS_MAX]))

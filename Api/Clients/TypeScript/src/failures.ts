@@ -5,22 +5,28 @@ export interface Failure {
   type: string;
   /** The message, followed by those of the inner errors. */
   message: string;
-  /** The first frames, one a line; undefined if the value has none. */
+  /** The frames, one a line, from the innermost cause outwards; undefined if the value has none. */
   stack?: string;
 }
 
 const typeBytesMax = 128;
 const messageBytesMax = 1_024;
 const stackBytesMax = 2_048;
-const framesMax = 10;
+const linesMax = 10;
+/** The outermost frames show the line of the handler, however deep in a library the error arose. */
+const outerCount = 2;
 const innerErrorsMax = 10;
+/** This package's folder. It is unknown in a bundle, whose folder has the application's frames too. */
+const ownFolder = /^file:\/\/(.*\/)failures\.js$/.exec(import.meta.url)?.[1];
+const runtimeFrame = /node:(async_hooks|internal\/(process\/task_queues|async_local_storage))/;
 
 /** Describes any thrown value. It never throws. */
 export function describe(error: unknown): Failure {
   const type = typeOf(error);
   const causes = innerErrorsOf(error).map((inner) => [typeOf(inner), textOf(inner)].filter(Boolean).join(': '));
-  const message = [textOf(error) || type, ...causes].join('; caused by ');
-  const stack = cut(framesOf(error).join('\n'), stackBytesMax);
+  const message = [textOf(error) || type, ...causes]
+    .reduce((text, cause) => `${text.replace(/\.$/, '')}; caused by ${cause}`);
+  const stack = cut(shorten(framesOfChain(error)), stackBytesMax);
   return { type: cut(type, typeBytesMax), message: cut(message, messageBytesMax), stack: stack || undefined };
 }
 
@@ -62,13 +68,44 @@ function innerErrorsOf(error: unknown): unknown[] {
   return [...found].slice(1);
 }
 
+/** Follows the first cause of each error. A stack reaches up to the handler, so a cause repeats its wrapper's end. */
+function framesOfChain(error: unknown): string[] {
+  const chain = new Set([error]);
+  let frames: string[] = [];
+  for (const outer of chain) {
+    const known = new Set(frames);
+    frames = [...framesOf(outer).filter((frame) => !known.has(frame)), ...frames];
+    if (isObject(outer) && chain.size <= innerErrorsMax) chain.add(firstCauseOf(outer));
+  }
+  return frames;
+}
+
+function firstCauseOf(error: Record<string, unknown>): unknown {
+  return tryRead((): unknown => error.cause ?? (Array.isArray(error.errors) ? error.errors[0] : undefined));
+}
+
+/** Leaves out frames in the middle, until the text fits. */
+function shorten(frames: string[]): string {
+  let lines = frames;
+  const fits = (): boolean => lines.length <= linesMax && bytesOf(lines.join('\n')) <= stackBytesMax;
+  for (let count = Math.min(frames.length, linesMax + 1) - outerCount - 2; count > 0 && !fits(); count--) {
+    const gap = `... ${frames.length - count - outerCount} more frames`;
+    lines = [...frames.slice(0, count), gap, ...frames.slice(-outerCount)];
+  }
+  return lines.join('\n');
+}
+
+function isOfApplication(frame: string): boolean {
+  return !runtimeFrame.test(frame) && (ownFolder === undefined || !frame.includes(ownFolder));
+}
+
 function framesOf(error: unknown): string[] {
   if (!isObject(error)) return [];
   // The message may have frames too, such as the output of a child process.
   const stack = stringOf(() => error.stack);
   const message = stringOf(() => error.message);
   const rest = message.includes('\n') ? stack.replace(message, '') : stack;
-  return rest.split('\n').filter((line) => /^\s+at /.test(line)).slice(0, framesMax).map((line) => line.trim());
+  return rest.split('\n').filter((line) => /^\s+at /.test(line)).map((line) => line.trim()).filter(isOfApplication);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
@@ -86,6 +123,10 @@ function tryRead<T>(read: () => T): T | undefined {
   } catch {
     return undefined; // A getter of the thrown value has failed, so the description does without that part.
   }
+}
+
+function bytesOf(text: string): number {
+  return new TextEncoder().encode(text).length;
 }
 
 /** This also replaces half a surrogate pair, which the cluster refuses. */

@@ -31,9 +31,26 @@ for (const [name, thrown, type, message] of [
   });
 }
 
-test('a stack has the first ten frames, and none of the message', () => {
+test('a stack has its first and last frames, and none of the message', () => {
   const frames = Array.from({ length: 12 }, (_, index) => `at f${index} (a.js:1:1)`);
   const message = 'Command failed\n    at child (b.js:1:1)';
   const stack = [`Error: ${message}`, ...frames].join('\n    ');
-  assert.equal(describe(Object.assign(new Error(message), { stack })).stack, frames.slice(0, 10).join('\n'));
+  const kept = [...frames.slice(0, 7), '... 3 more frames', ...frames.slice(10)];
+  assert.equal(describe(Object.assign(new Error(message), { stack })).stack, kept.join('\n'));
+});
+
+function withFrames(error, ...names) {
+  return Object.assign(error, { stack: ['Error', ...names.map((name) => `at ${name}`)].join('\n    ') });
+}
+
+test('a stack begins in the innermost cause, and has shared frames once', () => {
+  const inner = withFrames(new Error('refused'), 'connect', 'save', 'handler');
+  const group = withFrames(new AggregateError([inner, withFrames(new Error(), 'other')]), 'all', 'handler');
+  const outer = withFrames(new Error('Not saved.', { cause: group }), 'wrap', 'handler');
+  assert.equal(describe(outer).stack, 'at connect\nat save\nat all\nat wrap\nat handler');
+});
+
+test('long frames do not push the handler out of the stack', () => {
+  const error = withFrames(new Error(), ...Array.from({ length: 8 }, (_, n) => `${n}`.repeat(400)), 'handler');
+  assert.match(describe(error).stack, /^at 0+\nat 1+\nat 2+\nat 3+\n\.\.\. 3 more frames\nat 7+\nat handler$/);
 });

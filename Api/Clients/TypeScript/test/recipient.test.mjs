@@ -39,5 +39,5 @@ test('only a verified request gets the reason, which is cut between characters',
 test('a reason has the inner errors, and an error without a text gives its type', async () => {
   const errors = [new Error('No.', { cause: new RangeError('Too far.') }), Object.assign(new TypeError(), { message: {} })];
   const replies = await Promise.all(errors.map((error) => replyAfter(error)));
-  assert.deepEqual(replies.map((reply) => reply.body), ['No.; caused by RangeError: Too far.', 'TypeError']);
+  assert.deepEqual(replies.map((reply) => reply.body), ['No; caused by RangeError: Too far.', 'TypeError']);
 });

@@ -34,6 +34,7 @@ test('each way in which a handler ends becomes a report', async (t) => {
     ['decline', undefined, undefined],
   ]);
   assert.match(reports[1].error_stack, /^at .*worker\.test\.mjs/);
+  assert.doesNotMatch(reports[1].error_stack, /\/dist\/|node:async_hooks/);
   assert.match(node.bodies.settle[0].worker, new RegExp(`-${process.pid}$`));
 });
 
@@ -67,7 +68,7 @@ test('an error after a timeout is reported as the timeout', async (t) => {
   node.give(jobOf('a', { timeout_ms: 2_000 }));
   node.start(t, (job, signal) => (advance(2_000), untilAborted(job, signal).catch(() => Promise.reject('closed'))));
   const report = await node.reportOf('a');
-  assert.equal(report.error, "The job had to stop, because the route's timeout is over.; caused by string: closed");
+  assert.equal(report.error, "The job had to stop, because the route's timeout is over; caused by string: closed");
   assert.equal(report.error_type, 'TimeoutError');
 });
 

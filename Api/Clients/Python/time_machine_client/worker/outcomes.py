@@ -1,17 +1,13 @@
 """Turns the end of an attempt into its report."""
 import asyncio
-import traceback
-from collections import deque
 from dataclasses import dataclass
 from typing import Literal
 
 from ..api import Settlement
 from ..errors import Decline, GiveUp, Postpone, RetryLater
-from ..failures import ERROR_BYTES_MAX, cut, delay_of, text_of, type_of
+from ..failures import ERROR_BYTES_MAX, cut, delay_of, stack_of, text_of, type_of
 from .jobs import WORKER_STOPS, HeldJob
 
-STACK_BYTES_MAX = 2048
-FRAMES_MAX = 10
 STOP_DELAY_MS = 1000
 
 
@@ -80,13 +76,5 @@ def outcome_of(error: BaseException, reason: str, is_stopping: bool) -> Outcome:
         "dead" if issubclass(kind, GiveUp) else "retry",
         text_of(error, f" (the job had to stop, because {reason})" if reason else ""),
         type_of(error),
-        _stack_of(error),
+        stack_of(error),
         delay_of(error) if issubclass(kind, RetryLater) else None)
-
-
-def _stack_of(error: BaseException) -> str:
-    frames = ((frame, line) for frame, line in traceback.walk_tb(error.__traceback__)
-              if frame.f_globals.get("__package__") != __package__)
-    innermost = reversed(deque(frames, maxlen=FRAMES_MAX))
-    lines = [f'File "{frame.f_code.co_filename}", line {line}, in {frame.f_code.co_name}' for frame, line in innermost]
-    return cut("\n".join(lines), STACK_BYTES_MAX)
