@@ -48,7 +48,12 @@ public sealed record HistoryPoint(
     [property: Id(0)] long AtMs,
     [property: Id(1)] long SucceededCount,
     [property: Id(2)] long FailedCount,
-    [property: Id(3)] Lateness? Lateness);
+    [property: Id(3)] Lateness? Lateness)
+{
+    /// <summary>The highest figures among the nodes; null if no attempt has ended.</summary>
+    [Id(4)]
+    public AttemptDuration? Duration { get; init; }
+}
 
 /// <summary>An attempt in the history of a route.</summary>
 /// <param name="AtMs">When it ended, in ms since 1970.</param>

@@ -39,6 +39,10 @@ public sealed record RouteActivity
     /// <summary>The first 100 workers that have called in the last 30 s, by name; null for a webhook route.</summary>
     [Id(7)]
     public ImmutableArray<string>? Workers { get; init; }
+
+    /// <summary>How long its attempts have lasted; null if none has ended.</summary>
+    [Id(8)]
+    public AttemptDuration? Duration { get; init; }
 }
 
 /// <summary>A failed attempt and its job.</summary>

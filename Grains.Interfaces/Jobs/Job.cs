@@ -127,4 +127,9 @@ public sealed record Job
     /// <summary>The debounced version that follows this one; null for none.</summary>
     [Id(27)]
     public JobSuccessor? Successor { get; init; }
+
+    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. From
+    /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
+    [Id(29)]
+    public Attempt? LastAttempt { get; init; }
 }

@@ -6,6 +6,8 @@ namespace TimeMachine.Grains.Interfaces.Validation;
 /// <summary>Validates the requests of workers. Each method returns the error, or null.</summary>
 public static class WorkerRules
 {
+    private const int TraceIdLength = 32;
+
     /// <summary>Checks a pull.</summary>
     public static ErrorReply? Check(PullSpec? pull) => pull switch
     {
@@ -36,6 +38,8 @@ public static class WorkerRules
         { DelayMs: < 0 or > Limits.RetryDelayMsMax } => InvalidField.NotWithin("delay_ms", 0, Limits.RetryDelayMsMax),
         { DelayMs: not null, Outcome: not (WorkOutcome.Retry or WorkOutcome.Postpone) } =>
             InvalidField.Because("delay_ms", "is only for the outcomes retry and postpone"),
+        { TraceId: { } id } when id.Length != TraceIdLength || !id.All(char.IsAsciiHexDigitLower) =>
+            InvalidField.Because("trace_id", $"must be {TraceIdLength} hexadecimal digits in lower case"),
         _ => CheckWorker(job.Worker) ?? (job.Progress is null ? null : CheckValue(job.Progress)),
     };
 

@@ -26,6 +26,10 @@ public sealed record PullReply : Reply
     [Id(3)]
     public int? Protocol { get; init; }
 
+    /// <summary>Whether the cluster stores <see cref="Settlement.TraceId"/>.</summary>
+    [Id(4)]
+    public bool AcceptsTraceIds { get; init; }
+
     /// <summary>Returns whether the jobs have been on their way for so long that their leases may have lapsed, and no
     /// receipt would show that. Such jobs must be released, or extended before they begin.</summary>
     /// <param name="sincePull">The time since the caller began the pull.</param>

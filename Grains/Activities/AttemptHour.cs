@@ -7,13 +7,17 @@ internal sealed class AttemptHour
 {
     public const int Minutes = 60;
 
-    /// <summary>To save memory, a histogram covers ten minutes. So lateness is known for the last 50 to 60 minutes.
+    /// <summary>To save memory, a histogram covers ten minutes. So percentiles cover the last 50 to 60 minutes.
     /// </summary>
     private const int SliceMinutes = 10;
 
     private const int Slices = Minutes / SliceMinutes;
     [Id(0)]
-    private readonly (int Slice, LatenessHistogram? Lateness)[] _slices = new (int, LatenessHistogram?)[Slices];
+    private readonly (int Slice, TimeHistogram? Values)[] _lateness = new (int, TimeHistogram?)[Slices];
+
+    /// <summary>Null until an attempt has a duration. The files of older versions have none.</summary>
+    [Id(3)]
+    private (int Slice, TimeHistogram? Values)[]? _durations;
 
     /// <summary>The minute of the last attempt; 0 for none.</summary>
     [Id(1)]
@@ -27,35 +31,56 @@ internal sealed class AttemptHour
     /// <summary>Whether the last attempt is outside the hour. It is in the future if the clock was set back.</summary>
     public bool IsIdle(int minute) => Math.Abs(minute - LastMinute) >= Minutes;
 
-    /// <summary>Counts an attempt. Its lateness is null if it had no connection.</summary>
-    public void Add(int minute, bool hasSucceeded, long? latenessMs)
+    public void Add(int minute, in CountedAttempt attempt)
     {
         LastMinute = minute;
-        Series.Add(minute, Minutes, hasSucceeded, latenessMs);
-        if (latenessMs is { } lateMs)
+        Series.Add(minute, Minutes, attempt);
+        if (attempt.LatenessMs is { } latenessMs)
         {
-            var number = minute / SliceMinutes;
-            ref var slice = ref _slices[number % Slices];
-            slice = (number, (slice.Slice == number ? slice.Lateness : null) ?? new LatenessHistogram());
-            slice.Lateness!.Add(lateMs);
+            HistogramOf(_lateness, minute).Add(latenessMs);
+        }
+
+        if (attempt.DurationMs is { } durationMs)
+        {
+            _durations ??= new (int, TimeHistogram?)[Slices];
+            HistogramOf(_durations, minute).Add(durationMs);
         }
     }
 
     /// <summary>Adds up the hour that ends with a minute.</summary>
     public AttemptSum Sum(int lastMinute)
     {
-        var sum = new AttemptSum();
-        foreach (var (_, succeeded, failed, _) in Series.Read(lastMinute, Minutes))
+        var sum = new AttemptSum { Lateness = SumOf(_lateness, lastMinute), Durations = SumOf(_durations, lastMinute) };
+        foreach (var step in Series.Read(lastMinute, Minutes))
         {
-            sum.SucceededCount += succeeded;
-            sum.FailedCount += failed;
+            sum.SucceededCount += step.Succeeded;
+            sum.FailedCount += step.Failed;
         }
 
-        foreach (var (number, lateness) in _slices)
+        return sum;
+    }
+
+    private static TimeHistogram HistogramOf((int Slice, TimeHistogram? Values)[] slices, int minute)
+    {
+        var number = minute / SliceMinutes;
+        ref var slice = ref slices[number % Slices];
+        if (slice.Slice != number || slice.Values is null)
         {
-            if (lateness is not null && (lastMinute / SliceMinutes) - number is >= 0 and < Slices)
+            slice.Slice = number;
+            slice.Values = new TimeHistogram();
+        }
+
+        return slice.Values;
+    }
+
+    private static TimeHistogram SumOf((int Slice, TimeHistogram? Values)[]? slices, int lastMinute)
+    {
+        var sum = new TimeHistogram();
+        foreach (var (number, values) in slices ?? [])
+        {
+            if (values is not null && (lastMinute / SliceMinutes) - number is >= 0 and < Slices)
             {
-                sum.Lateness.Add(lateness);
+                sum.Add(values);
             }
         }
 

@@ -3,7 +3,7 @@ using TimeMachine.Grains.Interfaces;
 namespace TimeMachine.Grains.Activities;
 
 /// <summary>Counts attempts in the last minutes or hours. A step without attempts takes no memory, and only the step
-/// that is being counted has a histogram.</summary>
+/// that is being counted has histograms.</summary>
 [GenerateSerializer]
 [Alias("timemachine.attempt-series")]
 internal sealed class AttemptSeries
@@ -13,7 +13,11 @@ internal sealed class AttemptSeries
 
     /// <summary>The lateness of the last step in the list, which that step's figures do not include yet.</summary>
     [Id(1)]
-    private LatenessHistogram _open = new();
+    private TimeHistogram _open = new();
+
+    /// <summary>The same for durations; null for none.</summary>
+    [Id(2)]
+    private TimeHistogram? _openDurations;
 
     /// <summary>Returns the higher value of each figure. For percentiles, that is an upper bound of the true value.
     /// </summary>
@@ -21,8 +25,13 @@ internal sealed class AttemptSeries
         ? one ?? other
         : new(Math.Max(one.P50Ms, other.P50Ms), Math.Max(one.P99Ms, other.P99Ms), Math.Max(one.MaxMs, other.MaxMs));
 
+    /// <inheritdoc cref="Highest(Lateness, Lateness)"/>
+    public static AttemptDuration? Highest(AttemptDuration? one, AttemptDuration? other) => one is null || other is null
+        ? one ?? other
+        : new(Math.Max(one.P50Ms, other.P50Ms), Math.Max(one.P99Ms, other.P99Ms), Math.Max(one.MaxMs, other.MaxMs));
+
     /// <summary>Counts an attempt in a step, and keeps at most <paramref name="stepsMax"/> steps.</summary>
-    public void Add(int number, int stepsMax, bool hasSucceeded, long? latenessMs)
+    public void Add(int number, int stepsMax, in CountedAttempt attempt)
     {
         if (_steps.Count == 0 || _steps[^1].Number != number)
         {
@@ -30,12 +39,18 @@ internal sealed class AttemptSeries
         }
 
         var step = _steps[^1];
-        _steps[^1] = hasSucceeded
+        _steps[^1] = attempt.HasSucceeded
             ? step with { Succeeded = step.Succeeded + 1 }
             : step with { Failed = step.Failed + 1 };
-        if (latenessMs is { } lateMs)
+        if (attempt.LatenessMs is { } latenessMs)
         {
-            _open.Add(lateMs);
+            _open.Add(latenessMs);
+        }
+
+        if (attempt.DurationMs is { } durationMs)
+        {
+            _openDurations ??= new TimeHistogram();
+            _openDurations.Add(durationMs);
         }
     }
 
@@ -44,14 +59,20 @@ internal sealed class AttemptSeries
         .Select((step, index) => index == _steps.Count - 1 ? WithOpen(step) : step)
         .Where(step => step.Number <= lastNumber && step.Number > lastNumber - count);
 
-    private Step WithOpen(Step step) => step with { Lateness = Highest(step.Lateness, _open.Summarize()) };
+    private Step WithOpen(Step step) => step with
+    {
+        Lateness = Highest(step.Lateness, _open.ToLateness()),
+        Duration = Highest(step.Duration, _openDurations?.ToDuration()),
+    };
 
     /// <summary>Moves a step to the end of the list. It exists already if the clock was set back.</summary>
     private void Open(int number, int stepsMax)
     {
         if (_steps.Count > 0)
         {
-            (_steps[^1], _open) = (WithOpen(_steps[^1]), new LatenessHistogram());
+            _steps[^1] = WithOpen(_steps[^1]);
+            _open = new TimeHistogram();
+            _openDurations = null;
         }
 
         var step = _steps.Find(known => known.Number == number) with { Number = number };
@@ -68,5 +89,6 @@ internal sealed class AttemptSeries
         [property: Id(0)] int Number,
         [property: Id(1)] int Succeeded,
         [property: Id(2)] int Failed,
-        [property: Id(3)] Lateness? Lateness);
+        [property: Id(3)] Lateness? Lateness,
+        [property: Id(4)] AttemptDuration? Duration);
 }

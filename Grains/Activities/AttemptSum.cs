@@ -14,10 +14,14 @@ internal sealed class AttemptSum
     public long FailedCount { get; set; }
 
     [Id(2)]
-    public LatenessHistogram Lateness { get; init; } = new();
+    public TimeHistogram Lateness { get; init; } = new();
 
     [Id(3)]
     public FailedAttempt? LastError { get; set; }
+
+    /// <summary>Older versions send null.</summary>
+    [Id(4)]
+    public TimeHistogram? Durations { get; set; }
 
     public void Add(AttemptSum other)
     {
@@ -25,5 +29,10 @@ internal sealed class AttemptSum
         FailedCount += other.FailedCount;
         Lateness.Add(other.Lateness);
         LastError = LastError is null || other.LastError?.AtMs > LastError.AtMs ? other.LastError : LastError;
+        if (other.Durations is not null)
+        {
+            Durations ??= new TimeHistogram();
+            Durations.Add(other.Durations);
+        }
     }
 }

@@ -58,12 +58,11 @@ internal sealed class AttemptWeek
 
     public bool IsHeld => _holds is [.., { Kind: RouteEventKind.Held }];
 
-    /// <inheritdoc cref="AttemptHour.Add"/>
-    public void Count(int minute, bool hasSucceeded, long? latenessMs)
+    public void Count(int minute, in CountedAttempt attempt)
     {
         LastMinute = minute;
-        Hour.Add(minute, hasSucceeded, latenessMs);
-        _hours.Add(minute / AttemptHour.Minutes, Hours, hasSucceeded, latenessMs);
+        Hour.Add(minute, attempt);
+        _hours.Add(minute / AttemptHour.Minutes, Hours, attempt);
     }
 
     /// <summary>Adds an attempt to the last ones. To stay cheap, it takes only a few successes in each second.

@@ -14,7 +14,7 @@ internal sealed record NodeActivity
     public int[] FailedCounts { get; init; } = new int[AttemptHour.Minutes];
 
     [Id(2)]
-    public LatenessHistogram Lateness { get; init; } = new();
+    public TimeHistogram Lateness { get; init; } = new();
 
     /// <summary>The attempts by the id of their route.</summary>
     [Id(3)]

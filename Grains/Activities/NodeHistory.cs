@@ -32,14 +32,23 @@ internal sealed record NodeHistory
             NowMs = query.NowMs,
             IsComplete = answers.Length > 0 && answers.All(static part => part is { HasLosses: false }),
             StepMs = query.StepMs,
-            Points = [.. Enumerable.Range(query.FirstStep, query.StepCount).Select(number => new HistoryPoint(
-                number * query.StepMs,
-                steps[number].Sum(static step => (long)step.Succeeded),
-                steps[number].Sum(static step => (long)step.Failed),
-                steps[number].Select(static step => step.Lateness).Aggregate((Lateness?)null, AttemptSeries.Highest)))],
+            Points = [.. Enumerable.Range(query.FirstStep, query.StepCount)
+                .Select(number => PointOf(number * query.StepMs, [.. steps[number]]))],
             Attempts = [.. AttemptsOf(parts).Where(attempt => attempt.AtMs >= fromMs)],
             Changes = [.. EventsOf(parts).Where(happened => happened.AtMs >= fromMs).Reverse()],
         };
+    }
+
+    private static HistoryPoint PointOf(long atMs, AttemptSeries.Step[] steps)
+    {
+        var point = new HistoryPoint(atMs, SucceededCount: 0, FailedCount: 0, Lateness: null);
+        return steps.Aggregate(point, static (sum, step) => sum with
+        {
+            SucceededCount = sum.SucceededCount + step.Succeeded,
+            FailedCount = sum.FailedCount + step.Failed,
+            Lateness = AttemptSeries.Highest(sum.Lateness, step.Lateness),
+            Duration = AttemptSeries.Highest(sum.Duration, step.Duration),
+        });
     }
 
     /// <summary>Successes get only a few places, so that they cannot hide the last failures.</summary>

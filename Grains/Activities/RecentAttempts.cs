@@ -37,7 +37,8 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
         }
 
         var nowMs = NowMs;
-        var (minute, hasSucceeded) = (AttemptHour.MinuteOf(nowMs), result.Verdict == AttemptVerdict.Done);
+        var minute = AttemptHour.MinuteOf(nowMs);
+        var attempt = CountedAttempt.Of(result, latenessMs);
         lock (_gate)
         {
             HasNews = true;
@@ -49,9 +50,9 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
                 return;
             }
 
-            database.Week.Count(minute, hasSucceeded, latenessMs);
-            record ??= TryAdd(route, database, hasSucceeded);
-            record?.Week.Count(minute, hasSucceeded, latenessMs);
+            database.Week.Count(minute, attempt);
+            record ??= TryAdd(route, database, attempt.HasSucceeded);
+            record?.Week.Count(minute, attempt);
             record?.Week.Remember(nowMs, job, result);
             database.Week.LossMinute = record is null ? minute : database.Week.LossMinute;
         }

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Globalization;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
@@ -58,7 +59,7 @@ internal static class LeaseForms
         })];
     }
 
-    /// <summary>Returns the call of a report. Below the level of details, the worker's name is dropped.</summary>
+    /// <summary>Returns the call of a report. Below their levels, the worker's name and trace are dropped.</summary>
     public static EndLease CallOf(Settlement job, (JobKey Key, LeaseId Lease) lease, FeatureLevel level) => new()
     {
         Key = lease.Key,
@@ -69,6 +70,9 @@ internal static class LeaseForms
         Details = AttemptDetails.Of(
             level >= FeatureLevel.WorkDetails ? job.Worker : null, job.ErrorType, job.ErrorStack),
         Progress = job.Progress,
+        TraceId = job.TraceId is { } id && level >= FeatureLevel.LastAttempts
+            ? UInt128.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
+            : 0,
     };
 
     /// <summary>Reads a lease. Its database and route are those of the request, so it reaches no other job.</summary>

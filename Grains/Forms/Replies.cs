@@ -122,7 +122,8 @@ internal static class Replies
         ExpireAfterMs = view.Content.ExpireAfterMs > 0 ? view.Content.ExpireAfterMs : null,
         Meta = view.Content.Meta,
         AttemptCount = view.AttemptCount,
-        Attempts = [.. view.Attempts.Select(AttemptOf)],
+        Attempts = HasHistory(view) ? [.. view.Attempts.Select(AttemptOf)] : [],
+        LastAttempt = view.LastAttempt is { } last ? AttemptOf(last) : null,
         LastStatus = view.LastStatus,
         LatenessMs = view.AttemptCount > 0 ? view.LatenessMs : null,
         IsStopped = view.IsStopped,
@@ -138,6 +139,10 @@ internal static class Replies
         BlockedBy = view.Blocker.IsEmpty ? null : view.Blocker.Id,
         Successor = view.Successor is var (version, time) ? new JobSuccessor(version.Value, time.Value) : null,
     };
+
+    /// <summary>One attempt alone is not shown as a history, because clients would take it for the whole.</summary>
+    private static bool HasHistory(JobView view) =>
+        view.State is not (JobState.Delivered or JobState.Cancelled or JobState.Expired) || !view.Content.Meta.IsEmpty;
 
     private static Attempt AttemptOf(AttemptRecord attempt) => new(
         attempt.Number,

@@ -35,14 +35,14 @@ internal sealed class ActivityGrain(
         var counting = RouteCounts.ReadAsync(searches, Database, time);
         var asked = await nodes.ReadActivityAsync(Database, AttemptHour.MinuteOf(nowMs));
         var parts = asked.OfType<NodeActivity>().ToList();
-        var lateness = new LatenessHistogram();
+        var lateness = new TimeHistogram();
         parts.ForEach(part => lateness.Add(part.Lateness));
         return new ActivityReply
         {
             NowMs = nowMs,
             IsComplete = parts.Count == asked.Length && !parts.Exists(static part => part.HasLosses),
             Minutes = [.. MinutesOf(parts, AttemptHour.MinuteOf(nowMs))],
-            Lateness = lateness.Summarize(),
+            Lateness = lateness.ToLateness(),
             ExpiredCount = parts.Sum(static part => part.ExpiredCount),
             Routes = [.. RoutesOf(parts, await counting, routes).Take(ActivityReply.RoutesMax)],
         };
@@ -102,7 +102,8 @@ internal sealed class ActivityGrain(
             FailedCount = sum.FailedCount,
             IsHeld = isHeld,
             LastError = sum.LastError,
-            Lateness = sum.Lateness.Summarize(),
+            Lateness = sum.Lateness.ToLateness(),
+            Duration = sum.Durations?.ToDuration(),
         };
     }
 

@@ -50,6 +50,7 @@ internal sealed class WorkersGrain(
             AwaitsReceipts = pulled.AwaitsReceipts,
             WaitedMs = result.WaitedMs,
             Protocol = vnodes.Level >= FeatureLevel.WorkDetails ? DetailsProtocol : null,
+            AcceptsTraceIds = vnodes.Level >= FeatureLevel.LastAttempts,
         };
         var isTooLate = cancellationToken.IsCancellationRequested || reply.IsStale(time.GetElapsedTime(begunAt));
         if (!isTooLate || leased.IsEmpty)

@@ -17,10 +17,33 @@ TRACE_ID = "0af7651916cd43dd8448eb211c80319c"
 
 
 class TelemetryTests(NodeTests):
-    def test_only_a_job_makes_a_span_which_continues_its_trace_and_is_measured(self):
-        spans, reader, tracing = InMemorySpanExporter(), InMemoryMetricReader(), TracerProvider()
-        tracing.add_span_processor(SimpleSpanProcessor(spans))
+    @classmethod
+    def setUpClass(cls):
+        # A process can set its providers only once.
+        cls.spans, tracing = InMemorySpanExporter(), TracerProvider()
+        tracing.add_span_processor(SimpleSpanProcessor(cls.spans))
         trace.set_tracer_provider(tracing)
+
+    def setUp(self):
+        super().setUp()
+        self.spans.clear()
+
+    def test_the_report_names_a_new_trace_if_the_pull_has_allowed_it(self):
+        def pull(body):
+            status, pulled = self.node.pull(body)
+            return status, pulled | {"accepts_trace_ids": all(job["id"] != "old" for job in pulled["jobs"])}
+
+        self.node.responses["pull"] = pull
+        self.node.jobs += [job_of("old"), job_of("traced", traceparent=f"00-{TRACE_ID}-b7ad6b7169203331-01")]
+        self.node.jobs += [job_of("plain")]
+        self.work(lambda _job, _cancelled: None, slots=1)
+
+        reported = [self.node.report_of(lease).get("trace_id") for lease in ("old", "traced", "plain")]
+
+        self.assertEqual(reported, [None, None, f"{self.spans.get_finished_spans()[2].context.trace_id:032x}"])
+
+    def test_only_a_job_makes_a_span_which_continues_its_trace_and_is_measured(self):
+        reader = InMemoryMetricReader()
         metrics.set_meter_provider(MeterProvider([reader]))
 
         async def handler(_job, _cancelled):
@@ -32,7 +55,7 @@ class TelemetryTests(NodeTests):
         self.node.jobs += [job_of("a", traceparent=f"00-{TRACE_ID}-b7ad6b7169203331-01")]
         self.node.report_of("a")
 
-        inner, span = spans.get_finished_spans()
+        inner, span = self.spans.get_finished_spans()
         self.assertEqual((span.name, span.kind, span.status.description), ("process r", trace.SpanKind.CONSUMER, "No."))
         self.assertEqual((span.context.trace_id, inner.parent), (int(TRACE_ID, 16), span.context))
         self.assertEqual([event.name for event in span.events], ["exception"])

@@ -17,7 +17,11 @@ internal sealed class HistoryResponse(HistoryReply reply)
 
     /// <summary>60 minutes, 24 hours or 168 hours, oldest first. The last one has not ended yet.</summary>
     public IEnumerable<HistoryPointResponse> Points => reply.Points.Select(static point => new HistoryPointResponse(
-        point.AtMs, point.SucceededCount, point.FailedCount, LatenessResponse.Of(point.Lateness)));
+        point.AtMs,
+        point.SucceededCount,
+        point.FailedCount,
+        LatenessResponse.Of(point.Lateness),
+        DurationResponse.Of(point.Duration)));
 
     /// <summary>The route's last failures and a few of its last successes, newest first.</summary>
     [MaxLength(HistoryReply.AttemptsMax)]
@@ -34,7 +38,9 @@ internal sealed class HistoryResponse(HistoryReply reply)
 /// <param name="Succeeded">The attempts that the recipient accepted.</param>
 /// <param name="Failed">All other attempts, including those without a connection.</param>
 /// <param name="Lateness">The highest figures among the nodes. Absent if no request was sent.</param>
-internal sealed record HistoryPointResponse(long At, long Succeeded, long Failed, LatenessResponse? Lateness);
+/// <param name="Duration">The highest figures among the nodes. Absent if no attempt has ended.</param>
+internal sealed record HistoryPointResponse(
+    long At, long Succeeded, long Failed, LatenessResponse? Lateness, DurationResponse? Duration);
 
 /// <summary>An attempt of a route.</summary>
 /// <param name="At">When it ended, in milliseconds since 1970.</param>

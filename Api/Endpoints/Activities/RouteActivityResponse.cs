@@ -40,6 +40,9 @@ internal sealed class RouteActivityResponse(RouteActivity route)
 
     /// <summary>The lateness of the route. Absent if no request was sent.</summary>
     public LatenessResponse? Lateness => LatenessResponse.Of(route.Lateness);
+
+    /// <summary>How long the attempts of the route have lasted. Absent if none has ended.</summary>
+    public DurationResponse? Duration => DurationResponse.Of(route.Duration);
 }
 
 /// <summary>A failed attempt.</summary>

@@ -67,6 +67,10 @@ internal readonly struct JobResponse(Job job) : IVersioned
     public IEnumerable<AttemptResponse>? Attempts =>
         IsCompact && job.Meta.IsEmpty ? null : job.Attempts.IsDefault ? [] : job.Attempts.Select(Describe);
 
+    /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. From
+    /// feature level 5 on, a job keeps it even without <c>attempts</c>.</summary>
+    public AttemptResponse? LastAttempt => job.LastAttempt is { } last ? Describe(last) : null;
+
     /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.
     /// </summary>
     public int? LastStatus => IsCompact && job.LastStatus != 0 ? job.LastStatus : null;

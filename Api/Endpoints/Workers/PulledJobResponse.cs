@@ -14,6 +14,9 @@ internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)
     /// <c>decline</c>. Otherwise absent.</summary>
     public int? Protocol { get; init; }
 
+    /// <summary>True if the reports of these jobs may have a <c>trace_id</c>. Otherwise absent.</summary>
+    public bool? AcceptsTraceIds { get; init; }
+
     /// <summary>A likely mistake in the request. Usually absent.</summary>
     public string? Warning { get; init; }
 }

@@ -8,7 +8,7 @@ internal sealed class SettlementRequest
 {
     public const string Expected = """must be a list like [{"lease":"...","outcome":"done"}]. The outcome is done, """
         + "retry, dead, release, postpone or decline. Only delay_ms, from 0 to 86400000, progress, and the texts "
-        + "error, error_type and error_stack may follow";
+        + "error, error_type, error_stack and trace_id may follow";
 
     private string? _progress;
 
@@ -41,6 +41,10 @@ internal sealed class SettlementRequest
     /// </summary>
     public RawJson Progress { get; set; }
 
+    /// <summary>The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job.
+    /// Send it only if the pull has returned <c>accepts_trace_ids</c>.</summary>
+    public string? TraceId { get; set; }
+
     internal void CopyProgress(ReadOnlySpan<byte> body) => _progress = Progress.TextIn(body);
 
     internal Settlement ToSettlement(string? worker) =>
@@ -52,5 +56,6 @@ internal sealed class SettlementRequest
             ErrorType = ErrorType,
             ErrorStack = ErrorStack,
             Progress = _progress,
+            TraceId = TraceId,
         };
 }

@@ -78,6 +78,7 @@ internal sealed class WorkerEndpoints(
         {
             AwaitsReceipts = reply.AwaitsReceipts ? true : null,
             Protocol = reply.Protocol,
+            AcceptsTraceIds = reply.AcceptsTraceIds ? true : null,
             Warning = ReceiptsHeaderAttribute.WarningOf(http.Request),
         };
         return new(response, reply.Error);

@@ -146,7 +146,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public void Finish(JobKey key, JobRow old, JobRow row, JobState state, bool isForReplay = false)
     {
         var keepsBody = JobRow.IsKept(state);
-        Jobs.Put(key, old, row.EndedAs(state, Time, RetainedFrom(keepsBody), isForReplay));
+        Jobs.Put(key, old, row.EndedAs(state, Rules, Time, RetainedFrom(keepsBody), isForReplay));
         if (keepsBody)
         {
             var last = row.Attempts.Count > 0 ? row.Attempts[^1] : default;

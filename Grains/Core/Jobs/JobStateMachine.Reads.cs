@@ -76,7 +76,8 @@ public sealed partial class JobStateMachine
     }
 
     /// <param name="key">The job.</param>
-    /// <param name="keepsWork">Whether a version with a successor is kept beside it.</param>
+    /// <param name="keepsWork">Whether a version with a successor is kept beside it, and a stopped job keeps its last
+    /// attempt.</param>
     internal BackupRow? GetForBackup(JobKey key, bool keepsWork = true)
     {
         if (Jobs.Find(key) is not { } row)
@@ -103,7 +104,8 @@ public sealed partial class JobStateMachine
         }
 
         var state = isStopped ? JobState.Cancelled : Jobs.StateOf(key, row);
-        return BackupRowOf(key, isStopped ? row.EndedAs(JobState.Cancelled) : row, state);
+        var rules = keepsWork ? FeatureLevel.LastAttempts : FeatureLevel.First;
+        return BackupRowOf(key, isStopped ? row.EndedAs(JobState.Cancelled, rules) : row, state);
     }
 
     private static BackupRow BackupRowOf(JobKey key, JobRow row, JobState state)

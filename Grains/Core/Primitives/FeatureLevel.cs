@@ -187,6 +187,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// their times again.</summary>
     public static readonly FeatureLevel Corrections = new(5);
 
+    /// <summary>Each finished job keeps its last attempt, and a worker can name the trace of an attempt. Below this
+    /// level a job loses all attempts with its meta, and that trace is dropped.</summary>
+    public static readonly FeatureLevel LastAttempts = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

@@ -78,5 +78,5 @@ internal readonly partial struct OldJobRules(ApplyContext vnode, CommandNumber n
     }
 
     private void Finish(JobKey key, JobRow old, JobRow next, JobState state) =>
-        Put(key, old, next.EndedAs(state, LogTime, LogTime));
+        Put(key, old, next.EndedAs(state, FeatureLevel.First, LogTime, LogTime));
 }

@@ -3,7 +3,10 @@ namespace TimeMachine.Cli.Commands;
 internal sealed class ActivityCommands(Session session)
 {
     private static readonly string[] Columns =
-        ["id", "waiting", "open", "dead", "succeeded", "failed", "held", "lateness.p99_ms", Output.LastError];
+    [
+        "id", "waiting", "open", "dead", "succeeded", "failed", "held", "lateness.p99_ms", "duration.p99_ms",
+        Output.LastError,
+    ];
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private readonly Symbols _shared = new(session);
@@ -73,7 +76,7 @@ internal sealed class ActivityCommands(Session session)
     private Command Activity() => session.ListCommand(
         "activity",
         """
-        Show which routes have failed in the last hour, why, and how late their jobs were sent
+        Show which routes have failed in the last hour, why, how late their jobs were sent, and how long they ran
 
           tm activity shop
           tm activity shop --range week       # the history of the database

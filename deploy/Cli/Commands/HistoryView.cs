@@ -8,7 +8,10 @@ internal sealed class HistoryView(Session session)
 
     private static readonly OrderedDictionary<string, string[]> Tables = new()
     {
-        [Points] = ["at", "succeeded", "failed", "lateness.p99_ms", "lateness.max_ms"],
+        [Points] =
+        [
+            "at", "succeeded", "failed", "lateness.p99_ms", "lateness.max_ms", "duration.p50_ms", "duration.p99_ms",
+        ],
         ["changes"] = ["at", "kind"],
         ["attempts"] = ["at", "job.id", "status", "error", "job.collection", "message"],
     };

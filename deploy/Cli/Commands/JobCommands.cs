@@ -116,7 +116,7 @@ internal sealed class JobCommands(Session session)
 
     private Command Get() => session.Command(
         "get",
-        "Show a job with its state, its progress and worker, and why its attempts have failed",
+        "Show a job with its state, its progress and worker, its last attempt, and why its attempts have failed",
         [_shared.Database, _collection, _id, _lane.OfExistingJob],
         async () =>
         {

@@ -12,6 +12,7 @@ internal static class Cells
         value.EnumerateObject().SelectMany(field => field switch
         {
             { Name: "meta" or "progress" } => [[field.Name, Output.Printable(field.Value.GetRawText())]],
+            { Name: "last_attempt", Value.ValueKind: JsonValueKind.Object } => RowsOf(field.Name, field.Value),
             { Value.ValueKind: JsonValueKind.Object } => FieldsOf(field.Value, $"{prefix}{field.Name}."),
             { Value.ValueKind: JsonValueKind.Array } when field.Value.GetArrayLength() > 0
                 && field.Value[0].ValueKind == JsonValueKind.Object => field.Value.EnumerateArray()

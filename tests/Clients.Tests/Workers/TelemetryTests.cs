@@ -52,6 +52,53 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_job_without_a_trace_keeps_that_of_its_span_if_it_has_one(bool hasSpan)
+    {
+        await using var app = await StartAsync(() => { });
+        _isOurs.Value = hasSpan;
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        var expected = hasSpan ? Assert.Single(_spans).TraceId.ToHexString() : null;
+        var attempt = (await app.Jobs.GetAsync<int>("a"))!.Details.LastAttempt!;
+        Assert.Equal((expected, new WorkerOptions().Name), (attempt.TraceId, attempt.Worker));
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    public void A_report_has_a_trace_only_if_the_cluster_accepts_it_and_lacks_it(
+        bool isAccepted, bool isOfJob, bool isSent)
+    {
+        var trace = ActivityTraceId.CreateFromString(new string('a', 32));
+        var job = new PulledJob
+        {
+            Collection = "numbers",
+            Id = "a",
+            Meta = "1",
+            WebhookId = "w",
+            Attempt = 1,
+            Fence = 1,
+            TriggerTime = default,
+            Timeout = default,
+            Lease = "l",
+            FirstLease = default,
+            TraceParent = isOfJob ? $"00-{trace}-{1:x16}-01" : null,
+        };
+        var response = new PulledJobs([job], Protocol: 2) { AcceptsTraceIds = isAccepted };
+        var held = new HeldJob(job, response, pulledAt: default, log: null!);
+
+        held.NoteTrace(trace);
+
+        var body = SettleBody.Of([(held, new Settlement(job.Lease, Settlement.Done))], "one");
+        Assert.Equal(isSent ? $"{trace}" : null, body.Jobs[0].TraceId);
+        Assert.Null(body.WithoutAdditions().Jobs[0].TraceId);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_pull_makes_no_span_although_other_requests_do(bool hasOwnHandler)

@@ -82,7 +82,7 @@ public sealed class AttemptTests
         var view = _vnode.Get("a")!;
         Assert.Equal((JobState.Delivered, 1, (ushort)200, 30L),
             (view.State, view.AttemptCount, view.LastStatus, view.LatenessMs));
-        Assert.True(view.Content.Meta.IsEmpty && view.Attempts.Count == 0);
+        Assert.True(view.Content.Meta.IsEmpty && view.Attempts.Count == 1);
         var settled = Assert.Single(_vnode.Effects);
         Assert.Equal((JobEffectKind.Settled, claim, JobState.Delivered), (settled.Kind, settled.Claim, settled.State));
     }

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
@@ -63,6 +64,24 @@ public sealed class LeaseCodecTests
             + "1E0000" + "056400630069" + "0204" + "02" + "00" + "0000" + "1A" + "000034" + "02C3A9"
             + "017701540173" + "0137" + "03640072" + "0700000000000000",
             Convert.ToHexString(batch.Payload));
+    }
+
+    [Fact]
+    public void The_trace_of_a_worker_is_pinned_and_needs_level_5()
+    {
+        var lease = new LeaseId(Route, new(1), new(2), Salt: 3);
+        var call = new EndLease { Key = Key, Lease = lease, Result = WorkResult.Done, TraceId = 9 };
+        var writer = new ByteWriter();
+
+        call.WriteFields(writer);
+
+        var reader = new ByteReader(writer.Written);
+        Assert.Equal(call, EndLease.Read(ref reader));
+        Assert.Equal(
+            "056400630069" + "03640072" + "0204" + "0300000000000000" + "010000" + "000000" + "00"
+            + "09".PadRight(32, '0'),
+            Convert.ToHexString(writer.Written));
+        Assert.Equal(new FeatureLevel(5), new SettleLease { TraceId = 9 }.LevelNeeded);
     }
 
     [Fact]

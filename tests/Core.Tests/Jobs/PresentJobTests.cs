@@ -190,7 +190,7 @@ public sealed class PresentJobTests
 
         Assert.Equal((ErrorCode.None, CancelResult.Erased, 1), (erased.Code, erased.Cancel, erased.AttemptCount));
         var job = _vnode.Get("a")!;
-        Assert.Equal((JobState.Cancelled, true, 0), (job.State, job.Content.Meta.IsEmpty, job.Attempts.Count));
+        Assert.Equal((JobState.Cancelled, true, 1), (job.State, job.Content.Meta.IsEmpty, job.Attempts.Count));
         Assert.Equal(ErrorCode.NotRedrivable, _vnode.Ask(JobCommandKind.Redrive, "a").Code);
         Assert.Equal(ErrorCode.Finished, _vnode.Ask(JobCommandKind.Cancel, "a").Code);
     }

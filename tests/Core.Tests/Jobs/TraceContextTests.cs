@@ -92,7 +92,7 @@ public sealed class TraceContextTests
     }
 
     [Fact]
-    public void A_trace_stays_with_its_job_as_long_as_the_body()
+    public void A_trace_stays_with_its_job_as_long_as_the_body_and_then_only_its_id()
     {
         var trace = new TraceContext(7, 8, 1);
         _vnode.Apply(_vnode.CreateOf("a").With(trace: trace));
@@ -106,7 +106,7 @@ public sealed class TraceContextTests
         Assert.Equal(plain.Machine.RowBytes + 25, _vnode.Machine.RowBytes);
         plain.Resolve("a", plain.Claim("a"), OutcomeKind.Complete);
         _vnode.Resolve("a", claim, OutcomeKind.Complete);
-        Assert.Equal(plain.Machine.RowBytes, _vnode.Machine.RowBytes);
+        Assert.Equal(plain.Machine.RowBytes + 16, _vnode.Machine.RowBytes);
     }
 
     [Fact]

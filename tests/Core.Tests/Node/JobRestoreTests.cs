@@ -7,7 +7,7 @@ using TimeMachine.Core.Tests.Jobs;
 namespace TimeMachine.Core.Tests.Node;
 
 /// <summary>The jobs of one vnode in a backup, and what another vnode makes of them.</summary>
-public sealed class JobRestoreTests
+public sealed partial class JobRestoreTests
 {
     private const long Hour = 3_600_000;
     private readonly AVnode _old = new();

@@ -119,7 +119,7 @@ public sealed partial class LevelGateTests
         ExtendLease: LeaseMs Note=4
         LeaseView: Status LeaseMs
         LeaseStatus: Held Cancelled TimedOut
-        EndLease: Result DelayMs Message Details=4 Progress=4
+        EndLease: Result DelayMs Message Details=4 Progress=4 TraceId=5
         WorkResult: Done Retry Dead Release Postpone=4 Decline=4
         SystemCall: Command
         JobAnswer: Code Version State IsNew Offset Cancel AttemptCount TriggerTime EarlierAttempts CreatedAt

@@ -94,6 +94,7 @@ public sealed partial class LevelGateTests
         ["JobContent.Progress"] = new JobContent { Progress = "1" }.LevelNeeded,
         ["EndLease.Details"] = (AnEnd with { Details = AttemptDetails.Of("w") }).LevelNeeded,
         ["EndLease.Progress"] = (AnEnd with { Progress = "1" }).LevelNeeded,
+        ["EndLease.TraceId"] = (AnEnd with { TraceId = 1 }).LevelNeeded,
         ["WorkResult.Postpone"] = (AnEnd with { Result = WorkResult.Postpone }).LevelNeeded,
         ["WorkResult.Decline"] = (AnEnd with { Result = WorkResult.Decline }).LevelNeeded,
         ["AttemptError.Postponed"] = new SettleLease { Error = AttemptError.Postponed }.LevelNeeded,

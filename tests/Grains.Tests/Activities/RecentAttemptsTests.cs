@@ -31,6 +31,24 @@ public sealed class RecentAttemptsTests
     }
 
     [Fact]
+    public void A_duration_counts_for_an_hour_if_the_end_of_its_attempt_is_known()
+    {
+        var (route, job) = (RouteKey.Of("shop", "hook"), JobKey.Of("shop", "orders", "a"));
+        _attempts.Add(route, job, AttemptResult.NotConnected(durationMs: 900), latenessMs: null);
+        Add("shop", "hook", AttemptResult.Lost(AttemptError.LeaseExpired, durationMs: 900));
+        Add("shop", "hook", AttemptResult.Lost(AttemptError.LeaderLost, durationMs: 900));
+        Add("shop", "hook", AttemptResult.Lost(AttemptError.Timeout, durationMs: 7));
+        _time.Advance(TimeSpan.FromMinutes(30));
+        Add("shop", "hook", Accepted);
+        var before = Read("shop").Routes["hook"].Durations!.ToDuration()!;
+
+        _time.Advance(TimeSpan.FromMinutes(30));
+
+        Assert.Equal((1, 7), (before.P50Ms, before.MaxMs));
+        Assert.Equal(1, Read("shop").Routes["hook"].Durations!.ToDuration()!.MaxMs);
+    }
+
+    [Fact]
     public void The_departure_of_a_process_is_a_loss_for_an_hour()
     {
         Add("shop", "hook", Accepted);
@@ -109,12 +127,12 @@ public sealed class RecentAttemptsTests
         for (var bits = 1; bits < 42; bits++)
         {
             var values = Enumerable.Range(0, 200).Select(_ => random.NextInt64(1L << bits)).Order().ToList();
-            var (sum, other) = (new LatenessHistogram(), new LatenessHistogram());
+            var (sum, other) = (new TimeHistogram(), new TimeHistogram());
             values.ForEach(value => (random.Next(2) == 0 ? sum : other).Add(value));
 
             sum.Add(other);
 
-            var lateness = sum.Summarize()!;
+            var lateness = sum.ToLateness()!;
             Assert.InRange(lateness.P50Ms, values[99], values[99] + (values[99] / 4));
             Assert.InRange(lateness.P99Ms, values[197], values[197] + (values[197] / 4));
             Assert.Equal(values[^1], lateness.MaxMs);

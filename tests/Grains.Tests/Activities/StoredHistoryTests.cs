@@ -10,13 +10,25 @@ namespace TimeMachine.Grains.Tests.Activities;
 
 public sealed class StoredHistoryTests
 {
-    private const string Golden = """
+    private const string WithoutDurations = """
         IOggAAVB4gIgICAAAyHoAIT8eQEBAQXBAeDgISAAEQEBAAEAAQABAAEAAQABAAXgAR3g4CHgIeAh4CHgQQlzaG9wwQEhIAANIWGwvi0AISAA
         EQEBAAEAAQABAAEAAQABAAXgAR3g4CABAcEB4CABAcEB4CABAcEB4CABAcEB4CABAcEB4OBh4HLJASEgAAMh6GDgcskBAQEBBcEB4OAhIAAR
         AQEAAQABAAEAAQABAAEABeABHeDg4GHgcskBAQHgQMoDICAgAAMh6ACE/HkBAQEFwQHg4CEgABEBAQABAAEAAQABAAEAAQAF4AEd4OAhAAMh
         6AAgAOpFZ9EBog9BDXN0YXR1c0EFbm9BDW9yZGVyc0EDYeDgIeAh4CEAAyHoACAA6kVn0QEVAQHg4EEJc2hvcEEJaG9vayEgAA0hYbC+LQAh
         IAARAQEAAQABAAEAAQABAAEABeABHeDgIAEBwQHgIAEBwQHgIAEBwQHgIAEBwQHgIAEBwQHg4GHgcskBISAAAyHoYOByyQEBAQEFwQHg4CEg
         ABEBAQABAAEAAQABAAEAAQAF4AEd4ODgYeByyQEBAeDgAQEBAQEB4A==
+        """;
+
+    private const string WithDurations = """
+        IOggAAVBhgQgICAAAyHoAIT8eQEBAQXBAcEB4OAhIAARAQEAAQABAAEAAQABAAEABeABHeAhIAANAQEAAQABAAEAAQAF4AEV4OAh4CHgIeAh
+        4EEJc2hvcMEBISAADSFhsL4tACEgABEBAQABAAEAAQABAAEAAQAF4AEd4OAgAQHBAeAgAQHBAeAgAQHBAeAgAQHBAeAgAQHBAeDgYeByyQEh
+        IAADIehg4HLJAQEBAQXBAcEB4OAhIAARAQEAAQABAAEAAQABAAEABeABHeAhIAANAQEAAQABAAEAAQAF4AEV4OAhAA0hYbC+LQAhIAANAQEA
+        AQABAAEAAQAF4AEV4OAgAQHBAeAgAQHBAeAgAQHBAeAgAQHBAeAgAQHBAeDg4GHgcskBAQHgQG4FICAgAAMh6ACE/HkBAQEFwQHBAeDgISAA
+        EQEBAAEAAQABAAEAAQABAAXgAR3gISAADQEBAAEAAQABAAEABeABFeDgIQADIegAIADqRWfRAaIPQQ1zdGF0dXNBBW5vQQ1vcmRlcnNBA2Hg
+        4CHgIeAhAAMh6AAgAOpFZ9EBFQEB4OBBCXNob3BBCWhvb2shIAANIWGwvi0AISAAEQEBAAEAAQABAAEAAQABAAXgAR3g4CABAcEB4CABAcEB
+        4CABAcEB4CABAcEB4CABAcEB4OBh4HLJASEgAAMh6GDgcskBAQEBBcEBwQHg4CEgABEBAQABAAEAAQABAAEAAQAF4AEd4CEgAA0BAQABAAEA
+        AQABAAXgARXg4CEADSFhsL4tACEgAA0BAQABAAEAAQABAAXgARXg4CABAcEB4CABAcEB4CABAcEB4CABAcEB4CABAcEB4ODgYeByyQEBAeDg
+        AQEBAcEB4A==
         """;
 
     private static readonly RouteKey Hook = RouteKey.Of("shop", "hook");
@@ -31,13 +43,16 @@ public sealed class StoredHistoryTests
     public StoredHistoryTests() => (_node, _other) = (new(_time, recordsMax: 8), new(_time));
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_stored_history_continues_in_the_next_process(bool isGolden)
+    [InlineData(null, 5)]
+    [InlineData(nameof(WithoutDurations), 1)]
+    [InlineData(nameof(WithDurations), 5)]
+    public void A_stored_history_continues_in_the_next_process(string? golden, long longestMs)
     {
-        Fail(_node, Hook, latenessMs: 7);
+        Fail(_node, Hook, latenessMs: 7, durationMs: 5);
         _node.Note(Hook, RouteEventKind.Held);
-        var bytes = isGolden ? Convert.FromBase64String(Golden) : Serializer.SerializeToArray(_node.Copy(Serializer));
+        var bytes = golden is null
+            ? Serializer.SerializeToArray(_node.Copy(Serializer))
+            : Convert.FromBase64String(golden == nameof(WithDurations) ? WithDurations : WithoutDurations);
 
         _other.Restore(Serializer.Deserialize<StoredHistory>(bytes)!, Serializer);
         Fail(_other, Hook, latenessMs: 1);
@@ -45,7 +60,9 @@ public sealed class StoredHistoryTests
         var history = Read(Hook, _other);
         var hour = _other.Read("shop", AttemptHour.MinuteOf(history.NowMs)).Routes["hook"];
         Assert.Equal((2, new Lateness(1, 7, 7)), (history.Points[^1].FailedCount, history.Points[^1].Lateness));
-        Assert.Equal((2, new Lateness(1, 7, 7)), (hour.FailedCount, hour.Lateness.Summarize()));
+        Assert.Equal((2, new Lateness(1, 7, 7)), (hour.FailedCount, hour.Lateness.ToLateness()));
+        Assert.Equal(new AttemptDuration(1, longestMs, longestMs), history.Points[^1].Duration);
+        Assert.Equal(new AttemptDuration(1, longestMs, longestMs), hour.Durations?.ToDuration());
         Assert.Equal(["no", "no"], history.Attempts.Select(attempt => attempt.Message));
         Assert.Equal([RouteEventKind.Released, RouteEventKind.Held], history.Changes.Select(change => change.Kind));
     }
@@ -86,10 +103,26 @@ public sealed class StoredHistoryTests
         Assert.False(history.IsComplete);
     }
 
-    private static void Fail(RecentAttempts node, RouteKey route, long latenessMs = 0) => node.Add(
+    [Fact]
+    public void A_node_of_an_older_version_adds_its_attempts_without_their_durations()
+    {
+        var old = Serializer.Deserialize<StoredHistory>(Convert.FromBase64String(WithoutDurations))!;
+        _other.Restore(old, Serializer);
+        Fail(_node, Hook, durationMs: 5);
+        var sum = new AttemptSum();
+
+        sum.Add(_node.Read("shop", AttemptHour.MinuteOf(Read(Hook).NowMs)).Routes["hook"]);
+        sum.Add(new AttemptSum { FailedCount = 1 });
+
+        var point = Read(Hook, _node, _other).Points[^1];
+        Assert.Equal((2, new AttemptDuration(5, 5, 5)), (point.FailedCount, point.Duration));
+        Assert.Equal((2, new AttemptDuration(5, 5, 5)), (sum.FailedCount, sum.Durations?.ToDuration()));
+    }
+
+    private static void Fail(RecentAttempts node, RouteKey route, long latenessMs = 0, int durationMs = 1) => node.Add(
         route,
         JobKey.Of(route.Database, "orders", "a"),
-        AttemptResult.Refused(AttemptVerdict.Retry, 500, 1) with { Message = "no" },
+        AttemptResult.Refused(AttemptVerdict.Retry, 500, durationMs) with { Message = "no" },
         latenessMs);
 
     private HistoryReply Read(RouteKey route, params RecentAttempts?[] nodes)

@@ -86,6 +86,19 @@ public sealed class OutputTests
     }
 
     [Fact]
+    public async Task A_route_shows_its_run_time_and_a_job_its_last_attempt()
+    {
+        const string Activity = """{"complete":true,"routes":[{"id":"r","duration":{"p99_ms":2500}}]}""";
+        const string Job = """{"last_attempt":{"n":2,"at":1893456000000,"ms":12,"trace_id":"ab","worker":"one"}}""";
+
+        var routes = (await RunAsync("activity shop", Activity)).Output;
+        var job = (await RunAsync("job get shop c a", Job)).Output;
+
+        Assert.Matches(@"DURATION\.P99_MS(?s:.*) 2500 \(2\.5s\)", routes);
+        Assert.Equal("last_attempt  n 2, at 2030-01-01T00:00:00Z, ms 12, trace_id ab, worker one", job.TrimEnd());
+    }
+
+    [Fact]
     public async Task Nodes_are_sorted_for_people_but_not_in_JSON()
     {
         const string Nodes = """{"nodes":[{"node_id":"node2"},{"node_id":"node10"},{"node_id":"node1"}]}""";
@@ -98,7 +111,7 @@ public sealed class OutputTests
     [InlineData("job replay shop --all --dry-run", "leaves out 2 jobs")]
     [InlineData("job replay shop --finished-from yesterday --finished-to today --dry-run", "retention is 1h")]
     [InlineData("job get shop c a", @"\n +one\n +two\n(?s:.*)--keep-responses")]
-    [InlineData("activity shop --route r --range week", @"MAX_MS\n\n(?s:.*)500 +status +one two(?s:.*)left out")]
+    [InlineData("activity shop --route r --range week", @"P50_MS\n\n(?s:.*)500 +status +one two(?s:.*)left out")]
     public async Task An_operator_sees_what_failed_and_what_is_left_out(string line, string pattern)
     {
         var response = $$$"""

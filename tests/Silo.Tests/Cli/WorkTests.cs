@@ -57,6 +57,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         var seen = File.ReadAllLines(Path.Combine(_tm.Directory, "seen"));
         Assert.Equal((Id, "é; $HOME"), (seen[0], (string?)JsonNode.Parse(seen[1])));
         Assert.Contains("customer 7 has no", await _tm.OutputAsync("job get shop c fails"), StringComparison.Ordinal);
+        Assert.Matches("last_attempt +n 1, .*worker first", await _tm.OutputAsync("job get shop c hangs"));
         Assert.Contains("Workers of reports: first", activity, StringComparison.Ordinal);
 
         // The children of the cancelled script have ended, so their lock is free.

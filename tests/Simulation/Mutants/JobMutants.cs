@@ -60,6 +60,10 @@ internal static class JobMutants
         new("job-without-a-meta-is-replayed", "ReplayJob.cs", "!row.IsReplayable", "row.State != JobState.Delivered"),
         new("kept-job-loses-its-meta", Vnode, "RetainedFrom(keepsBody), isForReplay)", "RetainedFrom(keepsBody))"),
         new("all-versions-share-a-webhook-id", "JobWrites.cs", "node.NextSalt()", "7"),
+        new("delivered-job-forgets-its-attempt", Outcome, " || vnode.Rules >= FeatureLevel.LastAttempts;", ";")
+        {
+            Rule = "last-attempt",
+        },
         new("two-jobs-share-a-version", Vnode, "NumbersAhead, position);", "NumbersAhead, position / 2);"),
         new("due-floor-past-a-late-insert", "AdvanceDueFloor.cs", " || isLate", ""),
         new("insert-below-the-floor-keeps-it", Vnode, "DueFloor = due < DueFloor ? due : DueFloor;", "_ = due;"),

@@ -177,7 +177,7 @@ public sealed partial class SimNode
             || HasFieldOfLevel3(command),
         2 => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
         3 => command is ClaimJob { AwaitsReceipt: true },
-        _ => command.Kind > JobCommandKind.Debounce,
+        _ => command.Kind > JobCommandKind.Debounce || (command is SettleLease settle && settle.TraceId != 0),
     };
 
     private bool IsOfLanes(JobCommand command) =>

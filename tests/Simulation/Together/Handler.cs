@@ -84,6 +84,7 @@ internal sealed class Handler(Shop shop)
         var report = new Settlement(job.Lease, arrival.Outcome)
         {
             DelayMs = arrival.Outcome == WorkOutcome.Postpone ? PostponeMs : null,
+            TraceId = $"{job.Fence:x32}",
         };
         await InsistAsync(() => workers.SettleAsync(route.Spec.Id, [report]));
     }

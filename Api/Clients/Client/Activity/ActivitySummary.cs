@@ -41,4 +41,7 @@ public sealed record RouteSummary(string Id, long Succeeded, long Failed)
 
     /// <summary>How late its requests began; null if there were none.</summary>
     public LatenessSummary? Lateness { get; init; }
+
+    /// <summary>How long its attempts have lasted; null if none has ended.</summary>
+    public DurationSummary? Duration { get; init; }
 }

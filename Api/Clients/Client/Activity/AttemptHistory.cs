@@ -29,7 +29,17 @@ public enum HistoryLength
 }
 
 /// <summary>The attempts within one step of time, which begins at <paramref name="At"/>.</summary>
-public sealed record AttemptCounts(DateTimeOffset At, long Succeeded, long Failed, LatenessSummary? Lateness = null);
+public sealed record AttemptCounts(DateTimeOffset At, long Succeeded, long Failed, LatenessSummary? Lateness = null)
+{
+    /// <summary>How long the attempts have lasted; null if none has ended. Only a history has it.</summary>
+    public DurationSummary? Duration { get; init; }
+}
+
+/// <summary>How long attempts have lasted: the median, the 99th percentile and the maximum.</summary>
+public sealed record DurationSummary(
+    [property: JsonPropertyName("p50_ms")] TimeSpan P50,
+    [property: JsonPropertyName("p99_ms")] TimeSpan P99,
+    [property: JsonPropertyName("max_ms")] TimeSpan Max);
 
 /// <summary>How late attempts began: the median, the 99th percentile and the maximum.</summary>
 public sealed record LatenessSummary(

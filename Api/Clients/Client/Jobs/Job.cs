@@ -58,6 +58,10 @@ public sealed record Job
     /// <summary>The last 16 attempts of an unfinished, dead, unknown or kept delivered job; otherwise null.</summary>
     public IReadOnlyList<JobAttempt>? Attempts { get; init; }
 
+    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. From
+    /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
+    public JobAttempt? LastAttempt { get; init; }
+
     /// <summary>The recipient's last HTTP status. Only delivered, cancelled and expired jobs have one.</summary>
     public int? LastStatus { get; init; }
 

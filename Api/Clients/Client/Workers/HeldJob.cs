@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace TimeMachine.Client;
 
 /// <summary>A job from its pull until it is settled. Times count from the start of its worker.</summary>
@@ -15,12 +17,15 @@ internal sealed class HeldJob
     private readonly CancellationTokenSource _cancellation = new();
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WorkerLog _log;
+    private readonly bool _acceptsTraceId;
     private Stop? _why;
     private volatile string? _progress;
 
-    public HeldJob(PulledJob job, TimeSpan pulledAt, WorkerLog log)
+    public HeldJob(PulledJob job, PulledJobs response, TimeSpan pulledAt, WorkerLog log)
     {
         _log = log;
+        _acceptsTraceId = response.AcceptsTraceIds;
+        HasProtocol2 = response.HasProtocol2;
         Job = job with { Held = this };
         TimeoutAt = pulledAt + job.Timeout;
         Confirm(pulledAt, job.FirstLease, pulledAt);
@@ -31,7 +36,10 @@ internal sealed class HeldJob
     /// <summary>The collection and the id, for messages.</summary>
     public string Name => $"{Job.Collection}/{Job.Id}";
 
-    public required bool HasProtocol2 { get; init; }
+    public bool HasProtocol2 { get; }
+
+    /// <summary>The trace of the attempt's span; null if the cluster knows it already, or does not accept it.</summary>
+    public string? TraceId { get; private set; }
 
     public CancellationToken Token => _cancellation.Token;
 
@@ -78,6 +86,17 @@ internal sealed class HeldJob
         {
             _log.NoteUnstoredProgress();
         }
+    }
+
+    public void NoteTrace(ActivityTraceId trace)
+    {
+        if (!_acceptsTraceId || trace == default)
+        {
+            return;
+        }
+
+        var id = trace.ToHexString();
+        TraceId = Job.TraceParent?.Contains(id, StringComparison.Ordinal) == true ? null : id;
     }
 
     /// <summary>Cancels the token once. The handler's callbacks run on the thread pool.</summary>

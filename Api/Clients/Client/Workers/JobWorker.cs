@@ -73,7 +73,7 @@ public sealed class JobWorker : IHealthCheck
             return false;
         }
 
-        var held = new HeldJob(job, pulledAt: default, Log) { HasProtocol2 = pulled.HasProtocol2 };
+        var held = new HeldJob(job, pulled, pulledAt: default, Log);
         var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false);
         var body = SettleBody.Of([(held, report)], _parts.Options.Name);
         await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);

@@ -96,8 +96,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
 
         var pulledAt = worker.Now;
-        var jobs = pulled.Jobs.Select(job =>
-            new ArrivedJob(new HeldJob(job, pulledAt, worker.Log) { HasProtocol2 = pulled.HasProtocol2 })).ToList();
+        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulled, pulledAt, worker.Log))).ToList();
         if (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax)
         {
             _confirming.RemoveAll(static pull => pull.IsCompletedSuccessfully);

@@ -393,6 +393,17 @@ class Drain(TypedDict):
     """How long the drain lasts. Default: 10 minutes."""
 
 
+class Duration(TypedDict):
+    """How long attempts have lasted until their response, report or timeout. Percentiles are rounded up by at most
+    a quarter."""
+    p50_ms: 'int'
+    """The median, in milliseconds."""
+    p99_ms: 'int'
+    """The 99th percentile, in milliseconds."""
+    max_ms: 'int'
+    """The highest value, in milliseconds."""
+
+
 class ErrorDetails(TypedDict):
     """More about the error, such as the field and its limit, or the current version."""
     version: NotRequired['int | None']
@@ -610,6 +621,8 @@ class HistoryPoint(TypedDict):
     """All other attempts, including those without a connection."""
     lateness: NotRequired['Lateness | None']
     """The highest figures among the nodes. Absent if no request was sent."""
+    duration: NotRequired['Duration | None']
+    """The highest figures among the nodes. Absent if no attempt has ended."""
 
 
 class Hours(TypedDict):
@@ -670,6 +683,9 @@ class Job(TypedDict):
     attempts: NotRequired['list[Attempt] | None']
     """The newest attempts of a job that still has its meta. The entry `route_deleted` or an entry for a failed
     connection may stand for no attempt: `attempt_count` has the exact number."""
+    last_attempt: NotRequired['Attempt | None']
+    """The last attempt of a finished job, without the texts of its error. Absent if there was none. From feature
+    level 5 on, a job keeps it even without `attempts`."""
     last_status: NotRequired['int | None']
     """The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it."""
     lateness_ms: NotRequired['int | None']
@@ -1274,6 +1290,8 @@ class PulledJobs(TypedDict):
     protocol: NotRequired['int | None']
     """2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise
     absent."""
+    accepts_trace_ids: NotRequired['bool | None']
+    """True if the reports of these jobs may have a `trace_id`. Otherwise absent."""
     warning: NotRequired['str | None']
     """A likely mistake in the request. Usually absent."""
 
@@ -1454,6 +1472,8 @@ class RouteActivity(TypedDict):
     """The newest failed attempt. Absent if none has failed."""
     lateness: NotRequired['Lateness | None']
     """The lateness of the route. Absent if no request was sent."""
+    duration: NotRequired['Duration | None']
+    """How long the attempts of the route have lasted. Absent if none has ended."""
 
 
 class RouteChange(TypedDict):
@@ -2125,6 +2145,9 @@ class Settlement(TypedDict):
     """The first frames of the error. The job keeps the first 2048 bytes. Needs protocol 2."""
     progress: NotRequired['Any']
     """The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2."""
+    trace_id: NotRequired['str | None']
+    """The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. Send
+    it only if the pull has returned `accepts_trace_ids`."""
 
 
 class SignIn(TypedDict):
@@ -3586,7 +3609,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_attempt", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
@@ -3630,7 +3653,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/test": ["error", "message", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
-    "POST /route/{db}/{id}/pull": ["awaits_receipts", "jobs", "protocol", "warning"],
+    "POST /route/{db}/{id}/pull": ["accepts_trace_ids", "awaits_receipts", "jobs", "protocol", "warning"],
     "POST /route/{db}/{id}/extend": ["results", "warning"],
     "POST /route/{db}/{id}/settle": ["results", "warning"],
     "GET /activity/{db}": ["complete", "expired", "lateness", "minutes", "now", "routes"],

@@ -2024,6 +2024,24 @@ export interface components {
              */
             for_ms?: number | null;
         };
+        /** @description How long attempts have lasted until their response, report or timeout. Percentiles are rounded up by at most a quarter. */
+        Duration: {
+            /**
+             * Format: int64
+             * @description The median, in milliseconds.
+             */
+            p50_ms: number;
+            /**
+             * Format: int64
+             * @description The 99th percentile, in milliseconds.
+             */
+            p99_ms: number;
+            /**
+             * Format: int64
+             * @description The highest value, in milliseconds.
+             */
+            max_ms: number;
+        };
         /** @description More about the error, such as the field and its limit, or the current version. */
         ErrorDetails: {
             /**
@@ -2348,6 +2366,8 @@ export interface components {
             failed: number;
             /** @description The highest figures among the nodes. Absent if no request was sent. */
             lateness?: components["schemas"]["Lateness"] | null;
+            /** @description The highest figures among the nodes. Absent if no attempt has ended. */
+            duration?: components["schemas"]["Duration"] | null;
         };
         /** @description The local times at which attempts may begin. */
         Hours: {
@@ -2449,6 +2469,8 @@ export interface components {
             attempt_count: number;
             /** @description The newest attempts of a job that still has its meta. The entry `route_deleted` or an entry for a failed connection may stand for no attempt: `attempt_count` has the exact number. */
             attempts?: components["schemas"]["Attempt"][] | null;
+            /** @description The last attempt of a finished job, without the texts of its error. Absent if there was none. From feature level 5 on, a job keeps it even without `attempts`. */
+            last_attempt?: components["schemas"]["Attempt"] | null;
             /**
              * Format: int64
              * @description The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.
@@ -3439,6 +3461,8 @@ export interface components {
              * @description 2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise absent.
              */
             protocol?: number | null;
+            /** @description True if the reports of these jobs may have a `trace_id`. Otherwise absent. */
+            accepts_trace_ids?: boolean | null;
             /** @description A likely mistake in the request. Usually absent. */
             warning?: string | null;
         };
@@ -3725,6 +3749,8 @@ export interface components {
             last_error?: components["schemas"]["FailedAttempt"] | null;
             /** @description The lateness of the route. Absent if no request was sent. */
             lateness?: components["schemas"]["Lateness"] | null;
+            /** @description How long the attempts of the route have lasted. Absent if none has ended. */
+            duration?: components["schemas"]["Duration"] | null;
         };
         /** @description The result of a change. */
         RouteChange: {
@@ -4817,6 +4843,8 @@ export interface components {
             error_stack?: string | null;
             /** @description The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2. */
             progress?: unknown;
+            /** @description The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. Send it only if the pull has returned `accepts_trace_ids`. */
+            trace_id?: string | null;
         };
         /** @description The issuer of tokens. */
         SignIn: {

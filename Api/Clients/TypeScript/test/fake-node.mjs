@@ -33,6 +33,7 @@ export class FakeNode {
   script = { pull: [], extend: [], settle: [] };
   bodies = { pull: [], extend: [], settle: [] };
   extended = 'held';
+  acceptsTraceIds;
   #jobs = [];
   #changes = new EventEmitter();
 
@@ -60,7 +61,7 @@ export class FakeNode {
       return Response.json({ results: body.leases.map(() => result) });
     }
     if (this.#jobs.length === 0) await this.#waitForJobs();
-    return Response.json({ jobs: this.#jobs.splice(0, body.max), protocol: 2 });
+    return Response.json({ jobs: this.#jobs.splice(0, body.max), protocol: 2, accepts_trace_ids: this.acceptsTraceIds });
   };
 
   /** Serves on loopback, for a worker that uses its thread. Returns the address. */

@@ -41,10 +41,14 @@ public sealed record EndLease : LeaseCall
     /// <summary>The worker's last progress; null to keep the stored one.</summary>
     public string? Progress { get; init; }
 
-    public override FeatureLevel LevelNeeded =>
-        base.LevelNeeded.With(FeatureLevel.WorkDetails, HasDetails || Result > WorkResult.Release);
+    /// <summary>The trace of the worker's span; 0 for that of the job.</summary>
+    public UInt128 TraceId { get; init; }
 
-    private bool HasDetails => Details is not null || Progress is not null;
+    public override FeatureLevel LevelNeeded => base.LevelNeeded
+        .With(FeatureLevel.WorkDetails, HasDetails || Result > WorkResult.Release)
+        .With(FeatureLevel.LastAttempts, TraceId != 0);
+
+    private bool HasDetails => Details is not null || Progress is not null || TraceId != 0;
 
     internal static EndLease Read(ref ByteReader reader) => new()
     {
@@ -55,6 +59,7 @@ public sealed record EndLease : LeaseCall
         Message = reader.Message(),
         Details = reader.Remaining > 0 ? AttemptDetails.Read(ref reader) : null,
         Progress = reader.Remaining > 0 ? reader.Progress() : null,
+        TraceId = reader.Remaining > 0 ? reader.U128() : 0,
     };
 
     internal override void WriteFields(ByteWriter writer)
@@ -72,6 +77,11 @@ public sealed record EndLease : LeaseCall
         {
             AttemptDetails.Write(writer, Details);
             writer.Progress(Progress);
+        }
+
+        if (TraceId != 0)
+        {
+            writer.U128(TraceId);
         }
     }
 }

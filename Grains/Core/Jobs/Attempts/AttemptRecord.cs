@@ -45,6 +45,25 @@ public readonly record struct AttemptRecord(
         return IsOfWorker ? null : this with { Message = null, TraceId = 0, Details = null };
     }
 
+    /// <summary>Returns the last attempt that has begun, without the texts of its error, which may quote the meta.
+    /// </summary>
+    /// <param name="attempts">A job's history. It may end with tries that wrote nothing, which have the next number.
+    /// </param>
+    /// <param name="attemptCount">The number of the job's attempts.</param>
+    /// <returns>Null if the history has no such attempt.</returns>
+    internal static AttemptRecord? LastOf(IReadOnlyList<AttemptRecord> attempts, int attemptCount)
+    {
+        for (var i = attempts.Count - 1; i >= 0 && attemptCount > 0; i--)
+        {
+            if (attempts[i].Number == attemptCount)
+            {
+                return attempts[i] with { Message = null, Details = AttemptDetails.Of(attempts[i].Details?.Worker) };
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Returns the total size of the messages and details, in UTF-8 bytes.</summary>
     internal static int MessageBytesOf(IReadOnlyList<AttemptRecord> attempts)
     {

@@ -206,13 +206,13 @@ public record RecordOutcome : VersionCommand
         var attemptCount = WroteNothing ? row.AttemptCount : claim.Attempt;
         var state = NextState(claim, failedCount);
         state = state == JobState.Retrying && attemptCount == 0 ? JobState.Scheduled : state;
-        var keepsAttempts = JobRow.KeepsAttempts(state) || IsForReplay;
+        var keepsAttempts = JobRow.KeepsAttempts(state) || IsForReplay || vnode.Rules >= FeatureLevel.LastAttempts;
         var next = row with
         {
             AttemptCount = attemptCount,
             TriedSince = Error == AttemptError.Postponed ? default : TriedSinceOf(vnode, row, claim),
             Content = row.Content.WithProgress(progress),
-            Attempts = keepsAttempts ? vnode.Newest(HistoryWith(row, claim)) : row.Attempts,
+            Attempts = keepsAttempts ? vnode.Newest(HistoryWith(vnode, row, claim)) : row.Attempts,
             FailedCount = failedCount,
             LastStatus = HttpStatus,
             LatenessMs = LatenessMs(row),
@@ -265,7 +265,7 @@ public record RecordOutcome : VersionCommand
     };
 
     /// <summary>Tries that wrote nothing reuse their number, so the history shows only the last of them.</summary>
-    private List<AttemptRecord> HistoryWith(JobRow row, OpenClaim claim)
+    private List<AttemptRecord> HistoryWith(ApplyContext vnode, JobRow row, OpenClaim claim)
     {
         var attempts = new List<AttemptRecord>(row.Attempts);
         attempts.RemoveAll(attempt => attempt.Number == claim.Attempt);
@@ -275,7 +275,11 @@ public record RecordOutcome : VersionCommand
         }
 
         var details = AttemptDetails.Of(Details?.Worker ?? claim.Note?.Worker, Details?.ErrorType, Details?.ErrorStack);
-        attempts.Add(RecordOf(row, claim.Attempt) with { Details = details });
+
+        // A new leader does not know when the old one has sent the request, so the time of the claim counts.
+        var isInherited = Error == AttemptError.LeaderLost && claim.LeaseMs == 0;
+        var at = isInherited && vnode.Rules >= FeatureLevel.LastAttempts ? claim.At : At;
+        attempts.Add(RecordOf(vnode, row, claim.Attempt) with { At = at, Details = details });
         return attempts;
     }
 
@@ -292,7 +296,7 @@ public record RecordOutcome : VersionCommand
         var attempts = new List<AttemptRecord>(row.Attempts);
         if (attempts.FindLastIndex(attempt => attempt.Number == row.AttemptCount) is >= 0 and var last)
         {
-            attempts[last] = RecordOf(row, row.AttemptCount);
+            attempts[last] = RecordOf(vnode, row, row.AttemptCount);
         }
 
         var state = Outcome == OutcomeKind.Complete ? JobState.Delivered : JobState.Dead;
@@ -314,8 +318,12 @@ public record RecordOutcome : VersionCommand
         return new JobAnswer(ErrorCode.TooLate, row?.Version ?? default, state);
     }
 
-    private protected virtual AttemptRecord RecordOf(JobRow row, int number) =>
-        new(number, At, HttpStatus, Error, DurationMs) { Message = Message, TraceId = TraceId };
+    /// <summary>An attempt that has reported no trace belongs to that of its job.</summary>
+    private protected virtual UInt128 TraceIdOf(ApplyContext vnode, JobRow row) =>
+        TraceId == 0 && vnode.Rules >= FeatureLevel.LastAttempts ? row.Content.Trace.TraceId : TraceId;
+
+    private AttemptRecord RecordOf(ApplyContext vnode, JobRow row, int number) =>
+        new(number, At, HttpStatus, Error, DurationMs) { Message = Message, TraceId = TraceIdOf(vnode, row) };
 
     private long LatenessMs(JobRow row) =>
         Math.Max(0, At.Value - Math.Max(OpenedAt.Value, Math.Max(row.Due.Value, row.CreatedAt.Value)));

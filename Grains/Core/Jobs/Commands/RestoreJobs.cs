@@ -120,6 +120,7 @@ public sealed record RestoreJobs : KeyedCommand
         var retainedFrom = vnode.RetainedFrom(next.KeepsBody);
         var isKnown = next.FinishedAt != default && next.FinishedAt < retainedFrom;
         var endedAt = next.FinishedAt == default ? vnode.Time : next.EndedAt;
-        vnode.Jobs.Put(key, old, isKnown ? next : next.EndedAs(next.State, endedAt, retainedFrom, next.IsReplayable));
+        next = isKnown ? next : next.EndedAs(next.State, vnode.Rules, endedAt, retainedFrom, next.IsReplayable);
+        vnode.Jobs.Put(key, old, next);
     }
 }

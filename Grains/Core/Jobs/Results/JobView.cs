@@ -38,8 +38,12 @@ public sealed record JobView : IListItem
     /// <summary>The number of attempts, including an open one.</summary>
     public int AttemptCount { get; init; }
 
-    /// <summary>The newest attempts of a job that still has its meta.</summary>
+    /// <summary>The newest attempts. A job without its meta has at most its <see cref="LastAttempt"/>.</summary>
     public IReadOnlyList<AttemptRecord> Attempts { get; init; } = [];
+
+    /// <summary>The last attempt of a finished job, without the texts of its error; null for none.</summary>
+    public AttemptRecord? LastAttempt =>
+        State == JobState.Claimed || JobRow.IsLive(State) ? null : AttemptRecord.LastOf(Attempts, AttemptCount);
 
     /// <summary>The status of the last response; 0 if there was none.</summary>
     public ushort LastStatus { get; init; }

@@ -2,7 +2,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>A stored job. Once it can no longer be sent, it loses its meta and its history.</summary>
+/// <summary>A stored job. Once it can no longer be sent, it keeps only its last attempt, and no meta.</summary>
 /// <remarks>Format: docs/formats/keyspace.md.</remarks>
 internal sealed record JobRow
 {
@@ -174,9 +174,13 @@ internal sealed record JobRow
     }
 
     /// <summary>Returns the row of a finished job. It keeps its meta and history only if it can be redriven, or if
-    /// <paramref name="isForReplay"/> is set.</summary>
+    /// <paramref name="isForReplay"/> is set. Otherwise the rules decide whether it keeps its last attempt.</summary>
     public JobRow EndedAs(
-        JobState state, UnixMs endedAt = default, UnixMs retainedFrom = default, bool isForReplay = false) => this with
+        JobState state,
+        FeatureLevel rules,
+        UnixMs endedAt = default,
+        UnixMs retainedFrom = default,
+        bool isForReplay = false) => this with
         {
             State = state,
             FinishedAt = retainedFrom,
@@ -186,7 +190,7 @@ internal sealed record JobRow
             ArmedAt = default,
             Debounce = Successor is null ? null : Debounce,
             Content = IsKept(state) ? Content : ContentOfFinished(isForReplay),
-            Attempts = IsKept(state) || isForReplay ? Attempts : [],
+            Attempts = IsKept(state) || isForReplay ? Attempts : HistoryOfFinished(rules),
         };
 
     /// <summary>Writes the first fields of a row, which <see cref="TryReadEnd"/> reads.</summary>
@@ -307,6 +311,9 @@ internal sealed record JobRow
 
     private JobContent ContentOfFinished(bool isForReplay) =>
         isForReplay ? Content.WithProgress(null) : Content.WithoutBody();
+
+    private AttemptRecord[] HistoryOfFinished(FeatureLevel rules) =>
+        rules >= FeatureLevel.LastAttempts && AttemptRecord.LastOf(Attempts, AttemptCount) is { } last ? [last] : [];
 
     private static bool IsTime(UnixMs time) => time.Value is >= 0 and <= TimeMsMax;
 }

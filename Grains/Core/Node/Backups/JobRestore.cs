@@ -193,9 +193,10 @@ public sealed record JobRestore
             row = row with { Attempts = all.FindAll(static one => one.HasValue).ConvertAll(static one => one!.Value) };
         }
 
-        if (Level < FeatureLevel.History && row.IsReplayable)
+        var keepsHistory = JobRow.KeepsAttempts(row.State) || (row.IsReplayable && Level >= FeatureLevel.History);
+        if (!keepsHistory && Level < FeatureLevel.LastAttempts)
         {
-            row = row.EndedAs(row.State, row.EndedAt, row.FinishedAt);
+            row = row.EndedAs(row.State, Level, row.EndedAt, row.FinishedAt);
         }
 
         var isOverdue = row.Due <= Now;
@@ -206,7 +207,7 @@ public sealed record JobRestore
 
         if (row.Due < ExpireBefore)
         {
-            return row.EndedAs(JobState.Expired);
+            return row.EndedAs(JobState.Expired, Level);
         }
 
         // An attempt that was open when the route was paused may have arrived.

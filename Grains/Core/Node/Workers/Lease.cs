@@ -34,6 +34,10 @@ internal sealed class Lease
     /// of the claim.</summary>
     public required UnixMs SentAt { get; set; }
 
+    /// <summary><see cref="SentAt"/> on the monotonic clock; null if this node has not applied the claim
+    /// itself.</summary>
+    public MonoMs? BegunAt { get; set; }
+
     /// <summary>When the lease lapses.</summary>
     public required MonoMs Deadline { get; set; }
 
@@ -57,4 +61,9 @@ internal sealed class Lease
     public bool HoldsSlot { get; set; }
 
     public bool IsOver { get; set; }
+
+    /// <summary>Returns how long the attempt has lasted. Only without <see cref="BegunAt"/> can a step of the clocks
+    /// distort it.</summary>
+    public int DurationMsAt(MonoMs now, UnixMs time) =>
+        (int)Math.Clamp(BegunAt is { } begunAt ? now - begunAt : time - SentAt, 0, int.MaxValue);
 }

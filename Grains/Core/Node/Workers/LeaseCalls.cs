@@ -33,7 +33,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         if (call is EndLease end)
         {
             var isTimedOut = lease is not null && leases.HasTimedOut(lease, now, time);
-            leases.Settle(group, lease, _reports.CommandOf(end, lease, time, isTimedOut), token, now, output);
+            leases.Settle(group, lease, _reports.CommandOf(end, lease, now, time, isTimedOut), token, now, output);
             return;
         }
 
@@ -107,7 +107,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         {
             // If this response is lost, the worker needs time to ask another node before it can begin.
             lease.Deadline += PullTiming.ArrivalMs;
-            Leases.Begin(lease, time, output);
+            Leases.Begin(lease, time, now, output);
         }
 
         return new JobAnswer(ErrorCode.None) { Body = view };

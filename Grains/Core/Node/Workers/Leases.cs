@@ -63,20 +63,21 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         }
         else
         {
-            Begin(lease, claim.SentAt, output);
+            Begin(lease, claim.SentAt, now, output);
         }
     }
 
     /// <summary>Records the start of an attempt, and so its lateness.</summary>
-    public static void Begin(Lease lease, UnixMs at, NodeOutput output)
+    public static void Begin(Lease lease, UnixMs at, MonoMs now, NodeOutput output)
     {
         lease.BeginsWithReceipt = false;
         lease.SentAt = at;
+        lease.BegunAt = now;
         output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, at - lease.LateFrom));
     }
 
     /// <summary>Returns the command that ends a lease. The caller sets its outcome.</summary>
-    public static SettleLease CommandOf(JobKey key, in LeaseId id, Lease? lease, UnixMs time) => new()
+    public static SettleLease CommandOf(JobKey key, in LeaseId id, Lease? lease, MonoMs now, UnixMs time) => new()
     {
         Time = time,
         Key = key,
@@ -86,7 +87,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
         Salt = id.Salt,
         At = lease?.SentAt ?? time,
         OpenedAt = lease?.OpenedAt ?? default,
-        DurationMs = (int)Math.Clamp(time - (lease?.SentAt ?? time), 0, int.MaxValue),
+        DurationMs = lease?.DurationMsAt(now, time) ?? 0,
     };
 
     /// <summary>Proposes the end of a lease. The result goes to the open call, if there is one.</summary>
@@ -242,6 +243,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
             OpenedAt = Policy.OpenedAt(claim.Route, job.Due, claim.At),
             Terms = job.Terms,
             SentAt = sentAt,
+            BegunAt = claim.TimeoutAt is { } timeoutAt ? timeoutAt - claim.TimeoutMs : null,
             Deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs),
             BeginsWithReceipt = claim.AwaitsReceipt,
         };
@@ -290,7 +292,7 @@ internal sealed class Leases(NodeContext node, Contacts contacts) : Duty, IWaite
 
     private SettleLease LapseOf(Lease lease, MonoMs now, UnixMs time)
     {
-        var command = CommandOf(lease.Key, lease.Id, lease, time);
+        var command = CommandOf(lease.Key, lease.Id, lease, now, time);
         if (ClaimOf(lease).AwaitsReceipt)
         {
             return command with { Outcome = OutcomeKind.Release };

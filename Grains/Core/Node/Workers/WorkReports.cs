@@ -21,13 +21,13 @@ internal sealed class WorkReports(NodeContext node)
 
     /// <summary>Without an open lease, only the state machine knows whether the report is a repeat, late or wrong.
     /// </summary>
-    public SettleLease CommandOf(EndLease end, Lease? lease, UnixMs time, bool isTimedOut)
+    public SettleLease CommandOf(EndLease end, Lease? lease, MonoMs now, UnixMs time, bool isTimedOut)
     {
-        var command = Leases.CommandOf(end.Key, end.Lease, lease, time);
+        var command = Leases.CommandOf(end.Key, end.Lease, lease, now, time) with { TraceId = end.TraceId };
         var described = command with { Message = end.Message, Details = end.Details, Progress = end.Progress };
         return end.Result switch
         {
-            WorkResult.Done => Done(command, end, lease),
+            WorkResult.Done => Done(command, end),
             WorkResult.Release => command with { Outcome = OutcomeKind.Release },
             WorkResult.Retry or WorkResult.Dead => Failed(described, end, lease, isTimedOut),
             WorkResult.Postpone => Postponed(described, end, lease),
@@ -36,17 +36,12 @@ internal sealed class WorkReports(NodeContext node)
         };
     }
 
-    /// <summary>Most delivered jobs keep no attempts, so their details would only fill the log.</summary>
-    private SettleLease Done(SettleLease command, EndLease end, Lease? lease)
+    private SettleLease Done(SettleLease command, EndLease end) => command with
     {
-        var isKept = Policy.KeepsDelivered(command.Route);
-        return command with
-        {
-            Outcome = OutcomeKind.Complete,
-            KeepsDelivered = isKept,
-            Details = isKept || lease is null ? end.Details : null,
-        };
-    }
+        Outcome = OutcomeKind.Complete,
+        KeepsDelivered = Policy.KeepsDelivered(command.Route),
+        Details = end.Details,
+    };
 
     /// <summary>A worker's delay replaces the backoff, because the handler knows its own job.</summary>
     private SettleLease Failed(SettleLease command, EndLease end, Lease? lease, bool isTimedOut)

@@ -40,7 +40,7 @@ internal sealed class Outcomes(
             WroteNothing = result.WroteNothing,
             KeepsDelivered = hasHistory && kind == OutcomeKind.Complete,
             Message = hasHistory ? result.Message : null,
-            TraceId = hasHistory ? result.TraceId : 0,
+            TraceId = hasHistory || buffer.Level >= FeatureLevel.LastAttempts ? result.TraceId : 0,
             OpenedAt = claim.OpenedAt,
         };
         Resolve(claim, policy.WithRetry(outcome, claim.Terms, DueNowOf(claim) + DelayMs(claim, kind, result)));

@@ -77,6 +77,9 @@ internal sealed class PullWorld
     public JobAnswer Fail(PulledJob job, int? delayMs = null) =>
         Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Retry, DelayMs = delayMs });
 
+    public AttemptRecord? LastAttempt() =>
+        Assert.IsType<JobView>(World.Answer(World.Get(Leader, VNode, "1")).Body).LastAttempt;
+
     public JobAnswer Extend(PulledJob job, WorkNote? note = null) =>
         Call(new ExtendLease { Key = job.Key, Lease = job.Lease, Note = note });
 

@@ -22,4 +22,42 @@ public sealed class SteppedLeaseTests
 
         Assert.Equal((JobState.Claimed, JobState.Retrying), (shortlyBefore, pull.State()));
     }
+
+    [Theory]
+    [InlineData(3_600_000)]
+    [InlineData(-3_600_000)]
+    public void A_step_of_all_clocks_does_not_change_the_duration_of_an_attempt(long stepMs)
+    {
+        var pull = new PullWorld();
+        pull.CreateDue();
+        var job = pull.PullOne(pull.Front);
+
+        pull.World.Nodes.ForEach(node => node.WallErrorMs = stepMs);
+        pull.World.Run(5_000);
+        Assert.True(pull.Finish(job).IsOk);
+
+        Assert.InRange(pull.LastAttempt()!.Value.DurationMs, 5_000, 6_000);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-3_600_000)]
+    public void An_attempt_keeps_its_worker_start_and_duration_when_the_leader_changes(long stepMs)
+    {
+        var pull = new PullWorld();
+        pull.CreateDue();
+        var job = pull.PullOne(pull.Front);
+        Assert.True(pull.Extend(job, new WorkNote("one")).IsOk);
+
+        pull.Isolate(pull.First);
+        pull.World.Nodes.ForEach(node => node.WallErrorMs = stepMs);
+        pull.World.Run(5_000);
+        Assert.True(pull.Finish(job).IsOk);
+
+        var attempt = pull.LastAttempt()!.Value;
+        Assert.NotSame(pull.First, pull.Leader);
+        Assert.Equal("one", attempt.Details?.Worker);
+        Assert.InRange(attempt.At - job.TriggerTime, 0, 1_000);
+        Assert.InRange(attempt.DurationMs, 5_000, 6_000);
+    }
 }

@@ -88,7 +88,9 @@ public sealed partial class JobChecker
             Alerts.Committed(group, CommandNumber.At(index, i), commands[i], output);
         }
 
+        var endings = LastAttemptChecker.EndingsOf(rows.Machine, commands);
         rows.Apply(term, commands, payload);
+        endings.ForEach(outcome => LastAttemptChecker.Check(outcome, rows, _violations));
         Searches.CheckCounters(rows);
         NoteArmed(output);
         CheckDueFloors(group, commands, output);

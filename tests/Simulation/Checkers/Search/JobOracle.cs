@@ -9,7 +9,7 @@ public static class JobOracle
     /// <summary>Returns whether a job meets every condition of a filter.</summary>
     public static bool Matches(JobFilter filter, JobView job) =>
         filter.States.Contains(job.State)
-        && (!filter.IsReplayableOnly || job is { State: JobState.Delivered, Attempts.Count: > 0 })
+        && (!filter.IsReplayableOnly || job is { State: JobState.Delivered, Content.Meta.IsEmpty: false })
         && (filter.Route.IsEmpty || filter.Route == job.Content.Route)
         && job.Due >= filter.Due.From && job.Due < filter.Due.To
         && (filter.Finished == TimeWindow.Always

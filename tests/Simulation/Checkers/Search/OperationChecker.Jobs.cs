@@ -25,7 +25,7 @@ public sealed partial class OperationChecker
             (BulkAction.Run, JobState.Scheduled) => true,
             (BulkAction.Run, JobState.Retrying) => !isExpired,
             (BulkAction.Redrive, JobState.Dead or JobState.Unknown) => true,
-            (BulkAction.Replay, JobState.Delivered) => job.Attempts.Count > 0,
+            (BulkAction.Replay, JobState.Delivered) => !job.Content.Meta.IsEmpty,
             (BulkAction.Move, JobState.Scheduled or JobState.Retrying) => filter.States.Contains(job.State),
             _ => false,
         };

@@ -17,6 +17,7 @@ internal sealed class JobSpan : IDisposable
         _worker = worker;
         _begunAt = worker.Now;
         worker.Log.Observe(() => _activity = Traces.HasListeners() ? Start(worker, job) : null);
+        job.Held?.NoteTrace(_activity?.TraceId ?? default);
         worker.Meter.OnBegun();
     }
 

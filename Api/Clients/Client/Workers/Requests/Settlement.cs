@@ -26,6 +26,8 @@ internal sealed record Settlement(string Lease, string Outcome)
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Progress { get; init; }
 
+    public string? TraceId { get; init; }
+
     [JsonIgnore]
     public bool IsFailure => Outcome is Retry or Dead;
 

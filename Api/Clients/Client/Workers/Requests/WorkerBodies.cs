@@ -5,6 +5,8 @@ internal sealed record PullBody(int Max, [property: JsonPropertyName("wait_ms")]
 internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false, int Protocol = 1)
     : IJsonOnDeserialized
 {
+    public bool AcceptsTraceIds { get; init; }
+
     [JsonIgnore]
     public bool HasProtocol2 => Protocol >= 2;
 
@@ -34,10 +36,13 @@ internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs, string? Worker
 
     /// <summary>Returns the body for some reports. Each gets only what the response to its pull has allowed.</summary>
     public static SettleBody Of(IReadOnlyList<(HeldJob Held, Settlement Settlement)> reports, string worker) => new(
-        [.. reports.Select(static one => one.Held.HasProtocol2 ? one.Settlement : one.Settlement.WithoutAdditions())],
+        [.. reports.Select(static one => ReportOf(one.Held, one.Settlement))],
         reports.All(static one => one.Held.HasProtocol2) ? worker : null);
 
     public SettleBody WithoutAdditions() => new([.. Jobs.Select(static job => job.WithoutAdditions())]);
+
+    private static Settlement ReportOf(HeldJob held, Settlement settlement) =>
+        held.HasProtocol2 ? settlement with { TraceId = held.TraceId } : settlement.WithoutAdditions();
 }
 
 internal sealed record LeaseResults(IReadOnlyList<LeaseResult> Results) : IJsonOnDeserialized

@@ -118,6 +118,7 @@ class Attempts:
         outcome = Outcome("retry", "The worker has failed outside the handler. See its log.")
         try:
             with self.telemetry.observe(held.job) as observed:
+                held.own_trace_id = observed.own_trace_id
                 try:
                     yield
                     outcome = observed.outcome

@@ -68,6 +68,10 @@ class HeldJob:
     job: PulledJob
     has_protocol_2: bool
     timeout_at: float
+    accepts_trace_id: bool = False
+    """Whether the job's pull has allowed a trace id in its report."""
+    own_trace_id: str = ""
+    """The trace that the attempt's span has begun. It is empty if the span continues the job's trace."""
     ready_at: float = math.inf
     """When the worker learned that the job may begin."""
     valid_until: float = math.inf

@@ -3,6 +3,7 @@ import threading
 import time
 from collections.abc import Callable
 
+from ..api import Settlement
 from ..errors import TimeMachineError
 from .calls import LEASES_MAX, RouteCalls, is_refusal, is_rejection
 from .jobs import HeldJob
@@ -112,7 +113,7 @@ class Reports:
 
     def _statuses_of(self, batch: dict[HeldJob, Outcome]) -> list[str]:
         has_protocol_2 = all(held.has_protocol_2 for held in batch)
-        reports = [outcome.report(held) for held, outcome in batch.items()] if has_protocol_2 else None
+        reports = [_report_of(held, outcome) for held, outcome in batch.items()] if has_protocol_2 else None
         try:
             results = self._calls.settle(reports, [outcome.plain_report(held) for held, outcome in batch.items()])
         except TimeMachineError as error:
@@ -140,3 +141,10 @@ class Reports:
             self._rejection_counts.pop(held, None)
         if not self._rejection_counts:
             self._trouble.end()
+
+
+def _report_of(held: HeldJob, outcome: Outcome) -> Settlement:
+    report = outcome.report(held)
+    if held.accepts_trace_id and held.own_trace_id:
+        report["trace_id"] = held.own_trace_id
+    return report

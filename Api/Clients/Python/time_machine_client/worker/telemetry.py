@@ -19,6 +19,8 @@ class Observed:
     """The caller sets the outcome before it leaves the span."""
 
     outcome: Outcome = DONE
+    own_trace_id: str = ""
+    """The trace that the span has begun. It is empty if there is no span, or it continues the job's trace."""
 
 
 class Telemetry:
@@ -49,6 +51,7 @@ class Telemetry:
         self._api.consumed.add(1, self._attributes)
         self._api.running.add(1, self._attributes)
         with self._span_of(self._api, job) as span:
+            observed.own_trace_id = _own_trace_id_of(span, job)
             yield observed
             self._finish(self._api, span, observed.outcome, time.monotonic() - began_at)
 
@@ -73,6 +76,12 @@ class Telemetry:
         span.set_attributes(result)
         api.running.add(-1, self._attributes)
         api.duration.record(seconds, self._attributes | result)
+
+
+def _own_trace_id_of(span: Any, job: PulledJob) -> str:
+    context = span.get_span_context()
+    trace_id = f"{context.trace_id:032x}"
+    return trace_id if context.is_valid and trace_id not in (job.get("traceparent") or "") else ""
 
 
 class _OpenTelemetry:

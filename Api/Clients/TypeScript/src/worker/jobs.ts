@@ -121,7 +121,10 @@ export class Jobs<Meta> {
       send({ kind: 'report', ticket, ending: { outcome: 'decline', failure: { message: objection } } });
     } else {
       turns.countBegin();
-      void this.#run(new Attempt(job, ticket, this.owner.route, this.owner.telemetry.observe(job)));
+      const observation = this.owner.telemetry.observe(job);
+      const traceId = ticket.acceptsTraceId ? observation.ownTraceId : undefined;
+      if (traceId) send({ kind: 'trace', lease: ticket.lease, traceId });
+      void this.#run(new Attempt(job, { ...ticket, traceId }, this.owner.route, observation));
     }
   }
 

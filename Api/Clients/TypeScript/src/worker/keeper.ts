@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { WorkerJob } from '../handler.js';
+import type { Schemas } from '../values.js';
 import { Calls, failureOf, takePart } from './calls.js';
 import { Leases, type ArrivedJob } from './leases.js';
 import { pullWaitMs, type Holder, type News, type Order } from './messages.js';
@@ -40,6 +41,8 @@ export class Keeper {
         return void this.#pull(order.max);
       case 'progress':
         return this.#leases.noteProgress(order.lease, order.json);
+      case 'trace':
+        return this.#leases.noteTrace(order.lease, order.traceId);
       case 'report':
         return this.#leases.end(order.ticket, order.ending);
       case 'stop':
@@ -64,7 +67,7 @@ export class Keeper {
     try {
       const sentAt = performance.now();
       const pulled = await this.#calls.pull(max, this.#receipts.isOffered);
-      const arrived = this.#announce(pulled.jobs as WorkerJob[], (pulled.protocol ?? 1) >= 2);
+      const arrived = this.#announce(pulled);
       const at = performance.now();
       if (pulled.awaits_receipts || at - sentAt > promptPullMsMax) {
         this.#confirm(arrived);
@@ -76,9 +79,11 @@ export class Keeper {
     }
   }
 
-  #announce(jobs: WorkerJob[], hasProtocol2: boolean): ArrivedJob[] {
+  #announce(pulled: Schemas['PulledJobs']): ArrivedJob[] {
+    const jobs = pulled.jobs as WorkerJob[];
+    const allowed = { hasProtocol2: (pulled.protocol ?? 1) >= 2, acceptsTraceId: pulled.accepts_trace_ids === true };
     const claims = sharedCells(jobs.length);
-    const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, hasProtocol2 }));
+    const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, ...allowed }));
     const arrived = tickets.map((ticket, index) => ({
       ...ticket,
       timeoutAt: performance.now() + jobs[index].timeout_ms,

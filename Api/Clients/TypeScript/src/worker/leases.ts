@@ -74,6 +74,11 @@ export class Leases {
     }
   }
 
+  noteTrace(lease: string, traceId: string): void {
+    const held = this.#held.get(lease);
+    if (held) held.traceId = traceId;
+  }
+
   /** Reports a job. If it was reported as abandoned, only `done` still counts. */
   end(ticket: Ticket, ending: Ending): void {
     const held = this.#held.get(ticket.lease);
@@ -133,8 +138,8 @@ export class Leases {
     this.tell({ kind: 'abort', lease: held.lease, reason });
   }
 
-  #abandon({ lease, name, hasProtocol2 }: Held, reason: StopReason): void {
-    const ticket = { lease, name, hasProtocol2 };
+  #abandon({ lease, name, hasProtocol2, acceptsTraceId, traceId }: Held, reason: StopReason): void {
+    const ticket = { lease, name, hasProtocol2, acceptsTraceId, traceId };
     const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
     const ending: Ending = { outcome: reason === 'shutdown' ? 'postpone' : 'retry', failure: { message } };
     this.tell({ kind: 'abandoned', ticket, ending });

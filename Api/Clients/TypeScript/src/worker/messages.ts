@@ -25,6 +25,10 @@ export interface Ticket {
   name: string;
   /** Whether the job's pull has allowed the additions of protocol 2. */
   hasProtocol2: boolean;
+  /** Whether the job's pull has allowed a trace id in its report. */
+  acceptsTraceId: boolean;
+  /** The trace of the attempt's span, if the cluster accepts it and does not know it. */
+  traceId?: string;
 }
 
 export type Outcome = Schemas['Settlement']['outcome'];
@@ -53,6 +57,8 @@ export type RequestFailure = Pick<TimeMachineError, 'message' | 'status' | 'code
 export type Order =
   | { kind: 'pull'; max: number }
   | { kind: 'progress'; lease: string; json: string }
+  /** The keeper needs the trace of a running job in case it abandons the job. */
+  | { kind: 'trace'; lease: string; traceId: string }
   | { kind: 'report'; ticket: Ticket; ending: Ending }
   /** No further job may begin, and the running ones must stop after a time. */
   | { kind: 'stop'; withinMs: number }

@@ -153,6 +153,7 @@ function extendedOf(report: Report): Settlement {
     outcome: ending.outcome,
     error_type: ending.failure?.type,
     error_stack: ending.failure?.stack,
+    trace_id: ticket.traceId,
     progress: progressJson === undefined ? undefined : parseExact(progressJson),
   };
 }

@@ -8,6 +8,8 @@ type Api = typeof OpenTelemetry;
 
 /** The span and the measurements of one attempt. */
 export interface Observation {
+  /** The trace that the span has begun; undefined if there is no span, or it continues the job's trace. */
+  ownTraceId?: string;
   /** Runs code as a part of the span. */
   run<T>(code: () => T): T;
   end(ending: Ending): void;
@@ -77,7 +79,10 @@ export class Telemetry {
     const span = tracer.startSpan(`process ${this.holder.route}`, { kind: SpanKind.CONSUMER, attributes }, parent);
     const begunAt = performance.now();
     this.#consumed?.add(1, shared);
+    const own = span.spanContext();
+    const isOwn = trace.isSpanContextValid(own) && own.traceId !== trace.getSpanContext(parent)?.traceId;
     return {
+      ownTraceId: isOwn ? own.traceId.toLowerCase() : undefined,
       run: (code) => context.with(trace.setSpan(parent, span), code),
       end: ({ outcome, failure }) => {
         const result: OpenTelemetry.Attributes = { 'timemachine.outcome': outcome };

@@ -11,7 +11,9 @@ public sealed record SettleLease : RecordOutcome
 
     public override JobCommandKind Kind => JobCommandKind.SettleLease;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Pull, isUsed: true);
+    public override FeatureLevel LevelNeeded => base.LevelNeeded
+        .With(FeatureLevel.Pull, isUsed: true)
+        .With(FeatureLevel.LastAttempts, TraceId != 0);
 
     /// <summary>The route for which the worker has presented the lease. It must be the job's.</summary>
     public RouteKey Route { get => _route; init => _route = value; }
@@ -66,8 +68,8 @@ public sealed record SettleLease : RecordOutcome
         return isRepeat ? vnode.Changed(row, row.State) : lost;
     }
 
-    private protected override AttemptRecord RecordOf(JobRow row, int number) =>
-        base.RecordOf(row, number) with { TraceId = row.Content.Trace.TraceId };
+    private protected override UInt128 TraceIdOf(ApplyContext vnode, JobRow row) =>
+        TraceId == 0 ? row.Content.Trace.TraceId : TraceId;
 
     /// <summary>The first report has promoted a successor. Its repeat gets the same answer.</summary>
     private JobAnswer? RepeatAfterSuccessor(ApplyContext vnode, JobRow row)
@@ -85,10 +87,11 @@ public sealed record SettleLease : RecordOutcome
     private static bool HasLapsed(JobRow row) =>
         BegunAttemptsOf(row) is [.., { Error: AttemptError.LeaseExpired or AttemptError.LeaderLost }];
 
-    /// <summary>Declined tries share one record, which is the last one.</summary>
+    /// <summary>Declined tries share one record, which is the last one. The attempt that a cancelled or expired job
+    /// keeps is left out, because no report may change such a job.</summary>
     private static AttemptRecord[] BegunAttemptsOf(JobRow row)
     {
-        AttemptRecord[] attempts = [.. row.Attempts];
+        AttemptRecord[] attempts = row.State is JobState.Cancelled or JobState.Expired ? [] : [.. row.Attempts];
         return attempts is [.., { Error: AttemptError.Declined }] ? attempts[..^1] : attempts;
     }
 
@@ -108,7 +111,24 @@ public sealed record SettleLease : RecordOutcome
         // A kept attempt must no longer count as lapsed, or a repeated report would finish the job again.
         var attempts = BegunAttemptsOf(row);
         attempts[^1] = attempts[^1] with { Error = AttemptError.None };
+        var last = Array.FindLastIndex(attempts, attempt => attempt.Number == row.AttemptCount);
+        if (vnode.Rules >= FeatureLevel.LastAttempts && last >= 0)
+        {
+            attempts = [.. attempts[..last], Completed(attempts[last])];
+        }
+
         vnode.Finish(Key, row, row with { Attempts = attempts }, JobState.Delivered, IsForReplay);
         return vnode.Changed(row, JobState.Delivered);
     }
+
+    /// <summary>The attempt has lasted until this report, which may be the first to name its worker and trace.
+    /// </summary>
+    private AttemptRecord Completed(AttemptRecord attempt) => attempt with
+    {
+        Error = AttemptError.None,
+        DurationMs = (int)Math.Clamp(Time - attempt.At, attempt.DurationMs, int.MaxValue),
+        Message = null,
+        TraceId = TraceId == 0 ? attempt.TraceId : TraceId,
+        Details = AttemptDetails.Of(Details?.Worker ?? attempt.Details?.Worker),
+    };
 }

@@ -3,10 +3,10 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Activities;
 
-/// <summary>Counts values of lateness in buckets: exact below 8 ms, and four for each doubling above.</summary>
+/// <summary>Counts lateness or durations in buckets: exact below 8 ms, and four for each doubling above.</summary>
 [GenerateSerializer]
 [Alias("timemachine.lateness-histogram")]
-internal sealed class LatenessHistogram
+internal sealed class TimeHistogram
 {
     private const int StepBits = 2;
     private const int Steps = 1 << StepBits;
@@ -18,17 +18,18 @@ internal sealed class LatenessHistogram
     [Id(1)]
     private long _maxMs;
 
-    /// <summary>Counts a value. It is negative if this node's clock lags the cluster's, and then counts as 0.</summary>
-    public void Add(long latenessMs)
+    /// <summary>Counts a value. A lateness is negative if this node's clock lags the cluster's, and then counts as 0.
+    /// </summary>
+    public void Add(long ms)
     {
-        latenessMs = Math.Max(0, latenessMs);
-        var bucket = BucketOf(latenessMs);
+        ms = Math.Max(0, ms);
+        var bucket = BucketOf(ms);
         Grow(bucket + 1);
         _counts[bucket]++;
-        _maxMs = Math.Max(_maxMs, latenessMs);
+        _maxMs = Math.Max(_maxMs, ms);
     }
 
-    public void Add(LatenessHistogram other)
+    public void Add(TimeHistogram other)
     {
         Grow(other._counts.Length);
         for (var bucket = 0; bucket < other._counts.Length; bucket++)
@@ -40,7 +41,10 @@ internal sealed class LatenessHistogram
     }
 
     /// <summary>Returns the percentiles; null if nothing was counted.</summary>
-    public Lateness? Summarize() => _counts.Length == 0 ? null : new(PercentileMs(50), PercentileMs(99), _maxMs);
+    public Lateness? ToLateness() => _counts.Length == 0 ? null : new(PercentileMs(50), PercentileMs(99), _maxMs);
+
+    /// <inheritdoc cref="ToLateness"/>
+    public AttemptDuration? ToDuration() => ToLateness() is var (p50Ms, p99Ms, maxMs) ? new(p50Ms, p99Ms, maxMs) : null;
 
     private static int BucketOf(long ms)
     {
