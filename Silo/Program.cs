@@ -1,3 +1,4 @@
+using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
@@ -8,6 +9,7 @@ if (args is ["--help" or "-h" or "help"])
     return SiloProcess.Stopped;
 }
 
+var parent = ParentProcess.Watch(ref args);
 if (await DeprecatedCommands.RunAsync(args, Console.Out, Console.Error) is { } status)
 {
     return status;
@@ -16,10 +18,11 @@ if (await DeprecatedCommands.RunAsync(args, Console.Out, Console.Error) is { } s
 try
 {
     var settings = SettingsReader.Read(args);
+    settings.Use = parent?.Use ?? default;
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
     DeprecatedSettings.LogWarnings(settings, logger);
-    return await new SiloProcess(settings, logger, TimeProvider.System).RunAsync();
+    return await new SiloProcess(settings, logger, TimeProvider.System).RunAsync(parent);
 }
 catch (BadSettingsException found)
 {

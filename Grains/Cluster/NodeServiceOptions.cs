@@ -29,6 +29,9 @@ public sealed record NodeServiceOptions
 
     public JobStoreOptions JobStore { get; init; } = new();
 
+    /// <summary>The purpose for which the node was started.</summary>
+    public NodeUse Use { get; init; }
+
     /// <summary>The address of the node's REST interface, shown in the cluster view; empty if it has none.</summary>
     public string RestAddress { get; init; } = "";
 

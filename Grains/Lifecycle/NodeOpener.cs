@@ -163,8 +163,14 @@ internal sealed partial class NodeOpener(
                 Trigger = new TriggerOptions
                 {
                     ConnectionsPerRouteMax = options.Webhooks.ConnectionsPerRouteMax,
+                    HoldsWebhooks = options.Use == NodeUse.Inspection,
                 },
-                System = new SystemOptions { ExpectedNodes = options.Node.ExpectedNodes },
+                System = new SystemOptions
+                {
+                    ExpectedNodes = options.Node.ExpectedNodes,
+                    IsAlone = options.Use != NodeUse.Cluster,
+                    KeepsLevel = options.Use == NodeUse.Inspection,
+                },
                 Jobs = new JobOptions { LevelMax = local.LevelMax },
                 Engine = new EngineOptions
                 {

@@ -46,6 +46,9 @@ public sealed class SiloSettings
     /// <summary>One sentence for each setting that is deprecated, or probably not meant.</summary>
     internal List<string> Warnings { get; } = [];
 
+    /// <summary>Only a parent process chooses this.</summary>
+    internal NodeUse Use { get; set; }
+
     internal NodeSettings Node => NodeOptions.Node;
 
     internal WebhookOptions Webhooks => NodeOptions.Webhooks;
@@ -79,6 +82,6 @@ public sealed class SiloSettings
     private static IEnumerable<KeyValuePair<string, object>> SectionsOf(object settings) =>
         from property in SettingsBinder.PropertiesOf(settings.GetType())
         let section = property.GetValue(settings)
-        where section is not (null or string or NodeServiceOptions or IReadOnlyList<byte[]>)
+        where section is not (null or string or NodeUse or NodeServiceOptions or IReadOnlyList<byte[]>)
         select KeyValuePair.Create(property.Name, section!);
 }

@@ -45,6 +45,7 @@ internal static class SiloHost
             var links = OrleansSetup.Add(silo, settings, sql, secret);
             silo.AddTimeMachineNode(settings.NodeOptions with
             {
+                Use = settings.Use,
                 RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
                 Links = settings.Listen.UsesLinks ? links : null,
                 CallToken = secret.CallToken,

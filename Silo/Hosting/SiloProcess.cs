@@ -9,6 +9,7 @@ using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Offline;
+using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
 using TimeMachine.Silo.Sql;
@@ -50,12 +51,13 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     private volatile NodeClosing? _closing;
     private string? _lastWait;
 
-    /// <summary>Runs the node until SIGTERM or SIGINT, and returns the exit status.</summary>
-    public async Task<int> RunAsync()
+    /// <summary>Runs the node until SIGTERM, SIGINT or its parent's request, and returns the exit status.</summary>
+    public async Task<int> RunAsync(ParentProcess? parent)
     {
         using var stop = new CancellationTokenSource();
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Ask);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Ask);
+        using var request = parent?.StopRequest.Register(stop.Cancel);
         using var failures = new ProcessFailures(FatalErrors.End);
         PrivateFiles.Begin();
         return CheckMachine() ?? (TryAddFirstKey() ? await RunUntilClosedAsync(stop) : Failed);
@@ -63,7 +65,12 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         void Ask(PosixSignalContext context)
         {
             context.Cancel = true;
-            stop.Cancel();
+
+            // Ctrl+C reaches the parent too, whose workers need the node while they stop.
+            if (parent is null || context.Signal != PosixSignal.SIGINT)
+            {
+                stop.Cancel();
+            }
         }
     }
 

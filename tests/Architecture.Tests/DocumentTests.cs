@@ -84,6 +84,8 @@ public sealed partial class DocumentTests
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
     [InlineData("docs/job-types.md")]
+    [InlineData("docs/local-node.md")]
+    [InlineData("Api/Clients/Local/README.md")]
     [InlineData("docs/aspire.md")]
     [InlineData("Api/Clients/Aspire/README.md")]
     [InlineData("docs/flow.md")]

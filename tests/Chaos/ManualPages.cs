@@ -6,8 +6,10 @@ namespace TimeMachine.Chaos;
 /// <summary>Finds the commands in the Markdown of the user manual.</summary>
 internal static partial class ManualPages
 {
-    /// <summary>These need the engines of <c>tests/Deployment</c>, or the app host of <c>aspire.py</c>.</summary>
-    private static readonly string[] ForOtherRuns = ["docs/container.md", "docs/kubernetes.md", "docs/aspire.md"];
+    /// <summary>These need the engines of <c>tests/Deployment</c>, the app host of <c>aspire.py</c>, or the
+    /// application of <c>MoveToClusterTests</c>.</summary>
+    private static readonly string[] ForOtherRuns =
+        ["docs/container.md", "docs/kubernetes.md", "docs/aspire.md", "docs/local-node.md"];
 
     /// <summary>The folders of <c>docs</c> that are not a part of the user manual.</summary>
     private static readonly string[] OtherFolders = ["adr", "develop", "formats", "samples"];

@@ -6,6 +6,9 @@ namespace TimeMachine.Client;
 /// <summary>The settings of a <see cref="TimeMachineClient"/>.</summary>
 public sealed class TimeMachineOptions
 {
+    /// <summary>The usual section of the configuration.</summary>
+    internal const string Section = "TimeMachine";
+
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(1);
 
     /// <summary>The REST addresses of the nodes, or of a load balancer: at least one. They may contain a path.
@@ -90,7 +93,8 @@ public sealed class TimeMachineOptions
     {
         if (Urls.Count == 0)
         {
-            return "Urls is empty. Add the address of a node, such as http://localhost:8001.";
+            return "Urls is empty. Add the address of a node, such as http://localhost:8001, or call UseLocalNode of "
+                + "the package TimeMachine.Local.";
         }
 
         if (Urls.FirstOrDefault(static url => !IsAddress(url)) is { } wrong)

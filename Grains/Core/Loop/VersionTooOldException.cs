@@ -7,6 +7,6 @@ public sealed class VersionTooOldException(FeatureLevel level, FeatureLevel leve
     /// <summary>Returns the error text, which tells operators what to do.</summary>
     public static string TextOf(FeatureLevel level, FeatureLevel levelMax) =>
         $"E{(int)ErrorCode.VersionTooOld:D3}: the cluster uses feature level {level}, and this node reads level "
-        + $"{levelMax} at most. The data is intact. Install the version that the other nodes run, and remove the "
-        + "setting FeatureLevelMax if it is there.";
+        + $"{levelMax} at most. The data is intact. Install the newer version that has raised the level, and remove "
+        + "the setting FeatureLevelMax if it is there.";
 }

@@ -44,6 +44,17 @@ internal sealed class LevelTracker(SystemStateMachine machine)
             return null;
         }
 
+        if (machine.Level > FeatureLevel.First && machine.Options.KeepsLevel)
+        {
+            return null;
+        }
+
+        // A node that is alone looks again as soon as it has reported.
+        if (machine.Options.IsAlone && _toldByNode.Count == 0)
+        {
+            return null;
+        }
+
         _lookAt = now + LookAgainMs;
         return Readable(now) is not { } level || level <= machine.Level ? null : new RaiseLevel
         {
@@ -55,6 +66,7 @@ internal sealed class LevelTracker(SystemStateMachine machine)
     /// <summary>Returns the highest level that all nodes can read; null while one is silent or new.</summary>
     private FeatureLevel? Readable(MonoMs now)
     {
+        var settledMs = machine.Options.IsAlone ? 0 : SettledMs;
         FeatureLevel? lowest = null;
         foreach (var node in machine.Nodes.List())
         {
@@ -64,7 +76,7 @@ internal sealed class LevelTracker(SystemStateMachine machine)
             }
 
             if (!_toldByNode.TryGetValue(node.Node, out var told)
-                || now - told.HeardAt > SilentMsMax || now - told.Since < SettledMs)
+                || now - told.HeardAt > SilentMsMax || now - told.Since < settledMs)
             {
                 return null;
             }

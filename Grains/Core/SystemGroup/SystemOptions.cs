@@ -19,6 +19,13 @@ public sealed record SystemOptions
     /// </summary>
     public int ExpectedNodes { get; init; } = 1;
 
+    /// <summary>Whether the node stays the only one. It then raises the feature level without a wait.</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>Whether a cluster that has a feature level keeps it, although its nodes can read a higher one.
+    /// </summary>
+    public bool KeepsLevel { get; init; }
+
     /// <summary>How long a node must be silent before it is admitted with a new disk, in ms.</summary>
     public int SilentMs { get; init; } = 10_000;
 

@@ -1,11 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using TimeMachine.Cli.Commands;
-using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Cli.Local;
@@ -14,8 +12,6 @@ namespace TimeMachine.Cli.Local;
 internal sealed class DevCluster(Session session, int nodeCount, int firstPort) : IAsyncDisposable
 {
     private const string ProfileName = "dev";
-    private const string EncryptionKeyFile = "encryption.key";
-    private static readonly string[] Scopes = ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"];
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
     private readonly List<Task> _nodes = [];
     private string? _temporary;
@@ -35,15 +31,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
             : Directory.CreateDirectory(data).FullName;
 
         // The encryption key follows the API key, so that a backup of one run can be restored in the next.
-        // A directory that was used before keeps its key: the secrets of its routes are encrypted with it.
-        var keyFile = Path.Combine(directory, EncryptionKeyFile);
-        if (!DiskNames.FileExists(keyFile))
-        {
-            using var file = new PrivateFile(keyFile);
-            var bytes = SHA256.HashData(Encoding.UTF8.GetBytes("encryption " + key));
-            await file.Stream.WriteAsync(Encoding.ASCII.GetBytes(Convert.ToBase64String(bytes)), session.Token);
-            file.Commit();
-        }
+        NodeFolder.EnsureEncryptionKey(directory, SHA256.HashData(Encoding.UTF8.GetBytes("encryption " + key)));
 
         session.Note($"Starting {Plural.Of(nodeCount, "node")}. The logs are in {directory}.");
         _nodes.AddRange(Enumerable.Range(0, nodeCount).Select(node => SuperviseAsync(node, directory, key)));
@@ -146,7 +134,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
         while (true)
         {
             var watch = Stopwatch.StartNew();
-            var status = await RunNodeAsync(ArgumentsOf(node, directory, key), logPath);
+            var status = await RunNodeAsync(SettingsOf(node, directory, key), logPath);
             await Task.Delay(TimeSpan.FromSeconds(1), _stop.Token);
             if (!ends.AllowsRestart(status, watch.Elapsed, _wasReady))
             {
@@ -162,53 +150,22 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
         }
     }
 
-    private async Task<int> RunNodeAsync(List<string> arguments, string logPath)
+    private async Task<int> RunNodeAsync(Dictionary<string, string> settings, string logPath)
     {
-        // A self-contained release has the node as a program. Otherwise the runtime that runs tm runs the node too.
-        var (home, suffix) = (AppContext.BaseDirectory, OperatingSystem.IsWindows() ? ".exe" : "");
-        var runtime = RuntimeEnvironment.GetRuntimeDirectory();
-        var start = File.Exists(Path.Combine(home, "System.Private.CoreLib.dll"))
-            ? new ProcessStartInfo(Path.Combine(home, "TimeMachine.Silo" + suffix), arguments)
-            : new ProcessStartInfo(
-                Path.GetFullPath(Path.Combine(runtime, "..", "..", "..", "dotnet" + suffix)),
-                [Path.Combine(home, "TimeMachine.Silo.dll"), .. arguments]);
-        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-
-        // A developer's variables may name the SQL database of a real cluster.
-        start.Environment.Keys.Where(static name => name.StartsWith("TIMEMACHINE_", StringComparison.OrdinalIgnoreCase))
-            .ToList().ForEach(name => start.Environment.Remove(name));
         await using var log = TextWriter.Synchronized(new StreamWriter(logPath, append: true) { AutoFlush = true });
-        using var process = Process.Start(start)!;
-        process.OutputDataReceived += Write;
-        process.ErrorDataReceived += Write;
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-
-        // A kill is safe, because all acknowledged changes are on disk.
-        await using (_stop.Token.Register(process.Kill))
-        {
-            await process.WaitForExitAsync(CancellationToken.None);
-        }
-
-        return process.ExitCode;
-
-        void Write(object sender, DataReceivedEventArgs line) => log.Write(line.Data is null ? "" : line.Data + "\n");
+        var purpose = nodeCount == 1 ? NodePurpose.Alone : NodePurpose.Cluster;
+        await using var process = NodeProcess.Start(NodeProgram.CreateStart(), purpose, settings, log.WriteLine);
+        return await process.Ended.WaitAsync(_stop.Token);
     }
 
-    private List<string> ArgumentsOf(int node, string directory, string key) =>
-    [
-        $"--Node:Name=node{node + 1}",
-        $"--Node:DataDirectory={Path.Combine(directory, $"node{node + 1}", "data")}",
-        $"--Node:LogDirectory={Path.Combine(directory, $"node{node + 1}", "raft")}",
-        $"--Sql:ConnectionString=Data Source=\"{Path.Combine(directory, "cluster.db")}\"",
-        $"--Encryption:KeyFile={Path.Combine(directory, EncryptionKeyFile)}",
-        $"--Listen:RestPort={firstPort + node}",
-        $"--Listen:SiloPort={firstPort + nodeCount + node}",
-        $"--Listen:GatewayPort={firstPort + (2 * nodeCount) + node}",
-        $"--Api:Keys:0:Name={ProfileName}",
-        $"--Api:Keys:0:Sha256={NewKey.HashOf(key)}",
-        .. Scopes.Select(static (scope, index) => $"--Api:Keys:0:Scopes:{index}={scope}"),
-        "--Node:VNodes=8", "--Log:SegmentMib=16", "--Log:SegmentsMax=192", "--Log:ReserveMib=32",
-        "--Webhooks:AllowLoopback=true",
-    ];
+    private Dictionary<string, string> SettingsOf(int node, string directory, string key)
+    {
+        var settings = NodeFolder.SettingsOf(directory, $"node{node + 1}");
+        LocalSettings.AddKey(settings, ProfileName, key);
+        settings["Listen:RestPort"] = $"{firstPort + node}";
+        settings["Listen:SiloPort"] = $"{firstPort + nodeCount + node}";
+        settings["Listen:GatewayPort"] = $"{firstPort + (2 * nodeCount) + node}";
+        settings["Webhooks:AllowLoopback"] = "true";
+        return settings;
+    }
 }

@@ -20,6 +20,9 @@ internal sealed class Session(Terminal terminal) : IDisposable
     private readonly Option<string> _profile = Global<string>(
         "--profile", "name", "Saved addresses and key. Default: $TIME_MACHINE_PROFILE, then the current profile");
 
+    private readonly Option<string> _local = Global<string>(
+        "--local", "directory", "The directory of an application's local node. tm starts the node if necessary");
+
     private readonly Option<string> _proxy = Global<string>(
         "--proxy", "url|@file", "The proxy of all requests. Default: $HTTPS_PROXY or $HTTP_PROXY, except for loopback");
 
@@ -41,9 +44,10 @@ internal sealed class Session(Terminal terminal) : IDisposable
 
     private readonly List<TimeMachineClient> _clients = [];
     private Network? _network;
+    private Profile? _localNode;
     private ParseResult _parsed = null!;
 
-    public IEnumerable<Option> Options => [_urls, _key, _tokenFile, _profile, _proxy, _retryFor, _format];
+    public IEnumerable<Option> Options => [_urls, _key, _tokenFile, _profile, _local, _proxy, _retryFor, _format];
 
     public Terminal Terminal => terminal;
 
@@ -74,7 +78,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
 
     /// <summary>The cluster to use. Options override a named profile, which overrides variables. A profile's key is
     /// sent to other addresses only if the command line names both.</summary>
-    public Profile Target => field ??= FindTarget();
+    public Profile Target => field ??= _localNode ?? FindTarget();
 
     private string? Proxy => field ??= Get(_proxy) is { } proxy ? Input.TextOf(proxy, this).Trim() : null;
 
@@ -92,7 +96,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         command.SetAction((parsed, token) =>
         {
             (_parsed, Token) = (parsed, token);
-            return run();
+            return Get(_local) is { } directory ? RunLocallyAsync(directory, run) : run();
         });
         return command;
     }
@@ -227,6 +231,28 @@ internal sealed class Session(Terminal terminal) : IDisposable
         _clients.ForEach(static client => client.Dispose());
         _network?.Dispose();
         Credentials.Dispose();
+    }
+
+    private async Task<int> RunLocallyAsync(string directory, Func<Task<int>> run)
+    {
+        if (Given is not { Urls: [], Key: null, TokenFile: null } || Get(_profile) is not null)
+        {
+            throw new FormatException("--local cannot be combined with --url, --key, --token-file or --profile.");
+        }
+
+        await using var visit = new NodeVisit();
+        try
+        {
+            var settings = new Dictionary<string, string>();
+            await visit.OpenAsync(new LocalDirectory(Path.GetFullPath(directory)), settings, Token);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"The local node in '{directory}' cannot be used. {error.Message}", error);
+        }
+
+        _localNode = new Profile([visit.Access.Url], visit.Access.Key);
+        return await run();
     }
 
     private Network CreateNetwork() => Network.Create(Proxy, terminal.Variable(PrivateAuthority.Variable));

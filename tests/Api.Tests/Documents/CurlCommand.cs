@@ -14,7 +14,7 @@ internal sealed record CurlCommand(string Method, string Path, string? Body, IRe
     {
         var lines = await File.ReadAllLinesAsync(
             System.IO.Path.Combine(root, "README.md"), TestContext.Current.CancellationToken);
-        return [.. lines.Where(line => line.StartsWith("curl ", StringComparison.Ordinal)).Select(Parse)];
+        return [.. lines.Where(line => line.StartsWith("curl -H ", StringComparison.Ordinal)).Select(Parse)];
     }
 
     /// <summary>Reads a command: words, single quotes, and lines that end in a backslash.</summary>

@@ -59,6 +59,11 @@ public sealed partial class SettingNamesTests
     private static bool IsSetting(string name)
     {
         var parts = name.Split(':');
+        if (parts is ["LocalNode", .. var ofNode])
+        {
+            return ofNode.Length == 0 || IsSetting(string.Join(':', ofNode));
+        }
+
         return parts[0] == "Nodes"
             || DeprecatedSettings.Successors.ContainsKey(name)
             || (Sections.TryGetValue(parts[0], out var section) && IsIn(section.GetType(), parts.AsSpan(1)));

@@ -73,7 +73,8 @@ public sealed class ClusterTests : IDisposable
             .Replace(":28900", ":9000", StringComparison.Ordinal)
             .Replace($"@{_data}/key", "@data/key", StringComparison.Ordinal);
         var readme = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "README.md"));
-        Assert.Contains(readme.Split("```")[3].Trim(), withDefaultPorts, StringComparison.Ordinal);
+        var block = readme.Split("```").Single(static text => text.Contains("-H @data/key", StringComparison.Ordinal));
+        Assert.Contains(block.Trim(), withDefaultPorts, StringComparison.Ordinal);
         var wait = $"until grep 'signature valid, body {{\"order\":42}}' {_data}/recipient.log; do sleep 0.1; done";
         await ShellAsync(0, string.Join('\n', [.. commands, wait]));
     }

@@ -10,6 +10,20 @@ namespace TimeMachine.Client;
 /// <remarks>Invalid settings stop the application's start. An unreachable cluster does not.</remarks>
 public static class TimeMachineServices
 {
+    /// <summary>Adds the client with settings from the section <c>TimeMachine</c> of the application's configuration.
+    /// </summary>
+    public static TimeMachineBuilder AddTimeMachine(this IServiceCollection services)
+    {
+        services.AddOptions<TimeMachineOptions>().Configure<IServiceProvider>(static (options, provider) =>
+        {
+            if (provider.GetService<IConfiguration>() is { } configuration)
+            {
+                options.Read(configuration.GetSection(TimeMachineOptions.Section));
+            }
+        });
+        return services.AddTimeMachine(static _ => { });
+    }
+
     /// <summary>Adds the client with settings from code.</summary>
     public static TimeMachineBuilder AddTimeMachine(
         this IServiceCollection services, Action<TimeMachineOptions> configure)

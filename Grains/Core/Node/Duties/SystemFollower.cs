@@ -38,6 +38,12 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
 
         var before = node.Routes.Revision;
         Follow(machine);
+        if (node.Options.System.IsAlone && !node.Gate.IsConfirmed(now))
+        {
+            // The entry may be this node's admission, for which an application waits.
+            node.Gate.AskSoon();
+        }
+
         if (node.Routes.Revision != before)
         {
             // A call may be waiting for this revision, so spread the commit and confirm the revision at once.

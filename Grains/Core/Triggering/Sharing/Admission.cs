@@ -224,6 +224,11 @@ internal sealed class Admission(
             return LateReason.Paused;
         }
 
+        if (Options.HoldsWebhooks && !route.IsPull)
+        {
+            return LateReason.Paused;
+        }
+
         if (!CheckHours(queue, time))
         {
             return queue.Hours!.IsZoneKnown ? LateReason.Paused : LateReason.ZoneUnknown;

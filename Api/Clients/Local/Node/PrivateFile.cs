@@ -1,4 +1,4 @@
-namespace TimeMachine.Cli.Shell;
+namespace TimeMachine.Local;
 
 /// <summary>Writes a file that only its owner can read. It appears under its name only when it is complete.</summary>
 internal sealed class PrivateFile : IDisposable

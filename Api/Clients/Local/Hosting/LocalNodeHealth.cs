@@ -1,0 +1,43 @@
+using System.Text.Json;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace TimeMachine.Local;
+
+/// <summary>The node is unhealthy if it cannot serve requests. It is degraded if it has a problem that a restart of the
+/// application would not solve, such as a full disk.</summary>
+internal sealed class LocalNodeHealth(NodeStatus status) : IHealthCheck
+{
+    public const string Name = "time-machine-node";
+
+    public async Task<HealthCheckResult> CheckHealthAsync(
+        HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        if (status.Access is not { } node)
+        {
+            return HealthCheckResult.Unhealthy(status.Problem);
+        }
+
+        var (isReady, readiness) = await node.GetAsync("/readyz", cancellationToken).ConfigureAwait(false);
+        if (!isReady)
+        {
+            return HealthCheckResult.Unhealthy(readiness);
+        }
+
+        var (hasHealth, health) = await node.GetAsync("/cluster/health", cancellationToken).ConfigureAwait(false);
+        return hasHealth ? ResultOf(health) : HealthCheckResult.Unhealthy(health);
+    }
+
+    private static HealthCheckResult ResultOf(string json)
+    {
+        using var health = JsonDocument.Parse(json);
+        var messages = health.RootElement.GetProperty("problems").EnumerateArray()
+            .Select(static problem => problem.GetProperty("message").GetString());
+        var description = string.Join(' ', messages);
+        return health.RootElement.GetProperty("status").GetString() switch
+        {
+            "green" => HealthCheckResult.Healthy(),
+            "yellow" => HealthCheckResult.Degraded(description),
+            _ => HealthCheckResult.Unhealthy(description),
+        };
+    }
+}

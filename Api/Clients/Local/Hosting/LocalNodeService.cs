@@ -1,0 +1,179 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using TimeMachine.Client;
+
+namespace TimeMachine.Local;
+
+/// <summary>Ties a local node to the application's host. The node starts before all other services, and stops after
+/// them, so that workers can report their last jobs.</summary>
+internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsyncDisposable, IDisposable
+{
+    private const string Section = "TimeMachine:LocalNode";
+
+    /// <summary>A failure within this time fails the application's start. A later one fails the health check.</summary>
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(30);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly IServiceProvider _services;
+    private readonly ILogger _log;
+    private readonly LocalDirectory _directory;
+    private readonly Dictionary<string, string> _settings;
+    private readonly NodeSupervisor _supervisor;
+    private readonly Lock _gate = new();
+    private volatile Task? _supervision;
+    private Task _report = Task.CompletedTask;
+
+    /// <exception cref="InvalidOperationException">The configuration changes a setting that is fixed.</exception>
+    public LocalNodeService(string path, IServiceProvider services)
+    {
+        var root = services.GetService<IHostEnvironment>()?.ContentRootPath ?? Environment.CurrentDirectory;
+        _services = services;
+        _log = services.GetService<ILoggerFactory>()?.CreateLogger("TimeMachine.LocalNode") ?? NullLogger.Instance;
+        _directory = new LocalDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, root)));
+        _settings = ReadSettings(services.GetService<IConfiguration>());
+        _supervisor = new NodeSupervisor(_directory, _settings, _log);
+        Handler = new LocalNodeHandler(Start);
+    }
+
+    public LocalNodeHandler Handler { get; }
+
+    /// <summary>False if the settings name a cluster or a test server.</summary>
+    public bool IsInUse => _services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Handler == Handler;
+
+    /// <summary>Starts the node unless that was done. A program may schedule jobs before its host starts.</summary>
+    public NodeStatus Start()
+    {
+        if (_supervision is null)
+        {
+            BeginSupervision();
+        }
+
+        return _supervisor.Status;
+    }
+
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        if (!IsInUse)
+        {
+            return;
+        }
+
+        var status = Start();
+        var time = _services.GetService<TimeProvider>() ?? TimeProvider.System;
+        try
+        {
+            var result = status.WaitForFirstResultAsync(StartWait, time, cancellationToken);
+            if (await result.ConfigureAwait(false) is { } failure)
+            {
+                await StopNodeAsync().ConfigureAwait(false);
+                throw new InvalidOperationException(failure);
+            }
+        }
+        catch (TimeoutException)
+        {
+            LogLate(_directory.FullPath, status.Problem);
+        }
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        if (!IsInUse && _services.GetService<SteppedWorkers>() is null)
+        {
+            _report = new LeftJobs(_directory, _settings, _log).ReportAsync(_stop.Token);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => StopNodeAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopNodeAsync().ConfigureAwait(false);
+        Dispose();
+    }
+
+    /// <summary>The node then stops in the background, which still uses the token.</summary>
+    public void Dispose()
+    {
+        _stop.Cancel();
+        Handler.Dispose();
+    }
+
+    private static Dictionary<string, string> ReadSettings(IConfiguration? configuration)
+    {
+        var given = configuration?.GetSection(Section).AsEnumerable(makePathsRelative: true) ?? [];
+        var settings = given.Where(static setting => setting.Value is not null)
+            .ToDictionary(static setting => setting.Key, static setting => setting.Value!);
+        return settings.Keys.FirstOrDefault(LocalSettings.IsFixed) is { } name
+            ? throw new InvalidOperationException(
+                $"{Section}:{name} cannot be set. A local node listens only on loopback, requires its own key, and "
+                + "keeps all data in its directory. For anything else, install a cluster.")
+            : settings;
+    }
+
+    private void BeginSupervision()
+    {
+        lock (_gate)
+        {
+            // The first caller may be a request, whose trace and logging scope must not stay with the node.
+            using (ExecutionContext.SuppressFlow())
+            {
+                _supervision ??= Task.Run(SuperviseAsync);
+            }
+        }
+    }
+
+    private void WarnAboutMemory()
+    {
+        var machineMib = LocalSettings.MachineMib;
+        var shareMib = LocalSettings.ShareMibOf(machineMib);
+        if (shareMib * 2 > machineMib)
+        {
+            LogLittleMemory(shareMib, machineMib);
+        }
+    }
+
+    private async Task SuperviseAsync()
+    {
+        try
+        {
+            WarnAboutMemory();
+            await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            LogEnded(error);
+            _supervisor.Status.SetFailed($"The local node has ended: {error.Message}", failsTheStart: true);
+        }
+    }
+
+    private async Task StopNodeAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await (_supervision ?? _report).WaitAsync(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The application starts before its local node in {Directory} is ready. {Reason}")]
+    private partial void LogLate(string directory, string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Under load, the local node may use {ShareMib} MiB of the {MachineMib} MiB that it shares with the "
+        + "application. Give them at least 1,024 MiB.")]
+    private partial void LogLittleMemory(long shareMib, long machineMib);
+
+    [LoggerMessage(
+        LogLevel.Critical, "The local node has ended because of an internal error. Restart the application.")]
+    private partial void LogEnded(Exception error);
+}

@@ -1,0 +1,57 @@
+namespace TimeMachine.Local;
+
+/// <summary>Whether a local node can be used, and if not, why. One thread changes it, and any thread may read it.
+/// </summary>
+internal sealed class NodeStatus
+{
+    private readonly TaskCompletionSource<string?> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource<NodeAccess> _up = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile string _reason = "The node is starting.";
+    private volatile string? _lastFailure;
+    private volatile NodeRun? _starting;
+    private volatile NodeAccess? _access;
+
+    /// <summary>Null while the node is down.</summary>
+    public NodeAccess? Access => _access;
+
+    /// <summary>Why the node is down.</summary>
+    public string Problem => _lastFailure ?? _starting?.Wait ?? _reason;
+
+    /// <summary>Returns null once the node has been up, or the failure if it cannot start.</summary>
+    public Task<string?> WaitForFirstResultAsync(TimeSpan timeout, TimeProvider time, CancellationToken token) =>
+        _first.Task.WaitAsync(timeout, time, token);
+
+    public Task<NodeAccess> WaitAsync(TimeSpan timeout, CancellationToken token) => _up.Task.WaitAsync(timeout, token);
+
+    public void SetStarting(NodeRun run) => _starting = run;
+
+    public void SetUp(NodeAccess access)
+    {
+        SetDown("");
+        _lastFailure = null;
+        _access = access;
+        _up.SetResult(access);
+        _first.TrySetResult(null);
+    }
+
+    public void SetDown(string reason)
+    {
+        _reason = reason;
+        _starting = null;
+        _access = null;
+        if (_up.Task.IsCompleted)
+        {
+            _up = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+    }
+
+    public void SetFailed(string failure, bool failsTheStart)
+    {
+        _lastFailure = failure;
+        SetDown(failure);
+        if (failsTheStart)
+        {
+            _first.TrySetResult(failure);
+        }
+    }
+}

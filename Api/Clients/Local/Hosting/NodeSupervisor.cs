@@ -1,0 +1,171 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.Local;
+
+/// <summary>Keeps a node running on a directory. While another process has the directory's lock, it uses the node of
+/// that process, and it takes over when that process ends.</summary>
+internal sealed partial class NodeSupervisor(
+    LocalDirectory directory, IReadOnlyDictionary<string, string> settings, ILogger log)
+{
+    /// <summary>A start can fail because another program was quicker to take a port, or because the node of a killed
+    /// application has not ended yet.</summary>
+    private const int FirstTriesMax = 3;
+
+    private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RestartPauseMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RestartPauseMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>The end of a node that has run for this long is not a part of a series.</summary>
+    private static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
+
+    private int _failureCount;
+
+    public NodeStatus Status { get; } = new();
+
+    /// <summary>Runs until the token is canceled, and then stops the node.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        IDisposable? held = null;
+        try
+        {
+            while (true)
+            {
+                try
+                {
+                    held ??= await TakeLockAsync(stop).ConfigureAwait(false);
+                    await RunNodeAsync(stop).ConfigureAwait(false);
+                }
+                catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+                {
+                    Fail(error.Message, isLasting: true);
+                }
+
+                await Task.Delay(RestartPauseOf(_failureCount), stop).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            Status.SetDown("The application has stopped.");
+        }
+        finally
+        {
+            held?.Dispose();
+        }
+    }
+
+    private static TimeSpan RestartPauseOf(int failureCount)
+    {
+        var doubled = RestartPauseMin * Math.Pow(2, Math.Min(failureCount - 1, 16));
+        return doubled < RestartPauseMax ? doubled : RestartPauseMax;
+    }
+
+    private async Task<IDisposable> TakeLockAsync(CancellationToken stop)
+    {
+        directory.Create();
+        while (true)
+        {
+            if (directory.TryLock() is { } held)
+            {
+                return held;
+            }
+
+            Share(directory.ReadPublished());
+            await Task.Delay(LockPause, stop).ConfigureAwait(false);
+        }
+    }
+
+    private void Share(NodeAccess? published)
+    {
+        if (published is null)
+        {
+            Status.SetDown("Another process has the directory: an instance whose node is starting, or tm.");
+        }
+        else if (published.Url != Status.Access?.Url)
+        {
+            LogShared(directory.FullPath, published.Url, directory.KeyFile);
+            Status.SetUp(published);
+        }
+    }
+
+    private async Task RunNodeAsync(CancellationToken stop)
+    {
+        Status.SetDown("The node is starting.");
+        var run = new NodeRun(directory, NodePurpose.Alone, settings, Forward);
+        await using (run.ConfigureAwait(false))
+        {
+            var age = Stopwatch.StartNew();
+            Status.SetStarting(run);
+            if (await run.WaitUntilUsableAsync(stop).ConfigureAwait(false))
+            {
+                await ServeAsync(run, stop).ConfigureAwait(false);
+            }
+
+            var status = await run.Process.Ended.WaitAsync(stop).ConfigureAwait(false);
+            _failureCount = age.Elapsed >= StableAfter ? 0 : _failureCount;
+            Fail(run.DescribeEnd(status), NodeRun.IsLasting(status));
+        }
+    }
+
+    private async Task ServeAsync(NodeRun run, CancellationToken stop)
+    {
+        TryWrite(() => directory.Publish(run.Access.Url));
+        LogRunning(directory.FullPath, run.Access.Url, directory.KeyFile);
+        Status.SetUp(run.Access);
+
+        Task ended = run.Process.Ended.WaitAsync(stop);
+        await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        TryWrite(directory.Withdraw);
+        await run.Process.StopAsync().ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>On a full disk, the node still sends its jobs.</summary>
+    private void TryWrite(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogAddressUnwritten(error.Message);
+        }
+    }
+
+    private void Fail(string reason, bool isLasting)
+    {
+        var failure = $"The local node of Time Machine DB in '{directory.FullPath}' is not running. {reason}";
+        _failureCount++;
+        LogFailed(failure, RestartPauseOf(_failureCount).TotalSeconds);
+        Status.SetFailed(failure, failsTheStart: isLasting || _failureCount >= FirstTriesMax);
+    }
+
+    /// <summary>The node's ordinary lines are about its own workings, so the application sees them only on request.
+    /// </summary>
+    private void Forward(NodeLine line)
+    {
+        var level = line.Level < LogLevel.Warning ? LogLevel.Debug : line.Level;
+        LogLine(level, line.Message, line.Exception is null ? "" : Environment.NewLine + line.Exception);
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "The local node runs in {Directory}. Its console is at {Url}/console: sign in with the content of {KeyFile}")]
+    private partial void LogRunning(string directory, string url, string keyFile);
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "Another instance runs the local node in {Directory}, and this one shares it. Its console is at "
+        + "{Url}/console: sign in with the content of {KeyFile}")]
+    private partial void LogShared(string directory, string url, string keyFile);
+
+    [LoggerMessage(LogLevel.Error, "{Failure} The next start is in {Seconds} s.")]
+    private partial void LogFailed(string failure, double seconds);
+
+    [LoggerMessage(LogLevel.Warning, "tm and other instances may not find the local node: {Reason}")]
+    private partial void LogAddressUnwritten(string reason);
+
+    [LoggerMessage("Local node: {Text}{Details}")]
+    private partial void LogLine(LogLevel level, string text, string details);
+}

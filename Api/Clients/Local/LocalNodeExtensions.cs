@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using TimeMachine.Local;
+
+namespace TimeMachine.Client;
+
+/// <summary>Gives an application its own node.</summary>
+public static class LocalNodeExtensions
+{
+    /// <summary>Runs a node as a child process, unless the settings have the <c>Urls</c> of a cluster. The node keeps
+    /// one copy of the jobs, so it suits one instance with a persistent disk.</summary>
+    /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
+    /// <param name="directory">The directory of the jobs, absolute or relative to the content root. It is created if
+    /// necessary.</param>
+    /// <remarks>The section <c>TimeMachine:LocalNode</c> of the configuration has the node's settings.</remarks>
+    /// <exception cref="InvalidOperationException">The application already has a local node.</exception>
+    public static TimeMachineBuilder UseLocalNode(this TimeMachineBuilder builder, string directory)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrWhiteSpace(directory);
+        var services = builder.Services;
+        if (services.Any(static service => service.ServiceType == typeof(LocalNodeService)))
+        {
+            throw new InvalidOperationException("UseLocalNode was called twice. An application has one node.");
+        }
+
+        services.AddSingleton(provider => new LocalNodeService(directory, provider));
+        services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<LocalNodeService>());
+        services.AddOptions<TimeMachineOptions>().PostConfigure<IServiceProvider>(ChooseNode);
+        services.AddOptions<HealthCheckServiceOptions>().Configure<LocalNodeService>(AddHealthCheck);
+        return builder;
+    }
+
+    private static void ChooseNode(TimeMachineOptions options, IServiceProvider services)
+    {
+        // An application that sets its options in code has not read this section.
+        var section = services.GetService<IConfiguration>()?.GetSection(TimeMachineOptions.Section);
+        if (options.Urls.Count == 0 && section?.GetSection(nameof(options.Urls)).Exists() == true)
+        {
+            options.Read(section);
+        }
+
+        if (options.Urls.Count > 0 || services.GetService<SteppedWorkers>() is not null)
+        {
+            return;
+        }
+
+        // Jobs that are meant for a cluster must not end up on the disk of a container.
+        if (options.BearerToken is not null)
+        {
+            throw new InvalidOperationException(
+                "The settings of Time Machine DB have an ApiKey, but no Urls. Add the addresses of the cluster, or "
+                + "remove the key to use the local node.");
+        }
+
+        options.Urls.Add(LocalNodeHandler.Url);
+        options.Handler = services.GetRequiredService<LocalNodeService>().Handler;
+        options.Gather ??= true;
+        options.Proxy = null;
+        options.TokenProvider = null;
+    }
+
+    private static void AddHealthCheck(HealthCheckServiceOptions options, LocalNodeService node)
+    {
+        if (node.IsInUse)
+        {
+            options.Registrations.Add(new HealthCheckRegistration(
+                LocalNodeHealth.Name, _ => new LocalNodeHealth(node.Start()), failureStatus: null, tags: null));
+        }
+    }
+}

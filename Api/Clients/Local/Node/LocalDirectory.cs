@@ -1,0 +1,173 @@
+using System.Buffers.Text;
+using System.Security.AccessControl;
+using System.Security.Cryptography;
+using System.Security.Principal;
+
+namespace TimeMachine.Local;
+
+/// <summary>The directory of a local node. The process that holds its lock runs the node, and publishes the node's
+/// address for other processes.</summary>
+/// <remarks>Format: docs/formats/local-directory.md. Each method may throw <see cref="IOException"/> and
+/// <see cref="UnauthorizedAccessException"/>.</remarks>
+internal sealed class LocalDirectory(string path)
+{
+    private const string LockName = "lock";
+    private const string KeyHeader = "Authorization: Bearer ";
+    private const int KeyBytes = 32;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
+    private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
+
+    public string FullPath => path;
+
+    public string KeyFile => PathOf("key");
+
+    /// <summary>Whether a node has been started on the directory.</summary>
+    public bool IsUsed => ListNames().Contains(NodeFolder.FirstNode);
+
+    private string AddressFile => PathOf("address");
+
+    private string LastAddressFile => PathOf("address.last");
+
+    /// <summary>Creates the directory, and hides it from other users.</summary>
+    public void Create()
+    {
+        var names = ListNames();
+        if (names.Contains("node2"))
+        {
+            throw new IOException("It belongs to a cluster of several nodes. Name another directory.");
+        }
+
+        var isOurs = names.Contains(LockName) || names.Contains(NodeFolder.FirstNode);
+        if (!isOurs && names.Find(IsForeign) is { } foreign)
+        {
+            throw new IOException(
+                $"It contains other files, such as '{foreign}'. Name a new directory, for example one inside it.");
+        }
+
+        RestrictToOwner(Directory.CreateDirectory(path));
+    }
+
+    /// <summary>Takes the lock, which the system releases when this process ends.</summary>
+    /// <returns>Null if another process has it.</returns>
+    public IDisposable? TryLock()
+    {
+        var options = PrivateFile.OptionsFor(FileMode.OpenOrCreate);
+        options.Share = FileShare.None;
+        try
+        {
+            return new FileStream(PathOf(LockName), options);
+        }
+        catch (IOException error) when (LockedErrors.Contains(error.HResult))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes the files that are missing, and returns the API key. It needs the lock.</summary>
+    public string Prepare()
+    {
+        NodeFolder.EnsureFile(PathOf(".gitignore"), "*\n");
+        NodeFolder.EnsureEncryptionKey(path);
+        var key = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
+        NodeFolder.EnsureFile(KeyFile, $"{KeyHeader}{key}\n");
+        return ReadKey();
+    }
+
+    public void Publish(string url) => NodeFolder.WriteFile(AddressFile, url + "\n");
+
+    /// <summary>Makes sure that no process sends the key to a port that the node has given up.</summary>
+    public void Withdraw()
+    {
+        if (File.Exists(AddressFile))
+        {
+            File.Move(AddressFile, LastAddressFile, overwrite: true);
+        }
+    }
+
+    /// <summary>Returns the node of the process that has the lock; null if it has published none.</summary>
+    public NodeAccess? ReadPublished() =>
+        ReadPort(AddressFile) is { } port ? new NodeAccess(UrlOf(port), ReadKey()) : null;
+
+    public int? ReadLastPort() => ReadPort(LastAddressFile);
+
+    public static string UrlOf(int port) => FormattableString.Invariant($"http://{NodeFolder.Loopback}:{port}");
+
+    /// <summary>A new volume may have hidden files, and <c>lost+found</c>.</summary>
+    private static bool IsForeign(string name) => !name.StartsWith('.') && name != "lost+found";
+
+    private static int? ReadPort(string file)
+    {
+        try
+        {
+            return Uri.TryCreate(File.ReadAllText(file).Trim(), UriKind.Absolute, out var url) && url.Port > 0
+                ? url.Port
+                : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Only the owner of a directory may change its mode, and a volume may belong to root. The files in it
+    /// are private in any case.</summary>
+    /// <returns>False if the directory stays as it is.</returns>
+    private static bool RestrictToOwner(DirectoryInfo directory)
+    {
+        try
+        {
+            if (OperatingSystem.IsWindows())
+            {
+                using var user = WindowsIdentity.GetCurrent();
+                var security = new DirectorySecurity();
+                security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+                security.AddAccessRule(new FileSystemAccessRule(
+                    user.User!,
+                    FileSystemRights.FullControl,
+                    InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit,
+                    PropagationFlags.None,
+                    AccessControlType.Allow));
+                directory.SetAccessControl(security);
+            }
+            else if ((directory.UnixFileMode & ~OwnerOnly) != 0)
+            {
+                directory.UnixFileMode &= OwnerOnly;
+            }
+
+            return true;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private string ReadKey()
+    {
+        var key = File.ReadAllText(KeyFile).Trim().Split(' ')[^1];
+        return key.Length >= 16 && key.All(static character => character is > ' ' and <= '~')
+            ? key
+            : throw new IOException($"'{KeyFile}' is damaged. Delete this file, and the node gets a new API key.");
+    }
+
+    private List<string> ListNames()
+    {
+        if (File.Exists(path))
+        {
+            throw new IOException("It is a file. Name a directory.");
+        }
+
+        try
+        {
+            return [.. new DirectoryInfo(path).EnumerateFileSystemInfos().Select(static entry => entry.Name)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private string PathOf(string name) => Path.Combine(path, name);
+}

@@ -1,0 +1,52 @@
+namespace TimeMachine.Local;
+
+/// <summary>The address of a running node, and its API key.</summary>
+/// <remarks>It is no record, because that would print the key.</remarks>
+internal sealed class NodeAccess(string url, string key)
+{
+    // A new node is ready before it has its feature level. Until then, it refuses counts, searches and schedules.
+    private static readonly string[] ProbedPaths = ["/readyz", "/count/default"];
+
+    private static readonly HttpClient Http = new(
+        new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ActivityHeadersPropagator = null })
+    {
+        Timeout = TimeSpan.FromSeconds(10),
+    };
+
+    public string Url => url;
+
+    public string Key => key;
+
+    /// <summary>Returns null if the node serves every kind of request, or else its response.</summary>
+    public async Task<string?> FindProblemAsync(CancellationToken token)
+    {
+        foreach (var path in ProbedPaths)
+        {
+            var (isSuccess, text) = await GetAsync(path, token).ConfigureAwait(false);
+            if (!isSuccess)
+            {
+                return text;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the body of the response, or why there is none.</summary>
+    public async Task<(bool IsSuccess, string Text)> GetAsync(string path, CancellationToken token)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, url + path);
+        request.Headers.Authorization = new("Bearer", key);
+        try
+        {
+            using var response = await Http.SendAsync(request, token).ConfigureAwait(false);
+            var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
+            return (response.IsSuccessStatusCode, body);
+        }
+        catch (Exception error) when (
+            error is HttpRequestException or OperationCanceledException && !token.IsCancellationRequested)
+        {
+            return (false, $"The node does not respond: {error.Message}");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace TimeMachine.Local;
+
+/// <summary>Finds the node among the files of this program, and a runtime for it.</summary>
+internal static class NodeProgram
+{
+    private const string Name = "TimeMachine.Silo";
+
+    private static string Suffix => OperatingSystem.IsWindows() ? ".exe" : "";
+
+    /// <summary>The package's targets copy the node to this folder.</summary>
+    private static string PackageFolder => Path.Combine(AppContext.BaseDirectory, "time-machine-node");
+
+    private static string Platform
+    {
+        get
+        {
+            var architecture = RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant();
+            if (OperatingSystem.IsWindows())
+            {
+                return $"win-{architecture}";
+            }
+
+            return OperatingSystem.IsMacOS() ? $"osx-{architecture}" : $"linux-{architecture}";
+        }
+    }
+
+    /// <exception cref="FileNotFoundException">The node is missing.</exception>
+    public static ProcessStartInfo CreateStart()
+    {
+        var folder = FindFolder();
+        var start = new ProcessStartInfo();
+
+        // A developer's variables may name the SQL database of a real cluster.
+        Remove(start, ["TIMEMACHINE_"], except: []);
+
+        var ownRuntime = Path.Combine(PackageFolder, "runtime");
+        if (Directory.Exists(ownRuntime))
+        {
+            // The application is self-contained.
+            Remove(start, ["DOTNET_ROOT"], except: []);
+            start.Environment["DOTNET_ROOT"] = ownRuntime;
+            start.FileName = Path.Combine(folder, Name + Suffix);
+        }
+        else if (File.Exists(Path.Combine(folder, "System.Private.CoreLib.dll")))
+        {
+            // This is tm in the archive of a release.
+            start.FileName = Path.Combine(folder, Name + Suffix);
+        }
+        else
+        {
+            start.FileName = FindDotnet();
+            start.ArgumentList.Add(Path.Combine(folder, Name + ".dll"));
+        }
+
+        return start;
+    }
+
+    /// <summary>Removes variables by the start of their names.</summary>
+    public static void Remove(ProcessStartInfo start, string[] prefixes, string[] except)
+    {
+        foreach (var name in start.Environment.Keys.ToList())
+        {
+            if (StartsWithAny(name, prefixes) && !StartsWithAny(name, except))
+            {
+                start.Environment.Remove(name);
+            }
+        }
+    }
+
+    private static bool StartsWithAny(string name, string[] prefixes) =>
+        Array.Exists(prefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+
+    private static string FindFolder()
+    {
+        string[] folders =
+        [
+            Path.Combine(PackageFolder, Platform), Path.Combine(PackageFolder, "portable"), AppContext.BaseDirectory,
+        ];
+        return Array.Find(folders, static folder => File.Exists(Path.Combine(folder, Name + ".dll")))
+            ?? throw new FileNotFoundException(
+                $"The node's program is not in '{PackageFolder}'. Deploy all files that 'dotnet publish' writes, and "
+                + "do not exclude the build assets of the package TimeMachine.Local.");
+    }
+
+    /// <summary>Prefers the installation that runs this program to the one in <c>PATH</c>.</summary>
+    private static string FindDotnet()
+    {
+        var installation = Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..");
+        var own = Path.GetFullPath(Path.Combine(installation, "dotnet" + Suffix));
+        return File.Exists(own) ? own : "dotnet";
+    }
+}

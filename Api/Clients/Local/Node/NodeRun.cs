@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace TimeMachine.Local;
+
+/// <summary>One process of a local node, from its start to its end. Its creator holds the directory's lock.</summary>
+internal sealed class NodeRun : IAsyncDisposable
+{
+    private const int ErrorLinesMax = 4;
+    private const int ErrorCharactersMax = 600;
+    private const int UnreadySecondsMax = 5;
+    private const int ProbesPerSecond = 40;
+    private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1) / ProbesPerSecond;
+
+    /// <summary>These configure the application's heap, profiler, hot reload and telemetry.</summary>
+    private static readonly string[] ApplicationVariables = ["DOTNET_", "COMPlus_", "CORECLR_", "ASPNETCORE_", "OTEL_"];
+
+    private static readonly string[] MachineVariables =
+    [
+        "DOTNET_ROOT", "DOTNET_ROLL_FORWARD", "DOTNET_SYSTEM_NET_", "DOTNET_EnableDiagnostics",
+        "DOTNET_EnableWriteXorExecute",
+    ];
+
+    private readonly ConcurrentQueue<string> _errors = new();
+    private readonly Action<NodeLine> _onLine;
+    private volatile string _wait = "The node is starting.";
+
+    /// <param name="directory">The directory, which must exist.</param>
+    /// <param name="purpose">The purpose of the node.</param>
+    /// <param name="chosen">The application's settings for the node.</param>
+    /// <param name="onLine">Gets each line of the output, on any thread.</param>
+    /// <exception cref="IOException">The directory cannot be used, or the program cannot be started.</exception>
+    public NodeRun(
+        LocalDirectory directory,
+        NodePurpose purpose,
+        IReadOnlyDictionary<string, string> chosen,
+        Action<NodeLine> onLine)
+    {
+        _onLine = onLine;
+        directory.Withdraw();
+        var key = directory.Prepare();
+        var settings = LocalSettings.Create(directory, key, chosen);
+        Access = new NodeAccess($"http://{NodeFolder.Loopback}:{settings[LocalSettings.RestPort]}", key);
+
+        var start = NodeProgram.CreateStart();
+        NodeProgram.Remove(start, ApplicationVariables, except: MachineVariables);
+
+        // The default of .NET, 100 ms in hexadecimal. A node's own value suits a heavy load, and slows the start.
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "64";
+        Process = NodeProcess.Start(start, purpose, settings, Take);
+    }
+
+    public NodeAccess Access { get; }
+
+    public NodeProcess Process { get; }
+
+    /// <summary>The last reason why the node was not ready.</summary>
+    public string Wait => _wait;
+
+    /// <summary>Returns whether an exit status means bad settings, data that needs a decision, or a full disk.
+    /// </summary>
+    public static bool IsLasting(int status) => status is 2 or 3 or 5;
+
+    /// <summary>Waits until the node is ready, or has served requests for a while. With a damaged vnode it never
+    /// becomes ready, but the jobs of the other vnodes must run.</summary>
+    /// <returns>False if the node has ended first.</returns>
+    public async Task<bool> WaitUntilUsableAsync(CancellationToken token)
+    {
+        var servingCount = 0;
+        for (var probeCount = 1; !Process.Ended.IsCompleted; probeCount++)
+        {
+            if (await Access.FindProblemAsync(token).ConfigureAwait(false) is not { } problem)
+            {
+                return true;
+            }
+
+            if (probeCount % ProbesPerSecond == 0)
+            {
+                var (isServing, _) = await Access.GetAsync("/route/default", token).ConfigureAwait(false);
+                servingCount += isServing ? 1 : 0;
+            }
+
+            if (servingCount > UnreadySecondsMax)
+            {
+                return true;
+            }
+
+            _wait = $"The node is starting. {problem}";
+            await Task.Delay(ProbePause, token).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+
+    /// <summary>Describes the end of the node by its last errors.</summary>
+    public string DescribeEnd(int status) =>
+        string.Join(' ', [$"The node has ended with status {status}.", .. _errors]);
+
+    public ValueTask DisposeAsync() => Process.DisposeAsync();
+
+    private void Take(string text)
+    {
+        // The frames of a stack would push the cause out of the last lines.
+        var line = NodeLine.Parse(text);
+        if (line.Level >= LogLevel.Error && line.Message.TrimStart() is not ("" or ['a', 't', ' ', ..]))
+        {
+            var error = $"{line.Message} {line.Exception}".Split('\n')[0].Trim();
+            _errors.Enqueue(error[..Math.Min(error.Length, ErrorCharactersMax)]);
+            if (_errors.Count > ErrorLinesMax)
+            {
+                _errors.TryDequeue(out _);
+            }
+        }
+
+        _onLine(line);
+    }
+}

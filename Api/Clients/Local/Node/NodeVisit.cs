@@ -1,0 +1,81 @@
+using System.Diagnostics;
+
+namespace TimeMachine.Local;
+
+/// <summary>Temporary access to a local node. If no application runs the node, the visit starts it, and it then sends
+/// no webhooks.</summary>
+internal sealed class NodeVisit : IAsyncDisposable
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(30);
+    private IDisposable? _lock;
+    private NodeRun? _run;
+
+    public NodeAccess Access { get; private set; } = null!;
+
+    /// <summary>Waits until the node serves requests.</summary>
+    /// <param name="directory">The node's directory.</param>
+    /// <param name="chosen">Settings for the node, if the visit has to start it.</param>
+    /// <param name="token">Ends the wait.</param>
+    /// <exception cref="IOException">There is no node, or it does not start.</exception>
+    public async Task OpenAsync(
+        LocalDirectory directory, IReadOnlyDictionary<string, string> chosen, CancellationToken token)
+    {
+        if (!directory.IsUsed)
+        {
+            throw new IOException("No node has run in this directory.");
+        }
+
+        directory.Create();
+        var waited = Stopwatch.StartNew();
+        while ((_lock = directory.TryLock()) is null)
+        {
+            if (directory.ReadPublished() is { } published)
+            {
+                Access = published;
+                return;
+            }
+
+            if (waited.Elapsed > OthersMax)
+            {
+                throw new IOException("Another tm is using the directory, or its application cannot start the node.");
+            }
+
+            await Task.Delay(Pause, token).ConfigureAwait(false);
+        }
+
+        _run = new NodeRun(directory, NodePurpose.Inspection, chosen, static _ => { });
+        Access = _run.Access;
+        await WaitForAsync(_run, token).ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_run is not null)
+        {
+            await _run.Process.StopAsync().ConfigureAwait(false);
+            await _run.DisposeAsync().ConfigureAwait(false);
+        }
+
+        _lock?.Dispose();
+    }
+
+    private static async Task WaitForAsync(NodeRun run, CancellationToken token)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(StartMax);
+        try
+        {
+            if (!await run.WaitUntilUsableAsync(limit.Token).ConfigureAwait(false))
+            {
+                var status = await run.Process.Ended.WaitAsync(token).ConfigureAwait(false);
+                throw new IOException(run.DescribeEnd(status));
+            }
+        }
+        catch (OperationCanceledException error) when (!token.IsCancellationRequested)
+        {
+            throw new IOException($"The node is not ready after {StartMax.TotalMinutes} minutes. {run.Wait}", error);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using TimeMachine.Chaos.Tests;
+using TimeMachine.Cli.Local;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Cli;
+
+namespace TimeMachine.Silo.Tests.Local;
+
+/// <summary>The life of a local node, with real processes.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class LocalNodeTests : IDisposable
+{
+    private readonly TmShell _tm = new();
+
+    public LocalNodeTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "The tests find the node in /proc.");
+
+    // A path may have characters that have a meaning in a connection string or a command.
+    private string Data => Path.Combine(_tm.Directory, "my jobs; \"ü\"=1");
+
+    public void Dispose() => _tm.Dispose();
+
+    [Fact]
+    public async Task A_node_runs_jobs_and_is_closed_to_others()
+    {
+        Directory.CreateDirectory(Data).UnixFileMode = (UnixFileMode)0b111_101_101;
+        await using var application = new LocalApplication(Data);
+
+        // The host has not started yet.
+        await application.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.Zero, id: "a/b %41?");
+        await application.StartAsync();
+
+        await application.WaitForGreetingAsync("Ada");
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
+        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("a/b %41?"));
+        Assert.Contains("a/b %41?", await _tm.OutputAsync($"job list default greeting --local '{Data}' -o csv"));
+        Assert.Contains($"{application.Url}/console", application.Log.All);
+        Assert.DoesNotContain((await File.ReadAllTextAsync($"{Data}/key")).Split(' ')[2].Trim(), application.Log.All);
+        Assert.All(
+            Directory.GetFileSystemEntries(Data).Append(Data),
+            static path => Assert.Equal(0, (int)File.GetUnixFileMode(path) & 0b000_111_111));
+
+        using var stranger = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var response = await stranger.GetAsync(new Uri($"{application.Url}/route/default"));
+        Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
+        var hook = new RouteSpec { WebhookUrl = application.Url };
+        var refusal = await Assert.ThrowsAsync<TimeMachineException>(
+            () => application.Client.Routes().PutAsync("hook", hook));
+        Assert.Contains("loopback", refusal.Message, StringComparison.OrdinalIgnoreCase);
+
+        await application.StopAsync();
+        Assert.Empty(LocalApplication.NodesOf(Data));
+    }
+
+    [Fact]
+    public async Task A_killed_node_returns_with_its_jobs_even_if_its_port_is_taken()
+    {
+        await using var application = new LocalApplication(Data);
+        await application.StartAsync();
+        await application.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+        var port = new Uri(application.Url).Port;
+
+        // The node cannot start without its key.
+        var key = await File.ReadAllTextAsync($"{Data}/key");
+        await File.WriteAllTextAsync($"{Data}/key", "");
+        application.KillNode();
+        await application.Log.SeenAsync("is damaged. Delete this file");
+        var down = await application.WaitForHealthAsync(HealthStatus.Unhealthy);
+        using var squatter = await ListenAsync(port);
+        await File.WriteAllTextAsync($"{Data}/key", key);
+
+        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("ada"));
+        Assert.Contains("is damaged", down.Description);
+        Assert.Contains("The node has ended with status 137.", application.Log.All);
+        Assert.NotEqual(port, new Uri(application.Url).Port);
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_second_instance_shares_the_node_and_then_takes_it_over()
+    {
+        await using var first = new LocalApplication(Data);
+        await using var second = new LocalApplication(Data);
+        await first.StartAsync();
+        await second.StartAsync();
+        await second.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+        Assert.NotNull(await first.Jobs.GetAsync<Greeting>("ada"));
+        Assert.Single(LocalApplication.NodesOf(Data));
+
+        await first.StopAsync();
+        await second.Jobs.ScheduleAsync(new Greeting("Grace"), after: TimeSpan.Zero);
+
+        await second.WaitForGreetingAsync("Grace");
+        Assert.NotNull(await second.Jobs.GetAsync<Greeting>("ada"));
+    }
+
+    [Fact]
+    public async Task A_directory_of_a_newer_version_is_refused_and_stays_whole()
+    {
+        await using (var newer = new LocalApplication(Data))
+        {
+            await newer.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+        }
+
+        await using var older = new LocalApplication(Data, "LocalNode:Node:FeatureLevelMax=4");
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(older.StartAsync);
+
+        Assert.Contains(Data, refusal.Message);
+        Assert.Contains("The data is intact.", refusal.Message);
+        Assert.Contains("Critical: Local node: ", older.Log.All);
+        Assert.Contains("Ada", await _tm.OutputAsync($"job get default greeting ada --local '{Data}'"));
+    }
+
+    [Fact]
+    public async Task A_node_that_tm_starts_sends_no_webhook_and_keeps_its_level()
+    {
+        string[] older = ["LocalNode:Node:FeatureLevelMax=4", "LocalNode:Webhooks:AllowLoopback=true"];
+        var arrived = new TaskCompletionSource();
+        await using var recipient = await Recipient.StartAsync((_, _) => { arrived.TrySetResult(); });
+        await using (var application = new LocalApplication(Data, older))
+        {
+            await application.Client.Routes().PutAsync("hook", new RouteSpec { WebhookUrl = recipient.Url });
+        }
+
+        await _tm.OutputAsync($"job create default orders --id 1 --route hook --in 0s --local '{Data}'");
+        var job = await _tm.OutputAsync($"job get default orders 1 -o json --local '{Data}'");
+
+        Assert.Equal("scheduled", (string?)JsonNode.Parse(job)!["state"]);
+        await using var again = new LocalApplication(Data, older);
+        await again.StartAsync();
+        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(5));
+    }
+
+    [Fact]
+    public async Task A_node_ends_when_its_parent_is_killed()
+    {
+        var port = FreePorts.First();
+        using var parent = _tm.Start($"dev --data '{Data}' --port {port} --listen-port {port + 3}");
+        await parent.WaitForOutputAsync("Try this");
+        Assert.Single(LocalApplication.NodesOf(Data));
+
+        parent.Kill();
+
+        for (var poll = new Poll(); LocalApplication.NodesOf(Data).Count > 0;)
+        {
+            await poll.PauseAsync("The node has outlived its parent.");
+        }
+    }
+
+    /// <summary>Another test's connection may have the port for a moment.</summary>
+    private static async Task<TcpListener> ListenAsync(int port)
+    {
+        for (var poll = new Poll(); ;)
+        {
+            var listener = new TcpListener(IPAddress.Loopback, port);
+            try
+            {
+                listener.Start();
+                return listener;
+            }
+            catch (SocketException error)
+            {
+                listener.Dispose();
+                await poll.PauseAsync(error.Message);
+            }
+        }
+    }
+}

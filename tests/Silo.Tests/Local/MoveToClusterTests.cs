@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Local;
+
+/// <summary>Follows the guide in docs/local-node.md.</summary>
+public sealed partial class MoveToClusterTests : IDisposable
+{
+    private readonly TmShell _tm = new();
+
+    private string Data => Path.Combine(_tm.Directory, "jobs");
+
+    public void Dispose() => _tm.Dispose();
+
+    [Fact]
+    public async Task Jobs_are_reported_until_they_are_moved_to_three_nodes()
+    {
+        await using (var local = new LocalApplication(Data))
+        {
+            await local.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+            await local.Jobs.RepeatAsync(new Greeting("Grace"), new() { Cron = "0 0 29 2 *" }, id: "grace");
+            await local.Client.Routes("other").PutAsync("work", RouteSpec.ForWorkers);
+            await local.Client.Jobs("orders", "other").CreateAsync(
+                new() { Route = "work", Delay = TimeSpan.Zero, Meta = "42" });
+        }
+
+        await using var cluster = new ThreeNodes();
+        await cluster.StartAsync(_ => [$"--Encryption:KeyFile={Data}/encryption.key"]);
+        var urls = string.Join(',', cluster.Nodes.Select(static node => node.Url));
+        _tm.Variables["TIME_MACHINE_URLS"] = urls;
+        await using (var early = new LocalApplication(Data, $"Urls={urls}"))
+        {
+            await early.StartAsync();
+            await early.Log.SeenAsync("schedules: 1. They do not run there.");
+            Assert.Matches($"Warning: .*{Data}. Waiting jobs: 2, dead jobs: 0, schedules: 1", early.Log.All);
+            Assert.Null(await early.Jobs.GetAsync<Greeting>("ada"));
+            await early.StopAsync();
+        }
+
+        await FollowTheGuideAsync();
+
+        await using var moved = new LocalApplication(Data, $"Urls={urls}");
+        await moved.StartAsync();
+        await _tm.OutputAsync("job run default greeting ada");
+        await moved.WaitForGreetingAsync("Ada");
+        Assert.Equal("grace", Assert.Single(await moved.Client.ListSchedulesAsync().ToListAsync()).Id);
+        Assert.Equal(1, (await moved.Client.CountAsync(database: "other")).Total);
+        await moved.StopAsync();
+        Assert.DoesNotContain("left behind", moved.Log.All);
+    }
+
+    private async Task FollowTheGuideAsync()
+    {
+        var guide = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "local-node.md"));
+        var commands = Command().Matches(guide).Select(static found => found.Groups["line"].Value).ToList();
+        Assert.Equal(3, commands.Count);
+        foreach (var command in commands)
+        {
+            // The application has already used the cluster.
+            var merge = command.StartsWith("backup restore", StringComparison.Ordinal) ? " --merge" : "";
+            await _tm.OutputAsync(command.Replace("data/jobs", Data).Replace("move.backup", "~/move.backup") + merge);
+        }
+
+        Directory.Move(Data, Data + ".moved");
+    }
+
+    [GeneratedRegex(@"^ +tm (?<line>.*move\.backup.*)$", RegexOptions.Multiline)]
+    private static partial Regex Command();
+}
