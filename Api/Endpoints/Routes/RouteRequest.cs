@@ -48,8 +48,8 @@ internal abstract class RouteRequest
     [Range(1, Limits.RetryForMsMax)]
     public long? RetryForMs { get; set => field = Note(value, RouteFields.RetryForMs); }
 
-    /// <summary>The pause after the first failure, in milliseconds. It doubles after each further failure. Default:
-    /// 1000.</summary>
+    /// <summary>The longest pause after the first failure, in milliseconds. Each pause is random, and this limit
+    /// doubles after each further failure. Default: 1000.</summary>
     /// <example>1000</example>
     [Range(1, Limits.BackoffMsMax)]
     public long? BackoffInitialMs { get; set => field = Note(value, RouteFields.BackoffInitialMs); }

@@ -37,11 +37,14 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     /// <summary>How long a job is retried after its first attempt, in milliseconds.</summary>
     public long RetryForMs => route.RetryForMs;
 
-    /// <summary>The pause after the first failure, in milliseconds.</summary>
+    /// <summary>The longest pause after the first failure, in milliseconds. Each pause is random.</summary>
     public int BackoffInitialMs => route.BackoffInitialMs;
 
     /// <summary>The longest pause between two attempts, in milliseconds.</summary>
     public int BackoffMaxMs => route.BackoffMaxMs;
+
+    /// <summary>When a job that always fails becomes dead. It is computed from the other fields.</summary>
+    public GivingUpResponse? GivesUp => GivingUpResponse.Of(route);
 
     /// <summary>The highest number of open requests or running jobs. Absent if there is no limit.</summary>
     public int? Concurrency => route.Concurrency;

@@ -17,10 +17,14 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
     /// <summary>Options that add items to the list in their field, instead of replacing it.</summary>
     public Field[] Additions { get; init; } = [];
 
+    /// <summary>Adds the fields of options that stand for several.</summary>
+    public Action<Dictionary<string, string>>? AddDerived { get; init; }
+
     /// <summary>Returns the request; null if no setting was given.</summary>
     public async Task<RestRequest?> RequestAsync(string path, ChangeOptions options)
     {
         var body = Field.Read(session, fields);
+        AddDerived?.Invoke(body);
         var added = Field.Read(session, Additions);
         var resets = session.Get(Reset)!;
         foreach (var one in optional.Where(one => resets.Contains(one.Name[2..])))

@@ -20,6 +20,7 @@ internal sealed class RouteCommands(Session session)
     };
 
     private readonly HoursOptions _hours = new();
+    private readonly RetryOptions _retries = new(session);
     private readonly Field[] _settings =
     [
         Field.List(
@@ -38,7 +39,10 @@ internal sealed class RouteCommands(Session session)
             "attempts_max",
             "A job is dead after this number of failed requests. Failures to connect do not count. Default: 1000"),
         Field.Duration("--give-up-after", "retry_for_ms", "How long a failing job is tried. Default: 3d"),
-        Field.Duration("--backoff-initial", "backoff_initial_ms", "The pause after the first failure. Default: 1s"),
+        Field.Duration(
+            "--backoff-initial",
+            "backoff_initial_ms",
+            "The longest pause after the first failure. Pauses are random, and this limit doubles. Default: 1s"),
         Field.Duration("--backoff-max", "backoff_max_ms", "The longest pause between attempts. Default: 10m"),
         Field.Number("--concurrency", "concurrency", "The most open requests. Default: no limit"),
         Field.Number("--rate", "rate_per_s", "The most requests in any second. Default: no limit"),
@@ -87,12 +91,13 @@ internal sealed class RouteCommands(Session session)
 
               tm route set shop hook --webhook-url https://shop.example/hook --secret whsec_...
               tm route set shop reports --pull --timeout 6h
+              tm route set shop emails --pull --retries 10 --over 4h
               tm route set shop calls --pull --open 'mon-fri 09:00-17:00' --zone Europe/Berlin --closed 2030-12-25
 
             Settings that you leave out get their defaults, so opening hours are removed. 'update' keeps them.
             Secrets, headers, certificates and a pause are always kept.
             """,
-            [_shared.Database, _id, _pull, .. fields, _shared.IfVersion],
+            [_shared.Database, _id, _pull, .. fields, .. _retries.All, _shared.IfVersion],
             () => ChangeAsync(HttpMethod.Put, Path, Field.ObjectOf(ReadRoute(fields))));
     }
 
@@ -102,7 +107,7 @@ internal sealed class RouteCommands(Session session)
         return session.Command(
             "create",
             "Create a route. Fails if a different one has this id",
-            [_shared.Database, _id, _pull, .. fields],
+            [_shared.Database, _id, _pull, .. fields, .. _retries.All],
             () => ChangeAsync(HttpMethod.Post, Routes, Field.ObjectOf(
                 ReadRoute(fields).Append(new("id", Values.Quoted(session.Get(_id)))))));
     }
@@ -115,6 +120,7 @@ internal sealed class RouteCommands(Session session)
             throw new FormatException("Either --webhook-url or --pull is required, but not both.");
         }
 
+        _retries.AddTo(body);
         if (session.Get(_pull))
         {
             body["type"] = Values.Quoted("pull");
@@ -129,6 +135,7 @@ internal sealed class RouteCommands(Session session)
         var patch = new Patch(session, fields, optional: [.. _settings, .. _hours.Optional])
         {
             Additions = [_hours.AddClosed],
+            AddDerived = _retries.AddTo,
         };
         return session.Command(
             "update",
@@ -139,18 +146,18 @@ internal sealed class RouteCommands(Session session)
 
             --open and --closed replace the whole list. '--reset hours' removes the opening hours.
             """,
-            [_shared.Database, _id, .. fields, _hours.AddClosed, patch.Reset, _shared.IfVersion],
+            [_shared.Database, _id, .. fields, .. _retries.All, _hours.AddClosed, patch.Reset, _shared.IfVersion],
             async () =>
             {
                 var request = await patch.RequestAsync(Path, _shared.Change)
                     ?? throw new FormatException("Give a setting to change. See 'tm route update --help'.");
-                return await _warnings.ShowAsync(request with { ExtraTime = ExtraTime });
+                return await ChangeAsync(request);
             });
     }
 
     private Command Get() => session.Command(
         "get",
-        "Show a route, without its credentials",
+        "Show a route and when it gives up, without its credentials",
         [_shared.Database, _id],
         () => session.ShowAsync(new(HttpMethod.Get, Path)));
 
@@ -205,7 +212,18 @@ internal sealed class RouteCommands(Session session)
     });
 
     private Task<int> ChangeAsync(HttpMethod method, string path, string? body) =>
-        _warnings.ShowAsync(new(method, path, body) { Options = _shared.Change, ExtraTime = ExtraTime });
+        ChangeAsync(new(method, path, body) { Options = _shared.Change });
+
+    private async Task<int> ChangeAsync(RestRequest request)
+    {
+        var status = await _warnings.ShowAsync(request with { ExtraTime = ExtraTime });
+        if (session.Output.IsTable && RetryOptions.AreChangedBy(request.Json))
+        {
+            await _retries.ExplainAsync(Path);
+        }
+
+        return status;
+    }
 
     /// <summary>A shell fills in no variable between single quotes. The content of a file is sent as it is.</summary>
     private static string CredentialOf(string text, Session session) =>

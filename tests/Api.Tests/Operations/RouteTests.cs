@@ -16,6 +16,9 @@ public sealed class RouteTests : IAsyncLifetime
          "secrets":["whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"]}
         """;
 
+    private const string AtMostOnceText =
+        "A job ends with its first failure. While the recipient cannot be reached, a job is tried for 3 d.";
+
     private ApiHost _host = null!;
 
     public async ValueTask InitializeAsync() => _host = await ApiHost.StartAsync();
@@ -49,7 +52,9 @@ public sealed class RouteTests : IAsyncLifetime
             {"id":"full","db":"shop","type":"REST","webhook_url":"https://a.example/x?y=1","mode":"at_most_once",
              "timeout_ms":5000,"attempts_max":3,"backoff_initial_ms":10,"backoff_max_ms":20,"concurrency":4,
              "rate_per_s":5,"paused":true,"secret_count":1,"version":{{created.Version}},"retry_for_ms":259200000,
-             "prefer_new":false,"method":"POST"}
+             "prefer_new":false,"method":"POST","gives_up":{"attempts":1,"after_ms":0,"after_low_ms":0,
+             "after_high_ms":0,"text":"{{AtMostOnceText}}"}
+            }
             """, route.Json);
     }
 
@@ -65,6 +70,8 @@ public sealed class RouteTests : IAsyncLifetime
 
         Assert.Equal((201, 200), (first.Status, second.Status));
         Assert.Equal((412, "E004"), (stale.Status, stale.Code));
+        Assert.InRange((long)route["gives_up"]!["after_ms"]!, 259_200_000, 259_800_000);
+        route.AsObject().Remove("gives_up");
         AssertJson($$"""
             {"id":"full","db":"shop","type":"REST","webhook_url":"https://b.example/","mode":"at_least_once",
              "timeout_ms":10000,"attempts_max":1000,"backoff_initial_ms":1000,"backoff_max_ms":600000,"paused":true,

@@ -22,6 +22,7 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             IsOpenNow = head.OpenNow,
             OpensAt = head.OpensAt,
             ClosesAt = head.ClosesAt,
+            GivesUp = head.GivesUp,
         };
     }
 
@@ -35,6 +36,7 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             OpenNow = value.IsOpenNow,
             OpensAt = value.OpensAt,
             ClosesAt = value.ClosesAt,
+            GivesUp = value.GivesUp,
         };
         var json = value.Spec.ToJson();
         foreach (var (name, field) in JsonSerializer.SerializeToNode(head, ClientJson.Default.RouteHead)!.AsObject())

@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>A number of retries and the time that they take, as in "ten times over four hours".</summary>
 /// <remarks>The number is exact. The time is an average, because the cluster draws each pause at random.
-/// </remarks>
+/// <see cref="StoredRoute.GivesUp"/> has its range.</remarks>
 public sealed record RetryPlan
 {
     private const int CountMax = 999;

@@ -25,7 +25,24 @@ public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int Se
 
     /// <summary>Its next closing; null if it has no hours, or stays open for a year.</summary>
     public DateTimeOffset? ClosesAt { get; init; }
+
+    /// <summary>When a job that always fails becomes dead; null if the node is of 0.3.1 or earlier.</summary>
+    public GivingUp? GivesUp { get; init; }
 }
+
+/// <summary>When a route gives up on a job whose attempts all fail at once. The pauses are random, so the times are
+/// estimates.</summary>
+/// <param name="Attempts">The typical number of attempts.</param>
+/// <param name="After">The typical time from the first attempt to the last.</param>
+/// <param name="AfterLow">The start of the range that has this time for 9 of 10 jobs.</param>
+/// <param name="AfterHigh">The end of that range.</param>
+/// <param name="Text">The same in sentences for people, with the route's other limits.</param>
+public sealed record GivingUp(
+    int Attempts,
+    [property: JsonPropertyName("after_ms")] TimeSpan After,
+    [property: JsonPropertyName("after_low_ms")] TimeSpan AfterLow,
+    [property: JsonPropertyName("after_high_ms")] TimeSpan AfterHigh,
+    string Text);
 
 /// <summary>The subject and the expiry of a certificate that a route stores.</summary>
 public sealed record RouteCertificate(string Subject, DateTimeOffset ExpiresAt);
@@ -54,6 +71,7 @@ internal sealed record RouteHead(
     RouteCertificate? ClientCertificate = null,
     bool? OpenNow = null,
     DateTimeOffset? OpensAt = null,
-    DateTimeOffset? ClosesAt = null);
+    DateTimeOffset? ClosesAt = null,
+    GivingUp? GivesUp = null);
 
 internal sealed record StoredRoutePage(IReadOnlyList<StoredRoute> Routes, string? Cursor);
