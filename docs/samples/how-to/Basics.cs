@@ -12,14 +12,4 @@ public static class Basics
         await jobs.CancelAsync<PaymentTimeout>("order-42");
         await jobs.RepeatAsync(new Report("ada"), new() { Cron = "0 9 * * *", TimeZone = "Asia/Tokyo" }, id: "ada");
     }
-
-    public static void AddSlowRetries(TimeMachineBuilder builder)
-    {
-        builder.AddRoute("emails", RouteSpec.ForWorkers with
-        {
-            AttemptsMax = 11,
-            BackoffInitial = TimeSpan.FromSeconds(30),
-            BackoffMax = TimeSpan.FromHours(4),
-        });
-    }
 }

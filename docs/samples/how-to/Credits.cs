@@ -7,10 +7,9 @@ namespace Shop;
 public record Credit([FormerName("User")] string Customer, int Cents, string Reason = "refund");
 
 /// <summary>Adds each credit once, however often its job runs. Each job needs its own open connection.</summary>
-public class Credits(SqliteConnection db) : JobHandler<Credit>
+public class Credits(SqliteConnection db)
 {
-    public override async Task<JobOutcome> HandleAsync(
-        Credit job, AttemptContext context, CancellationToken cancellationToken)
+    public async Task HandleAsync(Credit job, AttemptContext context, CancellationToken cancellationToken)
     {
         await using var transaction = await db.BeginTransactionAsync(cancellationToken);
         if (await ExecuteAsync("INSERT INTO handled VALUES (?1) ON CONFLICT DO NOTHING", context.WebhookId) == 1)
@@ -19,7 +18,6 @@ public class Credits(SqliteConnection db) : JobHandler<Credit>
         }
 
         await transaction.CommitAsync(cancellationToken);
-        return JobOutcome.Done;
     }
 
     /// <returns>The number of changed rows.</returns>

@@ -6,14 +6,11 @@ namespace Shop;
 
 public record PaymentTimeout(int Order);
 
-public class Payments(IJobScheduler jobs, ConcurrentDictionary<int, string> orders) : JobHandler<PaymentTimeout>
+public class Payments(IJobScheduler jobs, ConcurrentDictionary<int, string> orders)
 {
     public static void AddTo(TimeMachineBuilder builder) => builder
-        .AddRoute("timeouts", RouteSpec.ForWorkers)
-        .AddJob<PaymentTimeout>(collection: "timeouts", route: "timeouts")
-        .AddHandler<PaymentTimeout, Payments>()
-        .AddWorker("timeouts")
-        .Services.AddScoped<Payments>().AddSingleton(new ConcurrentDictionary<int, string>());
+        .AddJobType<PaymentTimeout, Payments>()
+        .Services.AddSingleton(new ConcurrentDictionary<int, string>());
 
     public async Task OpenAsync(int order)
     {
@@ -31,12 +28,7 @@ public class Payments(IJobScheduler jobs, ConcurrentDictionary<int, string> orde
         return StateOf(order);
     }
 
-    public override Task<JobOutcome> HandleAsync(
-        PaymentTimeout job, AttemptContext context, CancellationToken cancellationToken)
-    {
-        orders.TryUpdate(job.Order, "closed", comparisonValue: "open");
-        return Task.FromResult(JobOutcome.Done);
-    }
+    public void Handle(PaymentTimeout job) => orders.TryUpdate(job.Order, "closed", comparisonValue: "open");
 
     public string StateOf(int order) => orders.GetValueOrDefault(order, "unknown");
 }

@@ -7,7 +7,7 @@ from time_machine_client import PulledJob, TimeMachine
 
 urls = os.getenv("TIME_MACHINE_URLS", "http://127.0.0.1:8001")
 jobs = TimeMachine(urls, os.getenv("TIME_MACHINE_KEY"), "python-how-to")
-jobs.put_route("credits", {"type": "pull"})
+jobs.put_route("credits", {"type": "pull", "keep_delivered": True})
 
 db = sqlite3.connect(":memory:", check_same_thread=False)
 db.executescript("""

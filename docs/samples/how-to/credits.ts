@@ -2,7 +2,7 @@ import { TimeMachine } from 'time-machine-client';
 
 const { TIME_MACHINE_URLS: urls = 'http://127.0.0.1:8001', TIME_MACHINE_KEY: apiKey } = process.env;
 const jobs = new TimeMachine({ urls, apiKey, database: 'typescript-how-to' });
-await jobs.putRoute('credits', { type: 'pull' });
+await jobs.putRoute('credits', { type: 'pull', keep_delivered: true });
 
 // An earlier version of the program called the customer "user".
 type Credit = { customer: string; cents: number } | { user: string; cents: number };

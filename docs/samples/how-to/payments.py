@@ -6,7 +6,7 @@ from time_machine_client import PulledJob, TimeMachine
 
 urls = os.getenv("TIME_MACHINE_URLS", "http://127.0.0.1:8001")
 jobs = TimeMachine(urls, os.getenv("TIME_MACHINE_KEY"), "python-how-to")
-jobs.put_route("timeouts", {"type": "pull"})
+jobs.put_route("timeouts", {"type": "pull", "keep_delivered": True})
 
 # Stands for your database. The first result of an order is final.
 results: dict[int, str] = {}

@@ -2,7 +2,7 @@ import { TimeMachine } from 'time-machine-client';
 
 const { TIME_MACHINE_URLS: urls = 'http://127.0.0.1:8001', TIME_MACHINE_KEY: apiKey } = process.env;
 const jobs = new TimeMachine({ urls, apiKey, database: 'typescript-how-to' });
-await jobs.putRoute('timeouts', { type: 'pull' });
+await jobs.putRoute('timeouts', { type: 'pull', keep_delivered: true });
 
 // Stands for your database. The first result of an order is final.
 const results = new Map<number, string>();

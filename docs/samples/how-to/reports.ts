@@ -2,7 +2,7 @@ import { TimeMachine } from 'time-machine-client';
 
 const { TIME_MACHINE_URLS: urls = 'http://127.0.0.1:8001', TIME_MACHINE_KEY: apiKey } = process.env;
 const jobs = new TimeMachine({ urls, apiKey, database: 'typescript-how-to' });
-await jobs.putRoute('reports', { type: 'pull' });
+await jobs.putRoute('reports', { type: 'pull', keep_delivered: true });
 
 const schedule = await jobs.schedules('reports').put('ada', {
   cron: '0 9 * * *', time_zone: 'Asia/Tokyo', route: 'reports', meta: { customer: 'ada' },

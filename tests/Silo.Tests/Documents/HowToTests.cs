@@ -35,9 +35,8 @@ public sealed class HowToTests : IAsyncLifetime
         Payments.AddTo(builder);
         Reports.AddTo(builder);
         Pager.AddTo(builder);
-        Basics.AddSlowRetries(builder);
-        builder.AddJob<string>("emails", route: "emails").AddHandler<string, Bouncing>().AddWorker("emails");
-        builder.AddJob<Credit>("credits", route: "credits").AddHandler<Credit, Credits>().AddWorker("credits");
+        Emails.AddTo(builder);
+        builder.AddJobType<Credit, Credits>(new() { Name = "credits" }).Services.AddSingleton<IMailer, Bouncing>();
         _cluster.AddTo(services);
         _shop = services.BuildServiceProvider();
         await _cluster.ConnectWorkersAsync(_shop);
@@ -67,7 +66,7 @@ public sealed class HowToTests : IAsyncLifetime
         await payments.OpenAsync(42);
         await payments.PayAsync(42);
 
-        await payments.HandleAsync(new(42), new AttemptContext(), Token);
+        payments.Handle(new(42));
 
         Assert.Equal("paid", payments.StateOf(42));
     }
@@ -102,17 +101,20 @@ public sealed class HowToTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Slow_retries_last_for_hours_and_then_the_pager_is_notified()
+    public async Task The_retries_of_Hangfire_last_for_hours_and_then_the_pager_is_notified()
     {
         await _cluster.Client.Routes().PatchAsync(
-            "emails", RouteSpec.Unchanged with { OnDead = "alerts" }, cancellationToken: Token);
-        await Jobs.ScheduleAsync("hello", TimeSpan.Zero, "a", Token);
+            "email", RouteSpec.Unchanged with { OnDead = "alerts" }, cancellationToken: Token);
+        await Jobs.ScheduleAsync(new Email("ada", "hello"), TimeSpan.Zero, "a", Token);
 
         await _cluster.AdvanceAsync(TimeSpan.FromDays(1), Token);
 
         Assert.Equal(11, HoursOf("a").Count());
         var notified = Assert.Single(_cluster.Deliveries, delivery => delivery.Route == "alerts");
         Assert.InRange(notified.SentAt - Start, TimeSpan.FromMinutes(20), TimeSpan.FromHours(9));
+        var route = await _cluster.Client.Routes().GetAsync("email", Token);
+        Assert.Contains("11 attempts and about 4.5 h (2.8 h to 6.2 h for 9 of 10 jobs)", route!.GivesUp!.Text);
+        Assert.Equal(170, Math.Ceiling(route.Spec.BackoffInitial!.Value.TotalSeconds));
     }
 
     [Theory]
@@ -142,9 +144,9 @@ public sealed class HowToTests : IAsyncLifetime
         return await command.ExecuteScalarAsync(Token);
     }
 
-    private sealed class Bouncing : JobHandler<string>
+    private sealed class Bouncing : IMailer
     {
-        public override Task<JobOutcome> HandleAsync(string job, AttemptContext context, CancellationToken token) =>
+        public Task SendAsync(string to, string text, CancellationToken token) =>
             throw new InvalidOperationException("The mailbox is full.");
     }
 

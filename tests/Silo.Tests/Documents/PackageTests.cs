@@ -50,7 +50,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         using var customer = new NodeProbe(url);
 
         await customer.SendAsync(HttpMethod.Post, "/orders/42", null);
-        await _tm.OutputAsync("job run default timeouts order-42");
+        await _tm.OutputAsync("job run default payment-timeout order-42");
         await customer.SendAsync(HttpMethod.Put, "/reports/ada?zone=Asia/Tokyo", null);
         await _tm.OutputAsync("schedule run default reports ada");
         await customer.SendAsync(HttpMethod.Post, "/reports/bob", null);
