@@ -22,7 +22,9 @@ pack_files() {
     for project in "$root"/{Grains{,/Core,/Storage,.Interfaces},Silo,Api,Api/Clients/*,deploy/Cli}/*.csproj; do
         echo "<Project Path=\"$project\" />"
     done | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx
-    dotnet pack all.slnx --no-build -c Release -o file/packages "-p:PackageVersion=$version" "${quiet[@]}"
+    # Compiling the framework's generics for the local node would take minutes.
+    dotnet pack all.slnx --no-build -c Release -o file/packages "-p:PackageVersion=$version" \
+        -p:PublishReadyToRunCrossgen2ExtraArgs= "${quiet[@]}"
     npm pack --silent --ignore-scripts "$clients/TypeScript"
     cp -r "$clients/Python" source
     "$python" -m pip wheel --quiet --no-index --no-build-isolation ./source

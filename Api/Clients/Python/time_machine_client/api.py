@@ -554,6 +554,21 @@ class GatheredResults(TypedDict):
     """One for each call, in any order."""
 
 
+class GivingUp(TypedDict):
+    """When a route gives up on a job whose attempts all fail at once, and all count. The pauses are random, so the
+    times are estimates. A job's own mode or expiry, or a delay that its handler asks for, changes them."""
+    attempts: 'int'
+    """The typical number of attempts. It is exact if `attempts_max` ends the retries before `retry_for_ms` does."""
+    after_ms: 'int'
+    """The typical time from the first attempt to the last, in milliseconds."""
+    after_low_ms: 'int'
+    """The start of the range that has this time for 9 of 10 jobs."""
+    after_high_ms: 'int'
+    """The end of that range."""
+    text: 'str'
+    """The same in sentences for people, with the route's other limits. The wording may change."""
+
+
 class Group(TypedDict):
     """A collection or a route, with the number of its jobs."""
     name: 'str'
@@ -1409,9 +1424,11 @@ class Route(TypedDict):
     retry_for_ms: 'int'
     """How long a job is retried after its first attempt, in milliseconds."""
     backoff_initial_ms: 'int'
-    """The pause after the first failure, in milliseconds."""
+    """The longest pause after the first failure, in milliseconds. Each pause is random."""
     backoff_max_ms: 'int'
     """The longest pause between two attempts, in milliseconds."""
+    gives_up: NotRequired['GivingUp | None']
+    """When a job that always fails becomes dead. It is computed from the other fields."""
     concurrency: NotRequired['int | None']
     """The highest number of open requests or running jobs. Absent if there is no limit."""
     rate_per_s: NotRequired['int | None']
@@ -1560,7 +1577,8 @@ class RoutePatch(TypedDict):
     retry_for_ms: NotRequired['int | None']
     """How long a job is retried after its first attempt, in milliseconds. Default: 3 days."""
     backoff_initial_ms: NotRequired['int | None']
-    """The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000."""
+    """The longest pause after the first failure, in milliseconds. Each pause is random, and this limit doubles
+    after each further failure. Default: 1000."""
     backoff_max_ms: NotRequired['int | None']
     """The longest pause between two attempts, in milliseconds. Default: 600000."""
     concurrency: NotRequired['int | None']
@@ -1621,7 +1639,8 @@ class RouteSpec(TypedDict):
     retry_for_ms: NotRequired['int | None']
     """How long a job is retried after its first attempt, in milliseconds. Default: 3 days."""
     backoff_initial_ms: NotRequired['int | None']
-    """The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000."""
+    """The longest pause after the first failure, in milliseconds. Each pause is random, and this limit doubles
+    after each further failure. Default: 1000."""
     backoff_max_ms: NotRequired['int | None']
     """The longest pause between two attempts, in milliseconds. Default: 600000."""
     concurrency: NotRequired['int | None']
@@ -3646,7 +3665,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
-    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
+    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "gives_up", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
     "PUT /route/{db}/{id}": ["version", "warning"],
     "PATCH /route/{db}/{id}": ["version", "warning"],
     "DELETE /route/{db}/{id}": ["version", "warning"],

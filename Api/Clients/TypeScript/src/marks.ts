@@ -43,7 +43,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count","filled_count"],
   "POST /route/{db}": ["version","warning"],
   "GET /route/{db}": ["cursor","routes"],
-  "GET /route/{db}/{id}": ["attempts_max","authorities","backoff_initial_ms","backoff_max_ms","client_certificate","closes_at","concurrency","db","deleting","headers","hours","keep_delivered","keep_responses","lease_ms","method","mode","on_dead","open_now","opens_at","paused","prefer_new","rate_per_s","retry_for_ms","secret_count","timeout_ms","type","version","webhook_url"],
+  "GET /route/{db}/{id}": ["attempts_max","authorities","backoff_initial_ms","backoff_max_ms","client_certificate","closes_at","concurrency","db","deleting","gives_up","headers","hours","keep_delivered","keep_responses","lease_ms","method","mode","on_dead","open_now","opens_at","paused","prefer_new","rate_per_s","retry_for_ms","secret_count","timeout_ms","type","version","webhook_url"],
   "PUT /route/{db}/{id}": ["version","warning"],
   "PATCH /route/{db}/{id}": ["version","warning"],
   "DELETE /route/{db}/{id}": ["version","warning"],

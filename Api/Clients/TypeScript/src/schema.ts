@@ -2261,6 +2261,35 @@ export interface components {
         };
         /** @description The calls. */
         Gathering: components["schemas"]["GatheredCall"][];
+        /** @description When a route gives up on a job whose attempts all fail at once, and all count. The pauses are random, so the times are estimates. A job's own mode or expiry, or a delay that its handler asks for, changes them. */
+        GivingUp: {
+            /**
+             * Format: int64
+             * @description The typical number of attempts. It is exact if `attempts_max` ends the retries before `retry_for_ms` does.
+             * @example 11
+             */
+            attempts: number;
+            /**
+             * Format: int64
+             * @description The typical time from the first attempt to the last, in milliseconds.
+             * @example 14400000
+             */
+            after_ms: number;
+            /**
+             * Format: int64
+             * @description The start of the range that has this time for 9 of 10 jobs.
+             * @example 8930000
+             */
+            after_low_ms: number;
+            /**
+             * Format: int64
+             * @description The end of that range.
+             * @example 19870000
+             */
+            after_high_ms: number;
+            /** @description The same in sentences for people, with the route's other limits. The wording may change. */
+            text: string;
+        };
         /** @description A collection or a route, with the number of its jobs. */
         Group: {
             /**
@@ -3643,7 +3672,7 @@ export interface components {
             retry_for_ms: number;
             /**
              * Format: int64
-             * @description The pause after the first failure, in milliseconds.
+             * @description The longest pause after the first failure, in milliseconds. Each pause is random.
              */
             backoff_initial_ms: number;
             /**
@@ -3651,6 +3680,8 @@ export interface components {
              * @description The longest pause between two attempts, in milliseconds.
              */
             backoff_max_ms: number;
+            /** @description When a job that always fails becomes dead. It is computed from the other fields. */
+            gives_up?: components["schemas"]["GivingUp"] | null;
             /**
              * Format: int64
              * @description The highest number of open requests or running jobs. Absent if there is no limit.
@@ -3884,7 +3915,7 @@ export interface components {
             retry_for_ms?: number | null;
             /**
              * Format: int64
-             * @description The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000.
+             * @description The longest pause after the first failure, in milliseconds. Each pause is random, and this limit doubles after each further failure. Default: 1000.
              * @example 1000
              */
             backoff_initial_ms?: number | null;
@@ -3980,7 +4011,7 @@ export interface components {
             retry_for_ms?: number | null;
             /**
              * Format: int64
-             * @description The pause after the first failure, in milliseconds. It doubles after each further failure. Default: 1000.
+             * @description The longest pause after the first failure, in milliseconds. Each pause is random, and this limit doubles after each further failure. Default: 1000.
              * @example 1000
              */
             backoff_initial_ms?: number | null;
