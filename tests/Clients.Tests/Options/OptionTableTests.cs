@@ -36,6 +36,10 @@ public sealed class OptionTableTests
     private static readonly Option[] OfTypes =
     [
         new("AddJob", HasTag) { TagsOf = _ => Tags },
+        new("AddJobType", job => HasTag(job) && job.Lane?.Key == "ada")
+        {
+            OfOneCall = new() { Tags = _ => Tags, Lane = Customer },
+        },
         new("AddLane", job => job.Lane?.Key == "ada") { Register = builder => builder.AddLane<Note>(Customer) },
         new("ShareLanes", job => job is { Lane.Key: "ada", Collection: "customers" })
         {
@@ -56,8 +60,10 @@ public sealed class OptionTableTests
     {
         [("Schedule", "Mode")] = "refused",
         [("Schedule", "ExpireAfter")] = "refused",
+        [("RepeatAsync", "AddJobType")] = "warned",
         [("RepeatAsync", "AddLane")] = "warned",
         [("RepeatAsync", "ShareLanes")] = "warned",
+        [("AddSchedule", "AddJobType")] = "warned",
         [("AddSchedule", "AddLane")] = "warned",
         [("AddSchedule", "ShareLanes")] = "warned",
         [("AddSchedule", "AddSchedulingMiddleware")] = "warned",
@@ -123,7 +129,7 @@ public sealed class OptionTableTests
         await connection.OpenAsync();
         await using var app = await TestApplication.StartAsync(builder =>
         {
-            builder.AddJob("notes", "work", option.TagsOf).AddHandler<Note, Reader>().AddWorker("work");
+            AddNotes(builder, option);
             builder.AddOutbox<NoteDb>().Services.AddDbContext<NoteDb>(db => db.UseSqlite(connection));
             builder.Services.AddSingleton(inbox);
             log.AddTo(builder);
@@ -154,6 +160,10 @@ public sealed class OptionTableTests
         };
     }
 
+    private static TimeMachineBuilder AddNotes(TimeMachineBuilder builder, Option option) => option.OfOneCall is null
+        ? builder.AddJob("notes", "work", option.TagsOf).AddHandler<Note, Reader>().AddWorker("work")
+        : builder.AddJobType<Note, Reader>(option.OfOneCall);
+
     private static async Task CallAsync(TestApplication app, SchedulingWay way, NewJobOptions options)
     {
         await using var scope = app.Services.CreateAsyncScope();
@@ -173,6 +183,8 @@ public sealed class OptionTableTests
         public NewJobOptions Call { get; init; } = Plain;
 
         public Func<Note, Dictionary<string, string>>? TagsOf { get; init; }
+
+        public JobTypeOptions<Note>? OfOneCall { get; init; }
 
         public Action<TimeMachineBuilder>? Register { get; init; }
     }

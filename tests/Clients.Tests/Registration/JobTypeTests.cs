@@ -184,6 +184,27 @@ public sealed class JobTypeTests
         Assert.Equal([new PaymentTimeout(1), new PaymentTimeout(2)], _inbox);
     }
 
+    [Fact]
+    public async Task Each_of_many_types_gets_only_its_own_jobs()
+    {
+        Type[] parts = [typeof(int), typeof(long), typeof(bool), typeof(byte), typeof(string), typeof(Guid)];
+        var types = parts.SelectMany(_ => parts, (one, other) => typeof(Pair<,>).MakeGenericType(one, other)).ToList();
+        var record = new Action<int>(Record).Method.GetGenericMethodDefinition();
+        await using var app = await TestApplication.StartAsync(builder => types.ForEach(type => builder.AddJobType(
+            record.MakeGenericMethod(type).CreateDelegate(typeof(Action<>).MakeGenericType(type), this))));
+        foreach (var (index, type) in types.Index())
+        {
+            var name = JobTypeNames.Of(type);
+            await app.Cluster.Client.Jobs(name).CreateAsync(new() { Route = name, Delay = index * Hour, Meta = "{}" });
+        }
+
+        await app.Cluster.AdvanceAsync(types.Count * Hour);
+
+        Assert.Equal(types, _inbox.Select(job => job!.GetType()));
+    }
+
+    private void Record<T>(T job) => _inbox.Enqueue(job);
+
     private sealed record Invoice(string Customer, int Number);
 
     private sealed record Parcel(int Number, [FormerName("User")] string Customer, Address? To, int Weight = 1)
