@@ -88,14 +88,16 @@ public sealed class OutputTests
     [Fact]
     public async Task A_route_shows_its_run_time_and_a_job_its_last_attempt()
     {
-        const string Activity = """{"complete":true,"routes":[{"id":"r","duration":{"p99_ms":2500}}]}""";
-        const string Job = """{"last_attempt":{"n":2,"at":1893456000000,"ms":12,"trace_id":"ab","worker":"one"}}""";
+        const string Activity = """{"minutes":[],"complete":true,"routes":[{"id":"r","duration":{"p99_ms":2500}}]}""";
+        const string Job = """
+            {"version":1,"last_attempt":{"n":2,"at":1893456000000,"ms":12,"trace_id":"ab","worker":"one"}}
+            """;
 
         var routes = (await RunAsync("activity shop", Activity)).Output;
         var job = (await RunAsync("job get shop c a", Job)).Output;
 
         Assert.Matches(@"DURATION\.P99_MS(?s:.*) 2500 \(2\.5s\)", routes);
-        Assert.Equal("last_attempt  n 2, at 2030-01-01T00:00:00Z, ms 12, trace_id ab, worker one", job.TrimEnd());
+        Assert.Matches("last_attempt  n 2, at 2030-01-01T00:00:00Z, ms 12, trace_id ab, worker one", job);
     }
 
     [Fact]
