@@ -38,6 +38,9 @@ public sealed class ApiOptions
     /// <summary>The issuer whose tokens are accepted beside keys. Default: none.</summary>
     public SignInOptions SignIn { get; } = new();
 
+    /// <summary>The console's links to traces and logs. Default: none.</summary>
+    public LinkOptions Links { get; } = new();
+
     /// <summary>The memory for the bodies of requests in progress, in MiB: 64 to 65,536. Default 256. Further requests
     /// are refused with <see cref="ErrorCodes.Overloaded"/>.</summary>
     public int BodiesMibMax { get => _bodiesMibMax ?? 256; set => _bodiesMibMax = value; }
@@ -115,7 +118,8 @@ public sealed class ApiOptions
 
         return BodiesMibMax is < BodiesMibMin or > BodiesMibMost
             ? $"{Section}:{nameof(BodiesMibMax)} must be from {BodiesMibMin} to {BodiesMibMost}."
-            : FindAdminKeyProblem() ?? FindConnectionProblem() ?? FindMissingFile() ?? FindSignInProblem();
+            : FindAdminKeyProblem() ?? FindConnectionProblem() ?? FindMissingFile() ?? FindSignInProblem()
+                ?? FindLinkProblem();
     }
 
     /// <summary>Returns an address that other machines can reach without TLS, or null.</summary>
@@ -142,6 +146,9 @@ public sealed class ApiOptions
 
         return SignIn.FindProblem() is { } problem ? $"{Section}:{nameof(SignIn)}:{problem}" : null;
     }
+
+    private string? FindLinkProblem() =>
+        Links.FindProblem() is { } problem ? $"{Section}:{nameof(Links)}:{problem}" : null;
 
     private string? FindMissingFile()
     {

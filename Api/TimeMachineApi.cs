@@ -15,6 +15,7 @@ using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Lanes;
+using TimeMachine.Api.Endpoints.Links;
 using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
@@ -119,6 +120,8 @@ public static partial class TimeMachineApi
         Create<WorkerEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<EventEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
+        Create<WorkerListEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
+        Create<LinkEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<DatabaseEndpoints>().Map(api.MapGroup("").WithTags("Databases"));
         Create<KeyEndpoints>().Map(api.MapGroup("").WithTags("Keys"));
         Create<SignInEndpoints>().Map(api.MapGroup("").WithTags("Keys"));

@@ -55,7 +55,8 @@ internal static class GrainScopes
                 [KeyScope.Of(ApiScope.Write, grainKey), KeyScope.Of(ApiScope.Read, grainKey)],
             nameof(IBulkGrain) => [KeyScope.Of(isRead ? ApiScope.Read : ApiScope.Write, grainKey)],
             nameof(IRoutesGrain) => [KeyScope.Of(isRead ? ApiScope.Read : ApiScope.Admin, grainKey)],
-            nameof(ISearchGrain) or nameof(IActivityGrain) => [KeyScope.Of(ApiScope.Read, grainKey)],
+            nameof(ISearchGrain) or nameof(IActivityGrain) or nameof(IWorkerListGrain) =>
+                [KeyScope.Of(ApiScope.Read, grainKey)],
             nameof(IWorkersGrain) => [KeyScope.Of(ApiScope.Work, grainKey)],
             nameof(IDatabasesGrain) when method == nameof(IDatabasesGrain.GetAsync) =>
                 [KeyScope.Of(ApiScope.Read, firstArgument as string)],

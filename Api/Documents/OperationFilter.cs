@@ -37,6 +37,7 @@ internal static class OperationFilter
         if (metadata.OfType<ReceiptsHeaderAttribute>().SingleOrDefault() is { } receipts)
         {
             operation.Parameters.Add(Header(ReceiptsHeaderAttribute.Name, receipts.Description));
+            operation.Parameters.Add(Header(WorkerHeaders.Version, WorkerHeaders.VersionDescription));
         }
 
         if (rules.TakesKeepLimits)

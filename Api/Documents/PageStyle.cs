@@ -1,9 +1,11 @@
 namespace TimeMachine.Api.Documents;
 
-/// <summary>Shortens the pages of Swagger UI: long examples scroll, and a single media type is hidden.</summary>
+/// <summary>Fits Swagger UI to a phone, and shortens its pages: long examples scroll, and a single media type is
+/// hidden.</summary>
 internal static class PageStyle
 {
     public const string Html = """
+        <meta name="viewport" content="width=device-width, initial-scale=1">
         <style>
         .swagger-ui .responses-table:not(.live-responses-table) pre { max-height: 9em; overflow: auto; }
         .swagger-ui .response-control-media-type, .swagger-ui .response-control-examples__title { display: none; }

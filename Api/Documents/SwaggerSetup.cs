@@ -16,11 +16,15 @@ internal static class SwaggerSetup
     private const string Name = "v1";
     private const string Title = "Time Machine DB";
     private const string About = """
-        Time Machine DB stores jobs. At its trigger time, it sends a job's `meta` to the job's route in an HTTP request.
+        Time Machine DB stores jobs, and hands each to its route at its trigger time. On a pull route, one of your
+        *workers* fetches the job and runs it. Any other route sends it to your address as a *webhook*.
 
-        **Try it out.** *Authorize* takes the API key. The examples use the database `demo` with the route `hook`, which
-        the README creates. Sent unchanged, they create jobs, schedules, routes and limits called `swagger`, and change
-        nothing else.
+        A job's data is its `meta`. A job that is running has the state `claimed`, and one that has succeeded is
+        `delivered`.
+
+        **Try it out.** *Authorize* takes an API key, or an access token of your company's sign-in. The examples use the
+        database `demo` with the route `hook`, which the README creates. Sent unchanged, they create jobs, schedules,
+        routes and limits called `swagger`, and change nothing else.
 
         - Names in paths are percent-encoded once: `a/b` is `a%2Fb`.
         - Times are milliseconds since 1970.
@@ -75,7 +79,8 @@ internal static class SwaggerSetup
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "The API key. In a cluster of `deploy/`, it follows `Bearer` in the file `data/key`.",
+            Description = "An API key or an access token. In a cluster of `deploy/`, the key follows `Bearer` in the "
+                + "file `data/key`.",
         });
         swagger.DocInclusionPredicate((_, api) =>
             api.HttpMethod != HttpMethods.Head && api.ActionDescriptor.EndpointMetadata.OfType<Operation>().Any());
@@ -117,6 +122,7 @@ internal static class SwaggerSetup
             new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
             new() { Name = "Schedules", Description = "Create jobs again and again." },
             new() { Name = "Routes", Description = "Define where jobs are sent." },
+            new() { Name = "Workers", Description = "Fetch the jobs of a pull route, and report how they have ended." },
             new() { Name = "Activity", Description = "See what happens in a database." },
             new() { Name = "Databases", Description = "Limit what each database may use." },
             new() { Name = "Keys", Description = "Create and revoke API keys." },

@@ -7,6 +7,7 @@ using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
 using TimeMachine.Api.Endpoints.Lanes;
+using TimeMachine.Api.Endpoints.Links;
 using TimeMachine.Api.Endpoints.Recovery;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
@@ -62,6 +63,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(LanesResponse))]
 [JsonSerializable(typeof(LaneSummaryResponse))]
 [JsonSerializable(typeof(LeaseResultsResponse))]
+[JsonSerializable(typeof(LinksResponse))]
 [JsonSerializable(typeof(NodesResponse))]
 [JsonSerializable(typeof(ServersResponse))]
 [JsonSerializable(typeof(OperationResponse))]
@@ -92,6 +94,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(SettleRequest))]
 [JsonSerializable(typeof(StopCheckResponse))]
 [JsonSerializable(typeof(ScheduleTimesResponse))]
+[JsonSerializable(typeof(WorkerListResponse))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
     public static JsonSerializerOptions Strict => field ??= StrictOptions.For(Default);

@@ -50,6 +50,13 @@ public static class JobsExtensions
         return grains.GetGrain<IWorkersGrain>(database);
     }
 
+    /// <summary>Returns the grain that lists the workers of a database.</summary>
+    public static IWorkerListGrain WorkerList(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IWorkerListGrain>(database);
+    }
+
     /// <summary>Returns the grain for the recent activity of a database.</summary>
     public static IActivityGrain Activity(this IGrainFactory grains, string database)
     {

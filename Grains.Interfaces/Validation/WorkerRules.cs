@@ -8,19 +8,28 @@ public static class WorkerRules
 {
     private const int TraceIdLength = 32;
 
+    /// <summary>The longest <see cref="PullSpec.WorkerVersion"/> and <see cref="PullSpec.Client"/>.</summary>
+    public const int VersionCharsMax = 128;
+
+    /// <summary>Returns whether a text can be the version of a worker, or name its client.</summary>
+    public static bool IsVersion(string? text) =>
+        text is { Length: > 0 and <= VersionCharsMax } && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+
     /// <summary>Checks a pull.</summary>
     public static ErrorReply? Check(PullSpec? pull) => pull switch
     {
         null => InvalidField.Because("body", "is required"),
         { JobsMax: < 1 or > Limits.LeasesMax } => InvalidField.NotWithin("max", 1, Limits.LeasesMax),
         { WaitMs: < 0 or > Limits.PullWaitMsMax } => InvalidField.NotWithin("wait_ms", 0, Limits.PullWaitMsMax),
-        _ => CheckWorker(pull.Worker),
+        _ => CheckWorker(pull.Worker) ?? CheckVersion("version", pull.WorkerVersion)
+            ?? CheckVersion("client", pull.Client),
     };
 
     /// <summary>Checks an extend, but not the form of its leases.</summary>
     public static ErrorReply? Check(ExtendSpec? extend) => extend is null
         ? InvalidField.Because("body", "is required")
         : CheckCount("leases", extend.Leases) ?? CheckLeaseMs(extend.LeaseMs) ?? CheckWorker(extend.Worker)
+            ?? CheckVersion("version", extend.WorkerVersion) ?? CheckVersion("client", extend.Client)
             ?? CheckProgress(extend);
 
     /// <summary>Checks a settle, but not the form of its leases.</summary>
@@ -82,6 +91,10 @@ public static class WorkerRules
     }
 
     private static ErrorReply? CheckWorker(string? name) => name is null ? null : NameRules.Check("worker", name);
+
+    private static ErrorReply? CheckVersion(string field, string? text) => text is null || IsVersion(text)
+        ? null
+        : InvalidField.Because(field, $"must be 1 to {VersionCharsMax} printable ASCII characters");
 
     private static ErrorReply? CheckCount<T>(string field, ImmutableArray<T> items) =>
         items.IsDefaultOrEmpty || items.Length > Limits.LeasesMax

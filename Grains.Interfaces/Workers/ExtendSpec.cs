@@ -28,4 +28,12 @@ public sealed record ExtendSpec
     /// <summary>New progress of some of the jobs, at most one for each lease. Needs protocol 2.</summary>
     [Id(4)]
     public ImmutableArray<LeaseProgress> Progress { get; init; } = [];
+
+    /// <inheritdoc cref="PullSpec.WorkerVersion"/>
+    [Id(5)]
+    public string? WorkerVersion { get; init; }
+
+    /// <summary>The worker's client library and its version, with the same limits.</summary>
+    [Id(6)]
+    public string? Client { get; init; }
 }

@@ -21,4 +21,13 @@ public sealed record PullSpec
     /// <summary>Whether the worker offers receipts. It must then obey <see cref="PullReply.AwaitsReceipts"/>.</summary>
     [Id(3)]
     public bool SendsReceipts { get; init; }
+
+    /// <summary>The version of the worker's application, for the list of workers: 1 to 128 printable ASCII characters.
+    /// </summary>
+    [Id(4)]
+    public string? WorkerVersion { get; init; }
+
+    /// <summary>The worker's client library and its version, with the same limits.</summary>
+    [Id(5)]
+    public string? Client { get; init; }
 }

@@ -10,6 +10,9 @@ internal interface INodes
     /// <returns>One item for each node; null for a node that did not respond.</returns>
     public Task<NodeHistory?[]> ReadHistoryAsync(HistoryQuery query);
 
+    /// <returns>One item for each node; null for a node that did not respond.</returns>
+    public Task<WorkerReport?[]> ReadWorkersAsync(string database);
+
     /// <summary>Asks all nodes for recent changes, and returns an item for each replica that responded.</summary>
     public Task<VNodeChanges[]> ReadChangesAsync(ChangeQuery query);
 }

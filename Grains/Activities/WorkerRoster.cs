@@ -1,60 +1,103 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Activities;
 
-/// <summary>The names of the workers that have called this node lately, by route. It is only shown. Thread-safe.
-/// </summary>
+/// <summary>The workers that have called this node, by route. It is only shown. Thread-safe.</summary>
 internal sealed class WorkerRoster(TimeProvider time)
 {
     /// <summary>A route lists only the workers that have called last.</summary>
     public const int NamesMax = 100;
 
-    /// <summary>Longer than a pull waits, so an idle worker stays listed.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(30);
+    /// <summary>Of the workers that are no longer connected, a node remembers those that have called last. A worker
+    /// counts once for each route.</summary>
+    public const int GoneMax = 10_000;
+
+    /// <summary>Longer than a pull waits, so an idle worker stays connected.</summary>
+    public const int ConnectedMs = 30_000;
+
+    private const int RememberedMs = 3_600_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<RouteKey, Dictionary<string, long>> _seenAt = [];
+    private readonly Dictionary<RouteKey, Dictionary<string, Contact>> _contacts = [];
     private long _sweptAt;
 
     /// <summary>Notes a call for a route that exists, so the cluster's limit of routes bounds the memory.</summary>
-    public void Note(RouteKey route, string? worker)
+    public void Note(RouteKey route, string? worker, string? version = null, string? client = null)
     {
         lock (_gate)
         {
             Sweep();
-            if (!_seenAt.TryGetValue(route, out var names))
+            if (!_contacts.TryGetValue(route, out var names))
             {
-                _seenAt.Add(route, names = []);
+                _contacts.Add(route, names = []);
             }
 
-            names[worker ?? "unnamed"] = time.GetTimestamp();
+            names[worker ?? "unnamed"] = new Contact(time.GetTimestamp(), version, client);
             if (names.Count > NamesMax)
             {
-                names.Remove(names.MinBy(static name => name.Value).Key);
+                names.Remove(names.MinBy(static name => name.Value.At).Key);
             }
         }
     }
 
+    /// <summary>Returns the names of a route's connected workers.</summary>
     public List<string> Of(RouteKey route)
     {
         lock (_gate)
         {
-            return _seenAt.TryGetValue(route, out var names)
-                ? [.. names.Where(name => IsRecent(name.Value)).Select(static name => name.Key)]
+            return _contacts.TryGetValue(route, out var names)
+                ? [.. names.Where(name => IsRecent(name.Value.At)).Select(static name => name.Key)]
                 : [];
         }
     }
 
-    /// <summary>Returns the workers of a database by the id of their route.</summary>
+    /// <summary>Returns the connected workers of a database by the id of their route.</summary>
     public Dictionary<string, List<string>> Of(string database)
     {
         lock (_gate)
         {
-            return _seenAt.Keys.Where(route => route.Database == database).ToDictionary(static route => route.Id, Of);
+            return RoutesOf(database).ToDictionary(static route => route.Id, Of);
         }
     }
 
-    private bool IsRecent(long at) => time.GetElapsedTime(at) < Remembered;
+    /// <summary>Returns this node's part of a database's list of workers.</summary>
+    public WorkerReport Report(string database, RunningJobs running)
+    {
+        var contacts = new List<WorkerContact>();
+        var isFull = false;
+        lock (_gate)
+        {
+            foreach (var route in RoutesOf(database))
+            {
+                contacts.AddRange(ContactsOf(route));
+                isFull |= Of(route).Count == NamesMax;
+            }
+        }
+
+        var connectedCount = contacts.Count(static contact => contact.SilentMs < ConnectedMs);
+        var counts = running.Counts.Where(count => count.Key.Route.Database == database);
+        return new WorkerReport
+        {
+            Contacts = [.. contacts.OrderBy(static contact => contact.SilentMs).Take(WorkerReport.ContactsMax)],
+            Loads = [.. counts.Select(static one => new WorkerLoad(one.Key.Worker, one.Key.Route.Id, one.Value))],
+            VNodeCount = running.VNodeCount,
+            HasLosses = isFull || connectedCount > WorkerReport.ContactsMax,
+        };
+    }
+
+    private IEnumerable<RouteKey> RoutesOf(string database) =>
+        _contacts.Keys.Where(route => route.Database == database);
+
+    private IEnumerable<WorkerContact> ContactsOf(RouteKey route) =>
+        from name in _contacts[route]
+        let silentMs = MsSince(name.Value.At)
+        where silentMs < RememberedMs
+        select new WorkerContact(name.Key, route.Id, silentMs, name.Value.Version, name.Value.Client);
+
+    private long MsSince(long at) => (long)time.GetElapsedTime(at).TotalMilliseconds;
+
+    private bool IsRecent(long at) => MsSince(at) < ConnectedMs;
 
     private void Sweep()
     {
@@ -64,13 +107,22 @@ internal sealed class WorkerRoster(TimeProvider time)
         }
 
         _sweptAt = time.GetTimestamp();
-        foreach (var (route, names) in _seenAt)
+        var gone =
+            from route in _contacts
+            from name in route.Value
+            where !IsRecent(name.Value.At)
+            orderby name.Value.At descending
+            select (Route: route.Key, Name: name.Key, name.Value.At);
+        var forgotten = gone.Where((one, index) => index >= GoneMax || MsSince(one.At) >= RememberedMs).ToList();
+        foreach (var (route, name, _) in forgotten)
         {
-            names.Where(name => !IsRecent(name.Value)).ToList().ForEach(name => names.Remove(name.Key));
-            if (names.Count == 0)
+            _contacts[route].Remove(name);
+            if (_contacts[route].Count == 0)
             {
-                _seenAt.Remove(route);
+                _contacts.Remove(route);
             }
         }
     }
+
+    private readonly record struct Contact(long At, string? Version, string? Client);
 }

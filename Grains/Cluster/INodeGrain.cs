@@ -29,6 +29,12 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("history")]
     public Task<NodeHistory?> ReadHistoryAsync(HistoryQuery query);
 
+    /// <summary>Returns the node's part of a database's list of workers; null while the node is not open. It needs
+    /// <see cref="FeatureLevel.WorkerLists"/>.</summary>
+    [ResponseTimeout("00:00:02")]
+    [Alias("workers")]
+    public Task<WorkerReport?> ReadWorkersAsync(string database);
+
     /// <summary>Returns an item for each vnode's replica on the node; null while the node is not open.</summary>
     [ResponseTimeout("00:00:01")]
     [Alias("changes")]

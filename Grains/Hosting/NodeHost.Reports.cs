@@ -37,6 +37,9 @@ public sealed partial class NodeHost
     internal Task<List<string>> ListHeldAsync(string database) =>
         AskLoopAsync(loop => loop.Core.Trigger.HeldRoutesOf(database));
 
+    /// <inheritdoc cref="Core.Node.NodeCore.CountRunning"/>
+    internal Task<RunningJobs> CountRunningAsync() => AskLoopAsync(static loop => loop.Core.CountRunning());
+
     /// <summary>Takes the excerpts for a query. They are not copied, so this is fast.</summary>
     internal Task<List<ReplicaChanges>> TakeChangesAsync(ChangeQuery query) =>
         AskLoopAsync(loop => loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now));

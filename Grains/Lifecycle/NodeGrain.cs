@@ -21,6 +21,7 @@ internal sealed class NodeGrain(
     LocalNode local,
     Readiness readiness,
     LocalAttempts attempts,
+    WorkerRoster roster,
     NodeServiceOptions options,
     IEnumerable<CertificateCheck> certificates) : Grain, INodeGrain
 {
@@ -74,11 +75,14 @@ internal sealed class NodeGrain(
         return [use.Jobs, use.Bytes];
     }
 
-    // This read and the next one can take milliseconds. They must not delay the reports that the keeper waits for.
+    // This read and the next two can take milliseconds. They must not delay the reports that the keeper waits for.
     public Task<NodeActivity?> ReadActivityAsync(string database, int lastMinute) => Task.Run(async () =>
         local.Host is { } host
             ? attempts.Read(database, lastMinute) with { Held = await host.ListHeldAsync(database) }
             : null);
+
+    public Task<WorkerReport?> ReadWorkersAsync(string database) => Task.Run(async () =>
+        local.Host is { } host ? roster.Report(database, await host.CountRunningAsync()) : null);
 
     public Task<VNodeChanges[]?> ReadChangesAsync(ChangeQuery query) => Task.Run(async () =>
         local.Host is { } host ? query.Search(local.Self, await host.TakeChangesAsync(query)) : null);

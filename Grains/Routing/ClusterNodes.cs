@@ -15,6 +15,9 @@ internal sealed partial class ClusterNodes(LocalNode local, IGrainFactory grains
     public Task<NodeHistory?[]> ReadHistoryAsync(HistoryQuery query) =>
         AskAllAsync(node => node.ReadHistoryAsync(query));
 
+    public Task<WorkerReport?[]> ReadWorkersAsync(string database) =>
+        AskAllAsync(node => node.ReadWorkersAsync(database));
+
     public async Task<VNodeChanges[]> ReadChangesAsync(ChangeQuery query) =>
         [.. (await AskAllAsync(node => node.ReadChangesAsync(query))).SelectMany(static replicas => replicas ?? [])];
 

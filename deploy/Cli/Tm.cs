@@ -61,7 +61,7 @@ internal static class Tm
             JobCommands.Create(session), schedules, RouteCommands.Create(session), LaneCommands.Create(session),
             ApplyCommand.Create(session), new ExportCommand(session).Create(),
             WorkCommand.Create(session), OperationCommands.Create(session), .. ActivityCommands.Create(session),
-            new ForecastCommand(session).Create(),
+            new WorkersCommand(session).Create(), new ForecastCommand(session).Create(),
             DatabaseCommands.Create(session), KeyCommands.Create(session), BackupCommands.Create(session),
             ClusterCommands.Create(session), .. LocalCommands.Create(session), NodeCommands.Create(session),
             new LoginCommand(session).Create(), new LogoutCommand(session).Create(),

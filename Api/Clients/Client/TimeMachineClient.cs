@@ -54,11 +54,12 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Returns a worker for a pull route. It needs the scope <c>work</c>. In a host, prefer
     /// <see cref="TimeMachineBuilder.AddWorker(string, int)"/>.</summary>
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
-    public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null) => new(
-        route,
-        options ?? new WorkerOptions(),
-        new WorkerCalls(_connection, RestPath.Of("route", database ?? Database, route)),
-        _connection.Time);
+    public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null)
+    {
+        options ??= new WorkerOptions();
+        var calls = new WorkerCalls(_connection, RestPath.Of("route", database ?? Database, route), options.Version);
+        return new JobWorker(route, options, calls, _connection.Time);
+    }
 
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>
     public async Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>

@@ -12,6 +12,7 @@ import { RoutePage } from "./pages/routes/RoutePage";
 import { RoutesPage } from "./pages/routes/RoutesPage";
 import { SchedulePage, SchedulesPage } from "./pages/SchedulePages";
 import { SignIn } from "./pages/SignIn";
+import { WorkersPage } from "./pages/WorkersPage";
 import { Announcements } from "./parts/Announcements";
 import { Empty, Failure, Note } from "./parts/basics";
 import { NoDatabase, useDatabases } from "./parts/Databases";
@@ -32,7 +33,7 @@ export interface PageProps {
 const pages = new Map<string, ComponentType<PageProps>>(Object.entries({
   now: NowPage, jobs: JobsPage, job: JobPage, routes: RoutesPage, route: RoutePage, schedules: SchedulesPage,
   schedule: SchedulePage, operations: OperationsPage, operation: OperationPage, cluster: ClusterPage, keys: KeysPage,
-  collections: CollectionsPage, lanes: LanesPage,
+  collections: CollectionsPage, lanes: LanesPage, workers: WorkersPage,
 }));
 
 export const App = () => (useStore(caller) ? <Console /> : <SignIn />);

@@ -23,13 +23,16 @@ async function createPages(db) {
     .map(([id, route]) => ({ id, route, delay_ms: 0, tags: { customer: "7" }, meta: { id } })));
   await waitForState(db, "dead", 2);
   await waitForState(db, "delivered", 1);
+  await cluster.send("PUT", `/route/${db}/idle`, { type: "pull" });
+  const version = { "Time-Machine-Worker-Version": "1".repeat(128) };
+  await cluster.send("POST", `/route/${db}/idle/pull`, { worker: longName, wait_ms: 0 }, version);
   const { id } = await cluster.send("POST", `/operation/${db}`, { action: "cancel", filter: { route: "none" } });
   const flow = { db: `${db}-flow` };
   await createBlockedLane(flow.db, longName);
   await createClosedRoute(flow.db);
   const named = { collection: longName, id: longName };
   return [
-    ["now"], ["collections"], ["operations"], ["operation", { id }], ["cluster"],
+    ["now"], ["workers"], ["collections"], ["operations"], ["operation", { id }], ["cluster"],
     ["jobs", { watch: 1 }, ["New job", "Move 1 matching", "Replay matching", "Delete 4 matching"]],
     ["job", named, ["Edit", "Copy as new", "Move", "Cancel"]],
     ["job", { ...named, id: "dead" }, ["Redrive"]],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
-import { patienceMs } from "./cluster.mjs";
+import { patienceMs, root } from "./cluster.mjs";
 
 export function startBrowser() {
   const onPath = process.env.PATH.split(delimiter).map((directory) => join(directory, "chromium")).find(existsSync);
@@ -45,6 +45,20 @@ export async function show(page, name, values) {
 }
 
 export const loaded = (page) => page.locator("main:has(h1):not(:has(.loading))").waitFor();
+
+/** On a phone, the picture has only the first screen, unless `isWhole` is set. */
+export async function screenshot(page, name, { isWhole = false } = {}) {
+  await loaded(page);
+  const last = await page.locator("main > :visible").last().boundingBox();
+  const { width, height } = page.viewportSize();
+  const fullPage = (isWhole || width > 600) && (await page.locator("dialog").count()) === 0;
+
+  // The window is resized instead of scrolled, because the sidebar is as high as the window.
+  const pageHeight = Math.ceil(last.y + last.height + (await page.evaluate(() => scrollY))) + 20;
+  if (fullPage) await page.setViewportSize({ width, height: Math.min(Math.max(pageHeight, 475), 1_200) });
+  await page.screenshot({ path: join(root, "artifacts/console", `${name}.png`) });
+  await page.setViewportSize({ width, height });
+}
 
 export const button = (within, name) => within.getByRole("button", { name, exact: true });
 

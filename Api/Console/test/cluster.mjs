@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { EventEmitter, on, once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request as forward } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
@@ -37,6 +38,31 @@ export async function startCluster(port) {
     rmSync(directory, { recursive: true });
   };
   return { url, key, stop, send: sender(url, key) };
+}
+
+/** Starts one node with the settings of the section `Api`. It uses the three ports from `port` on. */
+export function startNode(port, Api) {
+  const directory = mkdtempSync(join(tmpdir(), "time-machine-node-"));
+  const Listen = { RestPort: port, SiloPort: port + 1, GatewayPort: port + 2 };
+  writeFileSync(join(directory, "node.json"), JSON.stringify({ TimeMachine: { Node: { Replicas: 1 }, Listen, Api } }));
+  const program = join(root, "artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll");
+  const stdio = ["ignore", "ignore", "inherit"];
+  const node = spawn("dotnet", [program, "--config", "node.json"], { cwd: directory, stdio });
+  const exit = once(node, "exit");
+  const stop = async () => {
+    node.kill();
+    await exit;
+    rmSync(directory, { recursive: true });
+  };
+  return { stop, ready: waitUntilReady(node, `http://127.0.0.1:${port}`) };
+}
+
+async function waitUntilReady(node, url) {
+  const signal = AbortSignal.timeout(patienceMs);
+  while (!(await fetch(`${url}/readyz`).then(({ ok }) => ok, () => false))) {
+    assert.equal(node.exitCode, null, "The node has ended.");
+    await pause(100, undefined, { signal });
+  }
 }
 
 /** Returns a function that sends a request, and returns the body of its successful response. */
@@ -100,7 +126,7 @@ export async function startProxy(target, ...prefixes) {
   return { ...server, origin: server.url, url: server.url + prefixes[0] };
 }
 
-async function listen(handler) {
+export async function listen(handler) {
   const server = createServer({ keepAliveTimeout: patienceMs }, handler).listen(0, "127.0.0.1");
   await once(server, "listening");
   return { url: `http://127.0.0.1:${server.address().port}`, stop: () => server.close().closeAllConnections() };

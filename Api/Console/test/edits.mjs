@@ -40,7 +40,7 @@ scenario("A schedule is previewed while it is typed, created, found by its name,
   await region(page, "Preview").getByText(/Monday/).waitFor();
   await region(page, "Preview").getByText(/^Mon .* 09:30:00/).nth(4).waitFor();
   await screenshot(page, "new-schedule");
-  await field(page, "Meta").fill(exactMeta);
+  await field(page, "Data (meta)").fill(exactMeta);
   await confirm(page, "Save");
 
   const path = "/schedule/shop/reports/weekly-digest";
@@ -240,9 +240,9 @@ scenario("An edit of a job keeps its milliseconds, its other fields and the digi
   await link(page, "customer=7").waitFor();
   assert.ok((await readText(path)).includes(storedMeta));
   await button(page, "Edit").click();
-  await field(page, "Meta").fill('1,"route":"other"');
+  await field(page, "Data (meta)").fill('1,"route":"other"');
   await assertRefused(page, "Save", /The meta is not JSON/);
-  await field(page, "Meta").fill("[98765432109876543211]");
+  await field(page, "Data (meta)").fill("[98765432109876543211]");
   await confirm(page, "Save");
 
   await assertFields(path, { ...others, tags: { customer: "7" } });
@@ -253,7 +253,7 @@ scenario("An edit does not schedule a job again that was cancelled meanwhile", a
   await createJobs("withdrawn", 1);
   await show(page, "job", { db: "withdrawn", collection: "orders", id: "order-0" });
   await button(page, "Edit").click();
-  await field(page, "Meta").fill("7");
+  await field(page, "Data (meta)").fill("7");
 
   await cluster.send("DELETE", "/job/withdrawn/orders/order-0");
 
@@ -275,7 +275,7 @@ scenario("An edit or a delete is refused if somebody else has made a change mean
   for (const [name, id, action, change] of cases) {
     await show(page, name, { db: "vied", collection: "orders", id });
     await button(page, action).click();
-    if (name === "job") await field(page, "Meta").fill("7");
+    if (name === "job") await field(page, "Data (meta)").fill("7");
     await cluster.send(...change);
     await assertRefused(page, action === "Edit" ? "Save" : action, /version/i);
   }

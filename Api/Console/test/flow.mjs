@@ -32,7 +32,7 @@ scenario("A waiting job links to its blocker, and giving that up frees the lane"
   await screenshot(page, "now-blocked-lane");
   await blocked.click();
   await page.getByRole("row", { name: /^customer-7.* ago / }).waitFor();
-  await page.getByRole("row", { name: /customer-8.*The job is unsent/ }).waitFor();
+  await page.getByRole("row", { name: /customer-8.*The job has not started/ }).waitFor();
   await screenshot(page, "lanes");
   await button(page, "Give up {customer-7}first").click();
   await confirm(page, "Give up");
@@ -55,14 +55,14 @@ scenario("A new job gets a lane, and a copy and an edit keep it", async (page) =
   await confirm(page, "Create");
   await page.getByRole("heading", { name: "Job {k}b" }).waitFor();
   await button(page, "Edit").click();
-  await field(page, "Meta").fill("2");
+  await field(page, "Data (meta)").fill("2");
   await confirm(page, "Save");
 
   const edited = await read("/job/keyed/c/{k}b");
   assert.deepEqual([edited.meta, edited.lane], [2, lane]);
   assert.match(await region(page, "With curl").textContent(), /"lane":/);
 
-  await region(page, "Meta").getByText("2", { exact: true }).waitFor();
+  await region(page, "Data (meta)").getByText("2", { exact: true }).waitFor();
   await button(page, "Edit").click();
   await field(page, "Lane").fill("");
   assert.match(await refusalOf(page, "Save"), /key of the lane/);
@@ -105,7 +105,7 @@ scenario("The limits of a lane are set and removed, and neither a new job nor an
 
   await show(page, "job", { db: "limited", collection: "c", id: "{k}0" });
   await button(page, "Edit").click();
-  await save("Meta", "2");
+  await save("Data (meta)", "2");
   await show(page, "jobs", { db: "limited" });
   await button(page, "New job").click();
   const typed = { Collection: "c", Route: "idle", Lane: "k" };
@@ -203,7 +203,7 @@ scenario("The jobs of a closed route are not late, and an edit keeps, changes or
   await page.getByText(/The route is closed until/).waitFor();
   await screenshot(page, "route-closed");
   await show(page, "job", { db: "closed", collection: "letters", id: "old" });
-  await page.getByText(/Its route is closed. It will be sent at/).waitFor();
+  await page.getByText(/Its route is closed. It will start at/).waitFor();
   assert.equal(await page.locator("h1 .badges").textContent(), "scheduled waits for opening");
 
   assert.deepEqual(await save("Timeout", "5m"), hours);
@@ -270,7 +270,7 @@ scenario("The charts include schedules, and the forecast warns of a rate and mar
   await link(day, "311").waitFor();
   await day.getByText(/^(9|10) from schedules$/).waitFor();
   assert.match(await region(page, "Expected delays within a day").textContent(),
-    /estimates.*Route slow will exceed its rate.*up to (4 min 5\d s|5 min( \d s)?) late.*will be sent at/);
+    /estimates.*Route slow will exceed its rate.*up to (4 min 5\d s|5 min( \d s)?) late.*will start at/);
   await screenshot(page, "forecast");
 
   await alter(page, /\/count\/ahead\/forecast/, (forecast) => ({ ...forecast, exact: false }));

@@ -21,7 +21,7 @@ scenario("Two clicks lead from Now to the recipient's words, the webhook-id and 
   await show(page, "now", { db: "why" });
   await region(page, "Needs attention").getByText(refusalText).waitFor();
 
-  await link(page, "1 dead job").click();
+  await link(page, "Show the dead jobs").click();
   await link(page, "a").click();
 
   await page.locator(".note").getByText(refusalText).waitFor();
@@ -73,7 +73,7 @@ scenario("A direction override in a name is shown as a code, but links and copie
   await show(page, "jobs", { db: "turned" });
 
   await link(page, shown).click();
-  await button(page, "Copy the meta").click();
+  await button(page, "Copy the data").click();
   await page.waitForFunction((text) => document.title.startsWith(text), shown);
 
   assert.ok(!(await page.content()).includes("\u202e"));
@@ -108,7 +108,7 @@ scenario("A tag with a comma is found elsewhere with the same filter, and a repl
 
   await page.getByText("removes them 1 d after").waitFor();
   await page.getByText("The filter reaches back further").waitFor();
-  await page.getByText("1 matching delivered job was not kept").waitFor();
+  await page.getByText("1 matching succeeded job was not kept").waitFor();
 });
 
 scenario("A delivered job is replayed with a new webhook-id, if its route has kept it", async (page) => {
@@ -116,7 +116,7 @@ scenario("A delivered job is replayed with a new webhook-id, if its route has ke
   await cluster.send("POST", "/job/twice/orders/order-0/run");
   await waitForState("twice", "delivered", 1);
   await show(page, "job", { db: "twice", collection: "orders", id: "order-0" });
-  await button(page, "Keep delivered jobs").click();
+  await button(page, "Keep succeeded jobs").click();
   await page.getByRole("status").getByText("The route keeps each job").waitFor();
   assert.equal(await button(page, "Replay").count(), 0);
   await cluster.send("PUT", "/job/twice/orders/kept", `{"route":"hook","delay_ms":0,"meta":${exactMeta}}`);
@@ -138,7 +138,7 @@ scenario("Yesterday's delivered jobs of one customer are replayed with one actio
   await show(page, "route", { db: "yesterday", id: "hook" });
   await button(page, "Edit").click();
   await page.getByLabel("Keep failed responses").check();
-  await page.getByLabel("Keep delivered jobs").check();
+  await page.getByLabel("Keep succeeded jobs").check();
   await confirm(page, "Save");
   assert.equal((await cluster.send("GET", "/route/yesterday/hook")).keep_responses, true);
   await cluster.send("POST", "/job/yesterday/orders/batch", range(4).map((n) => (
@@ -156,8 +156,8 @@ scenario("Yesterday's delivered jobs of one customer are replayed with one actio
 
   await page.getByLabel("Find jobs").fill("customer=7");
   await page.keyboard.press("Enter");
-  await link(page, "Delivered yesterday").click();
-  await page.getByRole("button", { name: "delivered 2", pressed: true }).waitFor();
+  await link(page, "Succeeded yesterday").click();
+  await page.getByRole("button", { name: "succeeded 2", pressed: true }).waitFor();
   await bulk(page, "Replay matching");
   await confirm(page, "Replay 2 jobs");
 

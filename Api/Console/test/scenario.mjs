@@ -1,10 +1,11 @@
 // The cluster and the browser that all scenarios share.
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { loaded, signIn, startBrowser } from "./browser.mjs";
-import { patienceMs, root, startCluster, startRecipient } from "./cluster.mjs";
+import { signIn, startBrowser } from "./browser.mjs";
+import { patienceMs, startCluster, startRecipient } from "./cluster.mjs";
 import { fillOdd, fillShop, range, startLoad } from "./shop.mjs";
+
+export { screenshot } from "./browser.mjs";
 
 const stops = [];
 export let browser, cluster, recipient;
@@ -32,19 +33,6 @@ export function scenario(name, run, options = {}) {
     await run(page);
     assert.deepEqual(problems, []);
   });
-}
-
-export async function screenshot(page, name) {
-  await loaded(page);
-  const last = await page.locator("main > :visible").last().boundingBox();
-  const { width, height } = page.viewportSize();
-  const fullPage = width > 600 && (await page.locator("dialog").count()) === 0;
-
-  // The window is resized instead of scrolled, because the sidebar is as high as the window.
-  const pageHeight = Math.ceil(last.y + last.height + (await page.evaluate(() => scrollY))) + 20;
-  if (fullPage) await page.setViewportSize({ width, height: Math.min(Math.max(pageHeight, 395), 1_200) });
-  await page.screenshot({ path: join(root, "artifacts/console", `${name}.png`) });
-  await page.setViewportSize({ width, height });
 }
 
 /** Creates jobs that are due in a day, in a database of their own. */

@@ -1,16 +1,11 @@
 // Signs in through a real issuer in Chromium. The console is behind a proxy with a prefix, as in a company.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { setTimeout as pause } from "node:timers/promises";
 import { startIssuer } from "../../../tests/Issuer/issuer.mjs";
 import { findingsOf } from "./accessibility.mjs";
 import { bulk, button, confirm, link, show, startBrowser } from "./browser.mjs";
-import { patienceMs, root, sender, startProxy } from "./cluster.mjs";
+import { patienceMs, root, sender, startNode, startProxy } from "./cluster.mjs";
 
 const port = Number(process.env.CONSOLE_TEST_PORT ?? 18_001);
 const nodeUrl = `http://127.0.0.1:${port}`;
@@ -27,7 +22,11 @@ before(async () => {
   home = `${proxy.url}/console/`;
   issuer = await startIssuer({ consoleUrl: home });
   stops.push(issuer.stop);
-  await startNode();
+  const Grants = [{ Claim: "groups", Value: "operators", Scopes: ["read:shop", "write:shop"] }];
+  const SignIn = { Issuer: issuer.url, Audience: "time-machine", ClientId: "people", Grants };
+  const node = startNode(port, { AdminKey: key, SignIn });
+  stops.push(node.stop);
+  await node.ready;
   await send("PUT", "/route/shop/work", { type: "pull" });
   await send("PUT", "/job/shop/orders/order-1", { route: "work", delay_ms: 86_400_000 });
 });
@@ -35,7 +34,8 @@ before(async () => {
 after(() => stops.reduceRight((earlier, stop) => earlier.finally(stop), Promise.resolve()));
 
 visit("An operator follows a link, signs in, cancels jobs and signs out", async (page) => {
-  await companyButton(page).waitFor();
+  await companyButton(page).and(page.locator(":focus")).waitFor();
+  assert.equal(await page.getByText("deploy/demo.sh").count(), 0);
   assert.deepEqual(await findingsOf(page, "sign-in"), []);
   await page.screenshot({ path: join(root, "artifacts/console/sign-in.png") });
   await signInAs(page, "operator");
@@ -152,30 +152,4 @@ async function changeTokens(page, change) {
     sessionStorage.setItem(item, JSON.stringify({ ...JSON.parse(sessionStorage.getItem(item)), ...values }));
   }, change);
   await page.reload();
-}
-
-async function startNode() {
-  const directory = mkdtempSync(join(tmpdir(), "time-machine-sign-in-"));
-  const Grants = [{ Claim: "groups", Value: "operators", Scopes: ["read:shop", "write:shop"] }];
-  const TimeMachine = {
-    Node: { Replicas: 1 },
-    Listen: { RestPort: port, SiloPort: port + 1, GatewayPort: port + 2 },
-    Api: { AdminKey: key, SignIn: { Issuer: issuer.url, Audience: "time-machine", ClientId: "people", Grants } },
-  };
-  writeFileSync(join(directory, "node.json"), JSON.stringify({ TimeMachine }));
-  const program = join(root, "artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll");
-  const stdio = ["ignore", "ignore", "inherit"];
-  const node = spawn("dotnet", [program, "--config", "node.json"], { cwd: directory, stdio });
-  const exit = once(node, "exit");
-  stops.push(async () => {
-    node.kill();
-    await exit;
-    rmSync(directory, { recursive: true });
-  });
-
-  const signal = AbortSignal.timeout(patienceMs);
-  while (!(await fetch(`${nodeUrl}/readyz`).then(({ ok }) => ok, () => false))) {
-    assert.equal(node.exitCode, null, "The node has ended.");
-    await pause(100, undefined, { signal });
-  }
 }

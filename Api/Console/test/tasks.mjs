@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findingsOf } from "./accessibility.mjs";
-import { bulk, button, confirm, link, loaded, show, signIn } from "./browser.mjs";
+import { bulk, button, confirm, link, loaded, region, show, signIn } from "./browser.mjs";
 import { startProxy } from "./cluster.mjs";
 import {
   alter, browser, cluster, createDeadJobs, createJobs, recipient, scenario, screenshot, statesOf,
@@ -11,7 +11,7 @@ import { deadCount, exactMeta, longName } from "./shop.mjs";
 
 scenario("A failing route is found and repaired, and its dead jobs arrive after a redrive", async (page) => {
   await show(page, "now", { db: "shop" });
-  await link(page, `${deadCount} dead jobs`).waitFor();
+  await region(page, "Needs attention").getByText(`It has ${deadCount} dead jobs.`).waitFor();
   await recipient.waitFor(300, ({ path }) => path === "/payments");
   await screenshot(page, "now");
   await link(page, "Routes").click();
@@ -23,7 +23,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await page.getByText("It does not know this path").first().waitFor();
   await screenshot(page, "route");
   await link(page, /^Show the job /).click();
-  await page.getByText("Not delivered. The cluster gave up after 3 attempts.").waitFor();
+  await page.getByText("Failed. The cluster gave up after 3 attempts.").waitFor();
   await screenshot(page, "job");
   await link(page, "Show the route").click();
   await link(page, `${deadCount} dead`).click();
@@ -48,7 +48,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await page.getByText(`${deadCount} changed`).waitFor();
   await screenshot(page, "operation");
   await link(page, "All jobs with the same route").click();
-  await button(page, `delivered ${deadCount}`).waitFor();
+  await button(page, `succeeded ${deadCount}`).waitFor();
   await link(page, "Operations").click();
   await link(page, "Redrive").waitFor();
   await screenshot(page, "operations");
@@ -124,7 +124,7 @@ scenario("Selected jobs are run, and their changes are shown as they happen", as
 
   const arrived = await recipient.waitFor(2, ({ path }) => path === "/some");
   assert.deepEqual(arrived.map(({ id }) => id).sort(), ["order-1", "order-3"]);
-  await page.getByRole("table", { name: "Changes" }).getByText("delivered").nth(1).waitFor();
+  await page.getByRole("table", { name: "Changes" }).getByText("succeeded").nth(1).waitFor();
 });
 
 scenario("A job is found and cancelled with the keyboard alone", async (page) => {
@@ -144,7 +144,7 @@ scenario("A job is found and cancelled with the keyboard alone", async (page) =>
   await tabTo(button(page, "Cancel"));
   await tabTo(button(page, "Cancel 1 job"));
 
-  await page.getByText("The job is cancelled. It was never sent.").waitFor();
+  await page.getByText("The job is cancelled. It never ran.").waitFor();
   await page.keyboard.type("gr");
   await page.getByRole("heading", { name: "Routes" }).waitFor();
 });
@@ -157,7 +157,7 @@ scenario("A late job names its paused route, and an edit of the route keeps its 
   await cluster.send("PUT", "/job/held/orders/a", { route: "hook", delay_ms: 0, meta: 1 });
   await show(page, "job", { db: "held", collection: "orders", id: "a" });
 
-  await page.getByText(/Not sent, although it was due.*Its route is paused/).waitFor();
+  await page.getByText(/Not started, although it was due.*Its route is paused/).waitFor();
   await link(page, "Show the route").click();
   await button(page, "Edit").click();
   await page.getByLabel("Timeout").fill("1m 30s");
@@ -212,7 +212,7 @@ scenario("A move covers a window of relative times, and shifts its jobs by the t
 
 scenario("A meta is shown and copied byte for byte", async (page) => {
   await show(page, "job", { db: longName, collection: longName, id: longName });
-  const meta = page.getByLabel("the meta", { exact: true });
+  const meta = page.getByLabel("the data", { exact: true });
   assert.match(await meta.textContent(), /^{\n {2}"amount": 12345678901234567890\.10,\n.*"2": \[\],\n/s);
 
   await button(page, "Copy as new").click();
@@ -332,7 +332,7 @@ test("Behind a proxy, all requests keep its prefix, and old data is marked when 
 });
 
 function listsOf(db) {
-  return ["now", "jobs", "routes", "schedules", "collections", "operations"].map((name) => [name, { db }]);
+  return ["now", "jobs", "routes", "workers", "schedules", "collections", "operations"].map((name) => [name, { db }]);
 }
 
 function pagesOf(db, collection, id, route, schedule) {

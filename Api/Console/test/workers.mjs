@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { findingsOf } from "./accessibility.mjs";
 import { button, confirm, link, region, show } from "./browser.mjs";
-import { alter, cluster, scenario, screenshot, statesOf, waitForState } from "./scenario.mjs";
+import { alter, cluster, createDeadJobs, scenario, screenshot, statesOf, waitForState } from "./scenario.mjs";
 import { range } from "./shop.mjs";
 
 /** Creates the route `work` and the jobs 0 to `count` - 1, and returns them once a worker has pulled them all. */
@@ -57,7 +57,7 @@ scenario("Dead jobs are grouped by reason, and one group is listed and redriven"
   await settle("grouped", jobs.map(({ lease, meta }) => ({ lease, outcome: "dead", ...errorOf(meta) })));
   await show(page, "now", { db: "grouped" });
 
-  await link(page, "10 dead jobs").click();
+  await link(page, "Show the dead jobs").click();
   const rows = region(page, "Reasons").locator("tbody tr");
   await rows.first().waitFor();
   assert.deepEqual(await rows.locator("td:not(:last-child)").allTextContents(), [
@@ -76,6 +76,69 @@ scenario("Dead jobs are grouped by reason, and one group is listed and redriven"
   await waitForState("grouped", "retrying", 3);
   const left = await cluster.send("GET", "/count/grouped/reasons");
   assert.deepEqual([left.reasons.map(({ total }) => total), (await statesOf("grouped")).dead], [[6, 1], 7]);
+});
+
+for (const [outcome, text] of [["dead", "most frequent reason, with 3 of them"], ["retry", "5 retrying jobs"]]) {
+  scenario(`After the outcome ${outcome}, Now names the jobs once, with their most frequent error`, async (page) => {
+    const db = `frequent-${outcome}`;
+    const jobs = (await pullNewJobs(db, 5)).sort((a, b) => a.meta - b.meta);
+    const delay_ms = outcome === "retry" ? 600_000 : undefined;
+    for (const { lease, meta } of jobs) {
+      await settle(db, [{ lease, outcome, delay_ms, error: meta % 4 ? `order ${meta} not found` : "a rare error" }]);
+    }
+
+    await show(page, "now", { db });
+
+    const concerns = region(page, "Needs attention").getByRole("listitem");
+    await concerns.filter({ hasText: text }).getByText(/order \d not found/).waitFor();
+    assert.equal(await concerns.filter({ hasText: /(dead|retrying) job/ }).count(), 1);
+  });
+}
+
+scenario("Now gives the total of the dead jobs if their routes do not name them all", async (page) => {
+  await createDeadJobs("partly", 2);
+  await cluster.send("POST", "/route/partly/fax/pause");
+  await cluster.send("PUT", "/job/partly/faxes/later", { route: "fax", delay_ms: 86_400_000 });
+
+  await show(page, "now", { db: "partly" });
+
+  await link(page, "Route fax is paused").waitFor();
+  await link(page, "2 dead jobs in total").waitFor();
+});
+
+scenario("The list of workers adds up the jobs of all nodes, and says when it is incomplete", async (page) => {
+  const leases = (await pullNewJobs("staffed", 30)).map(({ lease }) => lease);
+  const extend = (worker, version, part) => cluster.send(
+    "POST", "/route/staffed/work/extend", { worker, leases: part }, { "Time-Machine-Worker-Version": version });
+  await extend("host-1", "<b>1.0</b>", leases.slice(0, 20));
+  await extend("host-10", `2.0+${"0123456789".repeat(4)}`, leases.slice(20));
+  const cellsOf = (row) => row.locator("td:is(:nth-child(1), :nth-child(3), :nth-child(5))").allInnerTexts();
+  const rows = page.locator("tbody tr");
+  await show(page, "route", { db: "staffed", id: "work" });
+
+  await page.keyboard.type("gw");
+  await rows.filter({ has: page.getByRole("cell", { name: "10", exact: true }) }).waitFor();
+  await rows.filter({ has: page.getByRole("cell", { name: "20", exact: true }) }).waitFor();
+  assert.deepEqual(await cellsOf(rows.first()), ["host-1", "<b>1.0</b>\nnode", "20"]);
+  assert.deepEqual(await cellsOf(rows.last()), ["host-10", "2.0+01234567\nnode", "10"]);
+
+  await page.getByLabel("Name, version or route").fill("2.0");
+  await rows.nth(1).waitFor({ state: "detached" });
+  await show(page, "workers", { db: "staffed", name: "host" });
+  await page.getByText("The worker host is not listed.").waitFor();
+  await alter(page, "**/activity/staffed/workers", (list) => ({ ...list, complete: false }));
+  await page.getByText("Workers or running jobs may be missing").waitFor();
+});
+
+scenario("An address with the state claimed lists the running jobs, and names both words", async (page) => {
+  await pullNewJobs("worded", 1);
+  await show(page, "jobs", { db: "worded", state: "claimed" });
+
+  await page.getByRole("button", { name: "running 1", pressed: true }).waitFor();
+  await link(page.getByRole("table"), "0").click();
+
+  await page.getByRole("heading", { name: "Job 0 running" }).waitFor();
+  await region(page, "Details").getByText("running (claimed in REST and tm)").waitFor();
 });
 
 scenario("Many reasons are folded, and an incomplete count says so", async (page) => {
@@ -102,9 +165,8 @@ scenario("A job shows its worker and progress, and then the type and stack of it
   const error_stack = "at load (orders.js:7)\nat <anonymous> (worker.js:40)";
   await settle("broken", [{ lease, outcome: "dead", error: "order 0 not found", error_type: "NotFound", error_stack }]);
 
-  for (const text of ["Worker host-1", "Error type NotFound", "at <anonymous> (worker.js:40)"]) {
-    await region(page, "Timeline").getByText(text).waitFor();
-  }
+  for (const text of ["Worker host-1", "Error type NotFound"]) await region(page, "Timeline").getByText(text).waitFor();
+  await region(page, "Last attempt").getByText("at <anonymous> (worker.js:40)").waitFor();
   await screenshot(page, "failed-work");
   await link(page, "NotFound: order * not found").click();
   await page.getByText("1 job matches").waitFor();

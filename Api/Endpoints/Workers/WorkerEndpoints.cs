@@ -40,6 +40,8 @@ internal sealed class WorkerEndpoints(
         {
             SendsReceipts = ReceiptsHeaderAttribute.IsSetIn(http.Request),
             WaitMs = WaitMsOf(body.Spec, call.Caller),
+            WorkerVersion = WorkerHeaders.VersionOf(http.Request),
+            Client = WorkerHeaders.ClientOf(http.Request),
         };
         var begunAt = clock.GetTimestamp();
         PullReply reply;
@@ -79,7 +81,7 @@ internal sealed class WorkerEndpoints(
             AwaitsReceipts = reply.AwaitsReceipts ? true : null,
             Protocol = reply.Protocol,
             AcceptsTraceIds = reply.AcceptsTraceIds ? true : null,
-            Warning = ReceiptsHeaderAttribute.WarningOf(http.Request),
+            Warning = WarningOf(http.Request),
         };
         return new(response, reply.Error);
     }
@@ -93,8 +95,13 @@ internal sealed class WorkerEndpoints(
     private async Task<ApiResult<LeaseResultsResponse>> ExtendAsync(
         string db, string id, ExtendRequest body, HttpContext http)
     {
-        var extend = body.Spec with { IsReceipt = ReceiptsHeaderAttribute.IsSetIn(http.Request) };
-        var warning = ReceiptsHeaderAttribute.WarningOf(http.Request);
+        var extend = body.Spec with
+        {
+            IsReceipt = ReceiptsHeaderAttribute.IsSetIn(http.Request),
+            WorkerVersion = WorkerHeaders.VersionOf(http.Request),
+            Client = WorkerHeaders.ClientOf(http.Request),
+        };
+        var warning = WarningOf(http.Request);
         return WorkerRules.Check(extend) ?? ResultsOf(await calls.Of(db).ExtendAsync(id, extend), warning);
     }
 
@@ -109,6 +116,9 @@ internal sealed class WorkerEndpoints(
         var jobs = body.ToSettlements();
         return WorkerRules.Check(jobs) ?? ResultsOf(await calls.Of(db).SettleAsync(id, jobs));
     }
+
+    private static string? WarningOf(HttpRequest request) =>
+        ReceiptsHeaderAttribute.WarningOf(request) ?? WorkerHeaders.WarningOf(request);
 
     private static ApiResult<LeaseResultsResponse> ResultsOf(LeasesReply reply, string? warning = null)
     {

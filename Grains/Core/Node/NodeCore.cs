@@ -21,7 +21,7 @@ public sealed partial class NodeCore
     private readonly Quotas _quotas;
     private readonly Handovers _handovers;
     private readonly Polls _polls;
-    private readonly LeaseSlots _leaseSlots;
+    private readonly Leases _leases;
     private readonly Releases _releases;
     private readonly MemoryWaits _memoryWaits;
     private readonly BlockedLanes _blockedLanes;
@@ -44,8 +44,7 @@ public sealed partial class NodeCore
         var deletions = new RouteDeletions(_node, _systemLeader);
         var routeWaits = new RouteWaits(_node);
         var limitedWrites = new LimitedWrites(_node);
-        var leases = new Leases(_node, Fitness.Contacts);
-        _leaseSlots = leases.Slots;
+        _leases = new Leases(_node, Fitness.Contacts);
         var post = new PullPost(_node);
         _releases = new Releases(_node);
         _polls = new Polls(_node, post, _releases, Fitness.Contacts);
@@ -53,7 +52,7 @@ public sealed partial class NodeCore
         _memoryWaits = new MemoryWaits(_node);
         _blockedLanes = new BlockedLanes(_node);
         _comparisons = new Comparisons(_node);
-        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, leases, _memoryWaits);
+        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
         // The duties get each event in this order.
@@ -63,8 +62,8 @@ public sealed partial class NodeCore
             new WaitSweeps(_node),
             _blockedLanes,
             _triggers,
-            leases,
-            new JobOffers(_node, _triggers, leases, post),
+            _leases,
+            new JobOffers(_node, _triggers, _leases, post),
             _polls,
             _releases,
             new SystemFollower(_node, _systemLeader),
@@ -92,7 +91,7 @@ public sealed partial class NodeCore
     public RouteGate Gate => _node.Gate;
 
     /// <inheritdoc cref="LeaseSlots.Count"/>
-    public int LeaseSlotCount => _leaseSlots.Count;
+    public int LeaseSlotCount => _leases.Slots.Count;
 
     /// <inheritdoc cref="BlockedLanes.LongestWaitMs"/>
     public long LaneWaitMs => _blockedLanes.LongestWaitMs;
@@ -204,4 +203,7 @@ public sealed partial class NodeCore
 
     /// <inheritdoc cref="ReplicaSet.UnfinishedLed"/>
     public long UnfinishedLed(RouteKey route) => _node.Replicas.UnfinishedLed(route);
+
+    /// <inheritdoc cref="RunningJobs.Count"/>
+    public RunningJobs CountRunning() => RunningJobs.Count(_node.Replicas, _leases);
 }

@@ -191,6 +191,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// level a job loses all attempts with its meta, and that trace is dropped.</summary>
     public static readonly FeatureLevel LastAttempts = new(5);
 
+    /// <summary>Nodes report their workers to each other. Below this level the list of workers is refused.</summary>
+    public static readonly FeatureLevel WorkerLists = new(5);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(5);
 

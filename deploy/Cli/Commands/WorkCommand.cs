@@ -38,6 +38,12 @@ internal sealed class WorkCommand(Session session)
         HelpName = "text",
     };
 
+    private readonly Option<string> _version = new("--worker-version")
+    {
+        Description = "The version of your command, which the list of workers shows. Default: none",
+        HelpName = "text",
+    };
+
     private readonly Option<TimeSpan?> _stopWithin =
         Duration("--stop-within", "How long running commands may continue after Ctrl+C or SIGTERM. Default: 20s");
 
@@ -77,8 +83,8 @@ internal sealed class WorkCommand(Session session)
         "work",
         Description,
         [
-            _database, _route, _program, _slots, _name, _stopWithin, _trustStatus, _postponeOn, _postponeFor,
-            _declineOn, _probePort, _probeAddress, _verbose,
+            _database, _route, _program, _slots, _name, _version, _stopWithin, _trustStatus, _postponeOn,
+            _postponeFor, _declineOn, _probePort, _probeAddress, _verbose,
         ],
         RunAsync);
 
@@ -92,6 +98,7 @@ internal sealed class WorkCommand(Session session)
         {
             Slots = session.Get(_slots),
             Name = session.Get(_name) ?? usual.Name,
+            Version = session.Get(_version),
             StopWithin = session.Get(_stopWithin) ?? usual.StopWithin,
             Logger = log,
         };

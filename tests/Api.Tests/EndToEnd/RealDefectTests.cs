@@ -13,6 +13,7 @@ public sealed class RealDefectTests(DefectiveCluster cluster) : IClassFixture<De
     [InlineData("IVnodeGrain.CallAsync", "GET", "/count/shop", null, "E090")]
     [InlineData("INodeGrain.CountDatabaseAsync", "GET", "/database/shop", null, "E090")]
     [InlineData("INodeGrain.ReadActivityAsync", "GET", "/activity/shop", null, "E090")]
+    [InlineData("INodeGrain.ReadWorkersAsync", "GET", "/activity/shop/workers", null, "E090")]
     public async Task A_defect_in_a_grain_of_any_node_is_a_500(
         string grainMethod, string method, string path, string? body, string code)
     {

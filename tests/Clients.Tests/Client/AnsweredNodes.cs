@@ -33,7 +33,10 @@ internal sealed class AnsweredNodes : HttpMessageHandler
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = (await request.Content!.ReadFromJsonAsync<JsonNode>(cancellationToken))!;
-        var open = new OpenRequest(request.RequestUri!.Host, request.Headers.Contains("Time-Machine-Receipts"), body);
+        var open = new OpenRequest(request.RequestUri!.Host, request.Headers.Contains("Time-Machine-Receipts"), body)
+        {
+            Version = request.Headers.TryGetValues("Time-Machine-Worker-Version", out var all) ? all.Single() : null,
+        };
         var action = request.RequestUri.Segments[^1];
         RequestsOf(action).Writer.TryWrite(open);
         var response = action == "pull" ? Task.WhenAny(open.Response, _lastPull.Task).Unwrap() : open.Response;
@@ -72,6 +75,8 @@ internal sealed class AnsweredNodes : HttpMessageHandler
 internal sealed record OpenRequest(string Host, bool UsesReceipts, JsonNode Body)
 {
     private readonly TaskCompletionSource<object> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public string? Version { get; init; }
 
     public Task<object> Response => _response.Task;
 

@@ -22,6 +22,7 @@ public sealed class CoverageTests
             "forgetNode",
         ]),
         ("People sign in with tm or the console. An application knows its issuer.", ["getSignIn"]),
+        ("Operators read these in the console or with tm.", ["listWorkers", "getLinks"]),
         ("These are for probes.", ["health", "live", "ready"]),
     ];
 

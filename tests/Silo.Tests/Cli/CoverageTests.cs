@@ -31,12 +31,12 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
-    /// </summary>
+    /// Only the console has links.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
-        "listServers is never sent", "gatherCalls is never sent",
+        "listServers is never sent", "gatherCalls is never sent", "getLinks is never sent",
     ];
 
     /// <summary><c>tm work</c> does not end by itself, so <see cref="WorkTests"/> runs it.</summary>
@@ -51,7 +51,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"route create shop hook {Route}"), (0, $"route set shop hook {Route}"),
         (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
         (0, "route create shop work --pull --lease 9s"), (0, "route set shop work --pull --lease 8s"),
-        (0, "route update shop work --lease 7s"),
+        (0, "route update shop work --lease 7s"), (0, "workers shop"),
         (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
         (0, "route resume shop hook"), (0, "route pause shop hook"), (0, "activity shop"),
         (0, $"job create shop c --id a --in 1h --tag a=1 {Job}"), (0, $"job create shop c --at +1h {Job}"),

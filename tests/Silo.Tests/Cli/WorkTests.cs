@@ -39,7 +39,8 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
             await _tm.OutputAsync($"""job create shop c --id '{id}' --in 0s --route reports --meta '"é; $HOME"'""");
         }
 
-        var worker = _tm.RunAsync("work shop reports --slots 3 --name first -- sh ~/job.sh", interrupt: interrupt);
+        var worker = _tm.RunAsync(
+            "work shop reports --slots 3 --name first --worker-version 2.4.1 -- sh ~/job.sh", interrupt: interrupt);
         await WaitForAsync(Id, "delivered");
         await WaitForAsync("fails", "dead");
         while (!File.Exists(Path.Combine(_tm.Directory, "locked")))
@@ -49,6 +50,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         }
 
         var activity = (await _tm.RunAsync("activity shop")).Errors;
+        var workers = await _tm.OutputAsync("workers shop");
         await _tm.RunAsync("job cancel shop c hangs");
         await WaitForAsync("hangs", "cancelled");
         await interrupt.CancelAsync();
@@ -59,6 +61,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         Assert.Contains("customer 7 has no", await _tm.OutputAsync("job get shop c fails"), StringComparison.Ordinal);
         Assert.Matches("last_attempt +n 1, .*worker first", await _tm.OutputAsync("job get shop c hangs"));
         Assert.Contains("Workers of reports: first", activity, StringComparison.Ordinal);
+        Assert.Matches(@"\nfirst +2\.4\.1 +reports +1 +true +\d{4}-", workers);
 
         // The children of the cancelled script have ended, so their lock is free.
         string[] probe = ["-n", Path.Combine(_tm.Directory, "lock"), "true"];

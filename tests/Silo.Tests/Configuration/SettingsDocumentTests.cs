@@ -9,10 +9,11 @@ namespace TimeMachine.Silo.Tests.Configuration;
 public sealed partial class SettingsDocumentTests
 {
     private const string SignIn = "Api:SignIn";
+    private const string Links = "Api:Links";
 
     private static readonly string[] Pages = ["settings.md", "develop/resources.md"];
 
-    public static TheoryData<string> Sections => [.. new SiloSettings().Sections().Keys, SignIn];
+    public static TheoryData<string> Sections => [.. new SiloSettings().Sections().Keys, SignIn, Links];
 
     [Theory]
     [MemberData(nameof(Sections))]
@@ -20,7 +21,12 @@ public sealed partial class SettingsDocumentTests
     {
         var settings = new SiloSettings();
         settings.Webhooks.Cluster = "";
-        var section = name == SignIn ? settings.Api.SignIn : settings.Sections()[name];
+        var section = name switch
+        {
+            SignIn => settings.Api.SignIn,
+            Links => settings.Api.Links,
+            _ => settings.Sections()[name],
+        };
         var described = DescribedIn(name);
 
         Assert.Equal(
@@ -64,7 +70,7 @@ public sealed partial class SettingsDocumentTests
 
     private static string Shown(object? value) => value switch
     {
-        IList or Api.SignInOptions or "" => "",
+        IList or Api.SignInOptions or Api.LinkOptions or "" => "",
         bool flag => flag ? "true" : "false",
         int number => number.ToString("N0", CultureInfo.InvariantCulture),
         string text => text,

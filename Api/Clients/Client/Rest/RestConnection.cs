@@ -192,6 +192,7 @@ internal sealed class RestConnection : IDisposable
         Add("Time-Machine-Keep-Limits", request.WritesJobs ? "true" : null);
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
+        Add("Time-Machine-Worker-Version", request.WorkerVersion);
         return message;
 
         void Add(string name, string? value)

@@ -38,6 +38,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>Whether a pull offers receipts, or an extend is one.</summary>
     internal bool UsesReceipts { get; init; }
 
+    /// <summary>The version of the worker that sends a pull or an extend.</summary>
+    internal string? WorkerVersion { get; init; }
+
     /// <summary>Whether the body of the response gets the usual time limit anew, once its headers have come.</summary>
     internal bool HasLargeResponse { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Reflection;
 using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Client;
@@ -8,6 +9,10 @@ public sealed record WorkerOptions
 {
     internal const int SlotsDefault = 16;
     private const int SlotsMax = 10_000;
+    private const int VersionCharsMax = 128;
+
+    private static readonly string? ApplicationVersion =
+        Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
 
     /// <summary>How many jobs run at once: 1 to 10,000. Default: 16.</summary>
     public int Slots { get; init; } = SlotsDefault;
@@ -15,6 +20,10 @@ public sealed record WorkerOptions
     /// <summary>The name under which operators see the worker. Default: the machine's name and the process id.
     /// </summary>
     public string Name { get; init; } = $"{Environment.MachineName}-{Environment.ProcessId}";
+
+    /// <summary>The version that the list of workers shows: 1 to 128 printable ASCII characters, or null for none.
+    /// Default: the informational version of the application, if it has that form.</summary>
+    public string? Version { get; init; } = IsVersion(ApplicationVersion) ? ApplicationVersion : null;
 
     /// <summary>How long a stopping worker lets its jobs run before it cancels them: up to a day. Default: 20 s.
     /// </summary>
@@ -40,5 +49,13 @@ public sealed record WorkerOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(StopWithin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(StopWithin, TimeSpan.FromDays(1));
         ArgumentException.ThrowIfNullOrEmpty(Name);
+        if (Version is not null && !IsVersion(Version))
+        {
+            throw new ArgumentException(
+                $"A worker's version must be 1 to {VersionCharsMax} printable ASCII characters.");
+        }
     }
+
+    private static bool IsVersion(string? text) => !string.IsNullOrWhiteSpace(text)
+        && text.Length <= VersionCharsMax && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }

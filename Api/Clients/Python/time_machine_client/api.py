@@ -1018,6 +1018,32 @@ class LeaseResults(TypedDict):
     """A likely mistake in the request. Usually absent."""
 
 
+class Links(TypedDict):
+    """The templates of links from an attempt to other tools."""
+    trace: NotRequired['str | None']
+    """The address of its trace. Absent if none is set."""
+    logs: NotRequired['str | None']
+    """The address of its logs. Absent if none is set."""
+
+
+class ListedWorker(TypedDict):
+    """All workers that have one name. By default, these are the workers of one process."""
+    name: 'str'
+    """The first 128 bytes of the name, as in the attempts of a job."""
+    version: NotRequired['str | None']
+    """The version of its application. Absent if its last call had none."""
+    client: NotRequired['str | None']
+    """The first 128 characters of its `User-Agent`. Absent if its last call had none."""
+    connected: 'bool'
+    """True if it has called in the last 30 s."""
+    last_contact_at: NotRequired['int | None']
+    """When it last began a pull or an extend, in milliseconds since 1970. Absent if no node remembers that."""
+    running: 'int'
+    """The jobs whose leases it has extended, and still holds."""
+    routes: 'list[WorkerRoute]'
+    """Its routes, by id."""
+
+
 class LostGroup(TypedDict):
     """A vnode or the system group that has lost its majority."""
     vnode: 'int | None'
@@ -2254,6 +2280,25 @@ class VNode(TypedDict):
     """The replicas."""
 
 
+class WorkerList(TypedDict):
+    """The workers of a database."""
+    now: 'int'
+    """When the list was made, in milliseconds since 1970."""
+    complete: 'bool'
+    """False if connected workers may be missing, or the numbers of running jobs may be wrong: a node did not
+    respond, a vnode is changing its leader, or there are too many workers."""
+    workers: 'list[ListedWorker]'
+    """Those that are connected or run jobs come first, by name. The others follow, newest first."""
+
+
+class WorkerRoute(TypedDict):
+    """A route of a worker."""
+    id: 'str'
+    """The id of the route."""
+    running: 'int'
+    """The worker's running jobs on this route."""
+
+
 class WrittenSchedule(TypedDict):
     """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`,
     `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`,
@@ -3198,13 +3243,14 @@ class Api:
         body: Pull,
         *,
         time_machine_receipts: str | None = None,
+        time_machine_worker_version: str | None = None,
     ) -> PulledJobs:
         """Wait for due jobs"""
         return cast("PulledJobs", self._send(
             "POST", "/route/{db}/{id}/pull",
             {"db": db, "id": id},
             {},
-            {"Time-Machine-Receipts": time_machine_receipts},
+            {"Time-Machine-Receipts": time_machine_receipts, "Time-Machine-Worker-Version": time_machine_worker_version},
             body))
 
     def extend_leases(
@@ -3214,13 +3260,14 @@ class Api:
         body: Extend,
         *,
         time_machine_receipts: str | None = None,
+        time_machine_worker_version: str | None = None,
     ) -> LeaseResults:
         """Extend leases"""
         return cast("LeaseResults", self._send(
             "POST", "/route/{db}/{id}/extend",
             {"db": db, "id": id},
             {},
-            {"Time-Machine-Receipts": time_machine_receipts},
+            {"Time-Machine-Receipts": time_machine_receipts, "Time-Machine-Worker-Version": time_machine_worker_version},
             body))
 
     def settle_jobs(
@@ -3280,6 +3327,29 @@ class Api:
             "GET", "/event/{db}",
             {"db": db},
             {"collection": collection, "route": route, "state": state, "id_prefix": id_prefix, "tags": tags, "cursor": cursor},
+            {},
+            None))
+
+    def list_workers(
+        self,
+        db: str,
+    ) -> WorkerList:
+        """List the workers"""
+        return cast("WorkerList", self._send(
+            "GET", "/activity/{db}/workers",
+            {"db": db},
+            {},
+            {},
+            None))
+
+    def get_links(
+        self,
+    ) -> Links:
+        """Read the templates of links to traces and logs"""
+        return cast("Links", self._send(
+            "GET", "/links",
+            {},
+            {},
             {},
             None))
 
@@ -3678,6 +3748,8 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /activity/{db}": ["complete", "expired", "lateness", "minutes", "now", "routes"],
     "GET /activity/{db}/history": ["attempts", "changes", "complete", "now", "points", "step_ms"],
     "GET /event/{db}": ["cursor", "events", "gap", "more"],
+    "GET /activity/{db}/workers": ["complete", "now", "workers"],
+    "GET /links": ["logs", "trace"],
     "GET /database": ["cursor", "databases"],
     "GET /database/{db}": ["allow_networks", "claims_max", "db", "dead_retention_ms", "effective", "finished_retention_ms", "job_bytes_max", "jobs_max", "keep_delivered", "request_bytes_max", "routes_max", "usage", "version"],
     "PUT /database/{db}": ["db", "version"],

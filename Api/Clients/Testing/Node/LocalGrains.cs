@@ -31,6 +31,7 @@ internal class LocalGrains : DispatchProxy
             nameof(IWorkersGrain) => new RecordingWorkers(
                 new WorkersGrain(node, node, node.Workers, options, time) { Database = key }, sender.Log, time),
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
+            nameof(IWorkerListGrain) => new WorkerListGrain(node, node, node, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
             nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },
             nameof(IDatabasesGrain) => new DatabasesGrain(node, searches, options),

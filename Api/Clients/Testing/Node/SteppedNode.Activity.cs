@@ -20,6 +20,9 @@ internal sealed partial class SteppedNode : INodes
     Task<NodeHistory?[]> INodes.ReadHistoryAsync(HistoryQuery query) =>
         Task.FromResult<NodeHistory?[]>([_recent.Read(query)]);
 
+    Task<WorkerReport?[]> INodes.ReadWorkersAsync(string database) =>
+        Task.FromResult<WorkerReport?[]>([Workers.Report(database, Read(static loop => loop.Core.CountRunning()))]);
+
     Task<VNodeChanges[]> INodes.ReadChangesAsync(ChangeQuery query) => Task.FromResult(Read(loop =>
         query.Search(loop.Core.Self, loop.Core.ReadChanges(query.CopyPositions(), query.CopySources(), loop.Now))));
 }

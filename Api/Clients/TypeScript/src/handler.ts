@@ -45,6 +45,11 @@ export interface WorkOptions<Meta = unknown> {
   slots?: number;
   /** The name under which operators see the worker. Default: the machine's name and the process id. */
   name?: string;
+  /**
+   * The version that the list of workers shows: 1 to 128 printable ASCII characters.
+   * Default: the version of your package, if npm has started the process.
+   */
+  version?: string;
   /** Stops the worker. Default: SIGTERM or SIGINT. */
   signal?: AbortSignal;
   /** How long a stopping worker lets its jobs run before it aborts them. Default: 20,000. */

@@ -882,6 +882,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/activity/{db}/workers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the workers
+         * @description Shows the workers that run jobs, or have called in the last hour. A node forgets its calls when it restarts. Needs feature level 5.
+         */
+        get: operations["listWorkers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/links": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the templates of links to traces and logs
+         * @description They come from the settings `Api:Links` of the node that responds. Replace each placeholder, such as `{trace_id}`, by its percent-encoded value. Every valid key or token may send this request.
+         */
+        get: operations["getLinks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/database": {
         parameters: {
             query?: never;
@@ -3005,6 +3045,51 @@ export interface components {
             /** @description A likely mistake in the request. Usually absent. */
             warning?: string | null;
         };
+        /** @description The templates of links from an attempt to other tools. */
+        Links: {
+            /**
+             * @description The address of its trace. Absent if none is set.
+             * @example https://jaeger.example/trace/{trace_id}
+             */
+            trace?: string | null;
+            /**
+             * @description The address of its logs. Absent if none is set.
+             * @example https://logs.example/?job={job_id}
+             */
+            logs?: string | null;
+        };
+        /** @description All workers that have one name. By default, these are the workers of one process. */
+        ListedWorker: {
+            /**
+             * @description The first 128 bytes of the name, as in the attempts of a job.
+             * @example web-1-4711
+             */
+            name: string;
+            /**
+             * @description The version of its application. Absent if its last call had none.
+             * @example 2.4.1
+             */
+            version?: string | null;
+            /**
+             * @description The first 128 characters of its `User-Agent`. Absent if its last call had none.
+             * @example time-machine-client-dotnet/0.4.0
+             */
+            client?: string | null;
+            /** @description True if it has called in the last 30 s. */
+            connected: boolean;
+            /**
+             * Format: int64
+             * @description When it last began a pull or an extend, in milliseconds since 1970. Absent if no node remembers that.
+             */
+            last_contact_at?: number | null;
+            /**
+             * Format: int64
+             * @description The jobs whose leases it has extended, and still holds.
+             */
+            running: number;
+            /** @description Its routes, by id. */
+            routes: components["schemas"]["WorkerRoute"][];
+        };
         /** @description A vnode or the system group that has lost its majority. */
         LostGroup: {
             /**
@@ -5019,6 +5104,31 @@ export interface components {
             leader: string | null;
             /** @description The replicas. */
             replicas: components["schemas"]["Replica"][];
+        };
+        /** @description The workers of a database. */
+        WorkerList: {
+            /**
+             * Format: int64
+             * @description When the list was made, in milliseconds since 1970.
+             */
+            now: number;
+            /** @description False if connected workers may be missing, or the numbers of running jobs may be wrong: a node did not respond, a vnode is changing its leader, or there are too many workers. */
+            complete: boolean;
+            /** @description Those that are connected or run jobs come first, by name. The others follow, newest first. */
+            workers: components["schemas"]["ListedWorker"][];
+        };
+        /** @description A route of a worker. */
+        WorkerRoute: {
+            /**
+             * @description The id of the route.
+             * @example reports
+             */
+            id: string;
+            /**
+             * Format: int64
+             * @description The worker's running jobs on this route.
+             */
+            running: number;
         };
         /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
         WrittenSchedule: {
@@ -8884,6 +8994,8 @@ export interface operations {
             header?: {
                 /** @description `true` offers receipts: the worker obeys `awaits_receipts`. A job that is lost on its way then returns after 1 s, and no attempt counts. */
                 "Time-Machine-Receipts"?: string;
+                /** @description The version of the worker's application, for the list of workers: 1 to 128 printable ASCII characters. Any other value is ignored, with a warning. */
+                "Time-Machine-Worker-Version"?: string;
             };
             path: {
                 /**
@@ -8958,6 +9070,8 @@ export interface operations {
             header?: {
                 /** @description `true`: the jobs wait for this response before they begin. Known results then wait at most 250 ms for the others, which are returned as `unavailable`. */
                 "Time-Machine-Receipts"?: string;
+                /** @description The version of the worker's application, for the list of workers: 1 to 128 printable ASCII characters. Any other value is ignored, with a warning. */
+                "Time-Machine-Worker-Version"?: string;
             };
             path: {
                 /**
@@ -9235,6 +9349,90 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listWorkers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorkerList"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    getLinks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Links"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

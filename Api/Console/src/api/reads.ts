@@ -46,6 +46,13 @@ export const readLanes = (db: string, limit: number, signal: AbortSignal) =>
 export const readActivity = (db: string, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));
 
+/** Returns null below feature level 5. */
+export const readWorkers = (db: string, signal: AbortSignal) =>
+  okIfSupported(rest.GET("/activity/{db}/workers", { params: { path: { db } }, signal }));
+
+/** All pages share this read, so none of them may abort it. An older node has no templates. */
+export const readLinkTemplates = () => cached(["links"], () => okIfSupported(rest.GET("/links")));
+
 export const readCluster = (signal: AbortSignal) => ok(rest.GET("/cluster", { signal }));
 
 export const readHealth = (signal: AbortSignal): Promise<ClusterHealth> => ok(rest.GET("/cluster/health", { signal }));

@@ -8,6 +8,7 @@ import { type Column, Table } from "../parts/Table";
 import { link } from "../state/address";
 import { useLive } from "../state/live";
 import { count } from "../text/numbers";
+import { stateWord } from "../text/states";
 
 const pageSize = 200;
 
@@ -42,7 +43,7 @@ const columns: CollectionColumn[] = [
     cell: ({ name }) => <Name text={name} href={link("jobs", { collection: name })} />,
   },
   ...jobStates.map((state): CollectionColumn => ({
-    title: state[0]!.toUpperCase() + state.slice(1),
+    title: stateWord(state).replace(/^./, (first) => first.toUpperCase()),
     kind: "number",
     cell: ({ name, states }) => (states[state] > 0
       ? <a href={link("jobs", { collection: name, state })}>{count(states[state])}</a>

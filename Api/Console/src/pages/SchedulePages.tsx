@@ -143,7 +143,7 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
             <Card title="Next times"><NextTimes schedule={schedule} /></Card>
           </div>
           <History schedule={schedule} />
-          {meta && <Card title="Meta"><Code label="the meta" text={indent(meta)} /></Card>}
+          {meta && <Card title="Data (meta)"><Code label="the data" text={indent(meta)} /></Card>}
         </>
       )}</Loaded>
     </>
@@ -187,18 +187,18 @@ function confirmDelete({ db, collection, id, version }: Schedule) {
 }
 
 const changes = {
-  run: { verb: "Run now", effect: "One extra job is created, and sent now.", result: "The job is created." },
+  run: { verb: "Run now", effect: "One extra job is created, and runs now.", result: "The job is created." },
   pause: {
     verb: "Pause",
-    effect: "The schedule creates no further jobs. Jobs that are already due are still sent and retried.",
+    effect: "The schedule creates no further jobs. Jobs that are already due still run, and are retried.",
     result: "The schedule is paused.",
   },
   resume: { verb: "Resume", effect: "The schedule creates jobs again.", result: "The schedule is resumed." },
 };
 
 const afterPause = {
-  latest: "If it has missed times during the pause, the latest one gets a job, which is sent now.",
-  all: "Each time that it has missed within its window (a day by default) gets a job, which is sent now.",
+  latest: "If it has missed times during the pause, the latest one gets a job, which runs now.",
+  all: "Each time that it has missed within its window (a day by default) gets a job, which runs now.",
   none: "The times that it has missed during the pause are skipped.",
 };
 

@@ -32,6 +32,15 @@ function admit(found: Caller) {
   caller.set(found);
 }
 
+const KeyHint = () => (
+  <>
+    For a local node, it is the file <code>key</code> in the node's directory. The application logs the path at its
+    start.<br />
+    After <code>deploy/demo.sh</code>, paste the content of the file <code>data/key</code>.<br />
+    After <code>tm dev</code>, paste the key that it has printed.
+  </>
+);
+
 export function SignIn() {
   const isAsking = useStore(caller) === undefined;
   const error = useStore(signInError);
@@ -60,14 +69,14 @@ export function SignIn() {
       <form class="card" onSubmit={submit}>
         <h1><img src="icon.svg" alt="" width={28} height={28} /> Time Machine DB</h1>
         {offersAccounts() && (
-          <button type="button" class="primary" onClick={() => goToIssuer().catch(setError)}>
+          <button type="button" class="primary" autofocus onClick={() => goToIssuer().catch(setError)}>
             Sign in with your company account
           </button>
         )}
         {hasAccount() && <button type="button" onClick={signOut}>Sign out</button>}
-        <Field label="API key" name="key" type="password" autocomplete="current-password" required autofocus
-          hint={<>After <code>deploy/demo.sh</code>, paste the content of the file <code>data/key</code>.<br />
-            After <code>tm dev</code>, paste the key that it has printed.</>} />
+        <Field label="API key" name="key" type="password" autocomplete="current-password" required
+          autofocus={!offersAccounts()}
+          hint={offersAccounts() ? "You need a key only without an account." : <KeyHint />} />
         <Check name="remember">Remember the key on this device</Check>
         {error && <Failure error={error} />}
         {offersAccounts() ? <button>Use the key</button> : <button class="primary">Sign in</button>}

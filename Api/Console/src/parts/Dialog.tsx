@@ -156,7 +156,7 @@ export function MetaField({ initial = "{}", rows }: { initial?: string; rows: nu
   const [typed, setTyped] = useState(initial);
   return (
     <div class="field">
-      <label for={id}>Meta</label>
+      <label for={id}>Data (meta)</label>
       <textarea id={id} name="meta" rows={rows} required spellcheck={false} defaultValue={initial}
         onInput={(event) => setTyped(event.currentTarget.value)} />
       <HiddenCharacters text={typed} />

@@ -1,5 +1,5 @@
 import {
-  Activity, CalendarClock, Folders, Globe, KeyRound, Layers, ListChecks, Rows3, Search, Server, Webhook,
+  Activity, CalendarClock, Cpu, Folders, Globe, KeyRound, Layers, ListChecks, Route, Rows3, Search, Server,
 } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { baseUrl } from "../api/client";
@@ -15,7 +15,8 @@ import { DatabaseChoice } from "./Databases";
 export const sections = [
   { title: "Now", key: "n", Icon: Activity },
   { title: "Jobs", key: "j", Icon: ListChecks },
-  { title: "Routes", key: "r", Icon: Webhook },
+  { title: "Routes", key: "r", Icon: Route },
+  { title: "Workers", key: "w", Icon: Cpu },
   { title: "Schedules", key: "s", Icon: CalendarClock },
   { title: "Lanes", key: "a", Icon: Rows3 },
   { title: "Collections", key: "l", Icon: Folders },

@@ -1,5 +1,5 @@
 import { type HistoryRange, readHistory } from "../api/reads";
-import type { Activity } from "../api/types";
+import type { RouteActivity } from "../api/types";
 import { link, type Params } from "../state/address";
 import { type Live, useLive } from "../state/live";
 import { count, sum } from "../text/numbers";
@@ -19,12 +19,16 @@ export function useHistory(db: string, params: Params, route?: string) {
   return { range, route, live };
 }
 
+const measures = { lateness: "Lateness", duration: "Run time" };
+
+type Measure = keyof typeof measures;
+
 interface Props {
   range: HistoryRange;
   route?: string;
   live: Live<History>;
   /** The percentiles of a range cannot be computed from its points. The nodes report them only for the last hour. */
-  lastHour?: Activity["lateness"];
+  lastHour?: Pick<RouteActivity, Measure>;
 }
 
 export const HistoryCharts = ({ range, route, live, lastHour }: Props) => (
@@ -32,9 +36,12 @@ export const HistoryCharts = ({ range, route, live, lastHour }: Props) => (
     <div class="history">
       <Loaded live={live}>{(history) => (
         <>
-          <div class="columns">
+          <div class={route ? "columns wide-first" : "columns"}>
             <Attempts history={history} route={route} />
-            <Lateness history={history} route={route} whole={range === "hour" ? lastHour : undefined} />
+            {(route ? ["duration", "lateness"] as const : ["lateness"] as const).map((measure) => (
+              <Percentiles key={measure} measure={measure} history={history} route={route}
+                whole={range === "hour" ? lastHour?.[measure] : undefined} />
+            ))}
           </div>
           {!history.complete && <small>The figures of some nodes are missing, so the charts may be incomplete.</small>}
         </>
@@ -69,7 +76,7 @@ function Attempts({ history, route }: { history: History; route?: string }) {
           since {absolute(since).slice(-8, -3)}
         </span>
       </div>
-      <Bars label="Attempts" empty="No job was sent." unit="count" {...timesOf(history, route)} series={[
+      <Bars label="Attempts" empty="No job has run." unit="count" {...timesOf(history, route)} series={[
         { name: "succeeded", colour: "good", values: succeeded }, { name: "failed", colour: "bad", values: failed },
       ]} />
     </div>
@@ -82,19 +89,20 @@ const percentiles = [
   { field: "max_ms", name: "worst", colour: "faint" },
 ] as const;
 
-function Lateness({ history, route, whole }: { history: History; route?: string; whole?: Activity["lateness"] }) {
+function Percentiles({ measure, history, route, whole }:
+  { measure: Measure; history: History; route?: string; whole?: RouteActivity[Measure] }) {
   const series = percentiles.map((percentile) =>
-    ({ ...percentile, values: history.points.map(({ lateness }) => lateness?.[percentile.field]) }));
+    ({ ...percentile, values: history.points.map((point) => point[measure]?.[percentile.field]) }));
   return (
     <div>
-      <h3>Lateness</h3>
+      <h3>{measures[measure]}</h3>
       <div class="figures">
         {series.map(({ field, name, colour, values }) => {
           const ms = whole?.[field] ?? Math.max(...values.filter((value) => value !== undefined));
           const isPeak = !whole && ms >= 0 && field !== "max_ms";
           return (
             <span>
-              <strong class={field === "p99_ms" && ms > lateMs ? "bad" : ""}>
+              <strong class={measure === "lateness" && field === "p99_ms" && ms > lateMs ? "bad" : ""}>
                 {ms >= 0 ? duration(ms) : "–"}
               </strong>{" "}
               <span class={`swatch ${colour}`}>{isPeak ? `highest ${name}` : name}</span>
@@ -102,7 +110,8 @@ function Lateness({ history, route, whole }: { history: History; route?: string;
           );
         })}
       </div>
-      <Bars label="Lateness" empty="No job was sent." unit="duration" {...timesOf(history, route)} series={series} />
+      <Bars label={measures[measure]} empty="Nothing was measured." unit="duration" {...timesOf(history, route)}
+        series={series} />
     </div>
   );
 }

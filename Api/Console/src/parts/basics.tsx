@@ -6,6 +6,7 @@ import { linkHere } from "../state/address";
 import { browserZone, tick } from "../state/clock";
 import type { Live } from "../state/live";
 import { useStore } from "../state/store";
+import { restNameHint, stateWord } from "../text/states";
 import { absolute, relative } from "../text/times";
 import { announce } from "./Announcements";
 
@@ -21,7 +22,8 @@ export const stateTones: Record<JobState, Tone> = {
 
 export const Badge = ({ tone, children }: Parent & { tone: Tone }) => <span class={`badge ${tone}`}>{children}</span>;
 
-export const StateBadge = ({ state }: { state: JobState }) => <Badge tone={stateTones[state]}>{state}</Badge>;
+export const StateBadge = ({ state }: { state: JobState }) =>
+  <span class={`badge ${stateTones[state]}`} title={restNameHint(state)}>{stateWord(state)}</span>;
 
 export const Note = ({ tone, children }: Parent & { tone: Tone }) => <div class={`note ${tone}`}>{children}</div>;
 
@@ -33,6 +35,11 @@ export const Name = ({ text, href }: { text: string; href?: string }) =>
 
 /** Shows the text from a recipient or a worker in full. */
 export const Message = ({ text }: { text: string }) => <pre class="message" tabIndex={0}>{text}</pre>;
+
+/** Indents the continuation of a long frame, so that each frame can be told from the next. */
+export const Stack = ({ text }: { text: string }) => (
+  <pre class="message frames" tabIndex={0}>{text.split("\n").map((frame) => <span>{frame}</span>)}</pre>
+);
 
 const excerptLengthMax = 1_024;
 

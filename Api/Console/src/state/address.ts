@@ -27,6 +27,12 @@ export const scheduleLink = ({ collection, id }: { collection: string; id: strin
 
 export const routeLink = (id: string) => link("route", { id });
 
+/** The list of workers has only the first 128 bytes of a name. */
+export function workerLink(name: string): string {
+  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(128));
+  return link("workers", { name: name.slice(0, read) });
+}
+
 export function go(href: string) {
   location.hash = href;
 }

@@ -1,6 +1,7 @@
 // Converts the filter in the address into the forms of the REST interface. The names are the same in all of them.
 import type { JobQuery, JobState, OperationSpec } from "../api/types";
 import type { Params } from "../state/address";
+import { stateWord } from "./states";
 import { absolute, isRelative, parseTime } from "./times";
 
 export const timeNames = ["due_from", "due_to", "finished_from", "finished_to"] as const;
@@ -55,6 +56,7 @@ export const isTime = (name: keyof Filter) => timeNames.some((time) => time === 
 
 /** Returns a condition of the address as a form shows it. */
 export function textOf(filter: Filter, name: keyof Filter): string {
+  if (name === "state") return statesOf(filter).map(stateWord).join(", ");
   const value = filter[name] ?? "";
   return isTime(name) && /^\d{12,14}$/.test(value) ? absolute(Number(value)) : value;
 }

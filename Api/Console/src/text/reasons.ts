@@ -14,7 +14,7 @@ const byStatus: Record<number, string> = {
   404: `It does not know this path. ${checkAddress}`,
   405: "It does not accept the route's method.",
   410: "This status ends a job without further attempts.",
-  413: "The job's meta is too large for it.",
+  413: "The job's data is too large for it.",
   429: "It asks for fewer requests.",
   502: "It is unavailable.",
   503: "It is unavailable.",
@@ -51,12 +51,16 @@ const byError: Record<string, string> = {
   route_deleted: "The route was deleted. Create it again, and then redrive the job.",
 };
 
+const shortWords: Record<string, string> = { worker: "failed", lease_expired: "lease expired" };
+
 /** Returns whether a worker has given the job back without a failure. */
 export const isHandedBack = ({ error }: Outcome) => error === "postponed" || error === "declined";
 
 /** Returns a few words, such as "HTTP 500" or "connect: refused". */
-export const shortReason = ({ status, error }: Outcome) =>
-  status && (!error || error === "status") ? `HTTP ${status}` : (error ?? "");
+export function shortReason({ status, error }: Outcome): string {
+  if (status && (!error || error === "status")) return `HTTP ${status}`;
+  return shortWords[error ?? ""] ?? error ?? "";
+}
 
 /** Returns what happened, and what to do about it. */
 export function longReason({ status, error, message }: Outcome): string {

@@ -6,7 +6,7 @@ namespace TimeMachine.Client;
 /// once, so that the worker learns of a failure at once. It fails only with <see cref="TimeMachineException"/>.
 /// </summary>
 /// <remarks>Pulls stay with one node, because jobs that were claimed for one pull wait there for the next.</remarks>
-internal sealed class WorkerCalls(RestConnection connection, string path)
+internal sealed class WorkerCalls(RestConnection connection, string path, string? version)
 {
     /// <summary>With the longest ids and progress, a request for so many leases stays within the limit of a body.
     /// </summary>
@@ -89,10 +89,11 @@ internal sealed class WorkerCalls(RestConnection connection, string path)
         Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, ClientJson.Default.PullBody) with
         {
             ExtraTime = body.Wait,
+            WorkerVersion = version,
         };
 
     private RestRequest ExtendOf(ExtendBody body) =>
-        Post("/extend", body, ClientJson.Default.ExtendBody) with { TryTimeout = TryMax };
+        Post("/extend", body, ClientJson.Default.ExtendBody) with { TryTimeout = TryMax, WorkerVersion = version };
 
     private RestRequest Post<T>(string action, T body, JsonTypeInfo<T> json) =>
         new(HttpMethod.Post, path + action, JsonSerializer.Serialize(body, json)) { IsUntraced = true };

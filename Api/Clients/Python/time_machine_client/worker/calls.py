@@ -36,6 +36,7 @@ class Source:
     worker: str
     authorization: str | None
     settle_timeout: float
+    version: str | None = None
 
 
 def is_refusal(error: TimeMachineError) -> bool:
@@ -57,6 +58,7 @@ class RouteCalls:
         self.tokens = tokens
         self._urls = list(connections.addresses)
         self._names = (source.database, source.route)
+        self._version = source.version
         self._node = random.randrange(len(self._urls))
         self.on_failure: Callable[[str], None] = lambda _: None
         """Gets the name of each request that has failed."""
@@ -69,7 +71,8 @@ class RouteCalls:
         offer = "true" if offers_receipts else None
 
         def call(api: Api) -> PulledJobs:
-            return _jobs_of(api.pull_jobs(*self._names, body, time_machine_receipts=offer))
+            return _jobs_of(api.pull_jobs(
+                *self._names, body, time_machine_receipts=offer, time_machine_worker_version=self._version))
 
         return self._on_node(self._node, "pull", call)
 
@@ -78,7 +81,8 @@ class RouteCalls:
         body: Extend = {"leases": leases, "worker": self.source.worker}
         api = self._api_of(self._node + try_index, timeout)
         try:
-            response = api.extend_leases(*self._names, body, time_machine_receipts="true")
+            response = api.extend_leases(
+                *self._names, body, time_machine_receipts="true", time_machine_worker_version=self._version)
             return _results_of(response, len(leases), EXTEND_STATUSES)
         except TimeMachineError:
             self.on_failure("extend")
@@ -86,7 +90,8 @@ class RouteCalls:
 
     def extend(self, leases: list[str], progress: Sequence[Progress] = ()) -> list[LeaseResult]:
         def call(body: Extend, api: Api) -> list[LeaseResult]:
-            return _results_of(api.extend_leases(*self._names, body), len(leases), EXTEND_STATUSES)
+            response = api.extend_leases(*self._names, body, time_machine_worker_version=self._version)
+            return _results_of(response, len(leases), EXTEND_STATUSES)
 
         plain: Extend = {"leases": leases, "lease_ms": LEASE_MS, "worker": self.source.worker}
         newer: Extend = {**plain, "progress": list(progress)}

@@ -1,3 +1,4 @@
+import re
 import threading
 from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
@@ -31,6 +32,7 @@ class WorkArguments(TypedDict, total=False):
     middleware: Sequence[Middleware]
     lease_process: bool
     on_notification: NotificationHandler | None
+    version: str | None
 
 
 @dataclass(frozen=True)
@@ -43,7 +45,10 @@ class WorkOptions:
     middleware: Sequence[Middleware] = ()
     lease_process: bool = True
     on_notification: NotificationHandler | None = None
+    version: str | None = None
 
     def __post_init__(self) -> None:
         if not 1 <= self.slots <= SLOTS_MAX:
             raise ValueError("slots must be from 1 to 10,000.")
+        if self.version is not None and not (re.fullmatch(r"[ -~]{1,128}", self.version) and self.version.strip()):
+            raise ValueError("version must be 1 to 128 printable ASCII characters.")

@@ -11,6 +11,11 @@ export type LeaseResult = Schemas['LeaseResult'];
 export type Settlement = Schemas['Settlement'];
 type Progress = NonNullable<Schemas['Extend']['progress']>;
 
+/** A worker, with the version that its pulls and extends report. */
+export interface VersionedHolder extends Holder {
+  version?: string;
+}
+
 interface Sending {
   timeoutMs: number;
   usesReceipts?: boolean;
@@ -37,7 +42,7 @@ export class Calls {
 
   /** @param onFallback Gets a warning when a request is repeated without the additions of protocol 2. */
   constructor(
-    private readonly holder: Holder,
+    private readonly holder: VersionedHolder,
     private readonly closed: AbortSignal,
     private readonly onFallback?: (text: string) => void,
   ) {
@@ -133,6 +138,7 @@ export class Calls {
     const headers = new Headers(defaultHeadersOf(this.holder.options, `${this.#path}/${action}`));
     headers.set('content-type', 'application/json');
     if (usesReceipts) headers.set('time-machine-receipts', 'true');
+    if (this.holder.version && action !== 'settle') headers.set('time-machine-worker-version', this.holder.version);
     return { method: 'POST', headers, body: stringifyExact(body), redirect: 'manual' };
   }
 }

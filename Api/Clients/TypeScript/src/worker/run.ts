@@ -6,11 +6,12 @@ import { urlsOf } from '../network.js';
 import type { Options } from '../retries.js';
 import type { TokenCache } from '../tokens.js';
 import { wrap } from './attempt.js';
+import type { VersionedHolder } from './calls.js';
 import { dispatch } from './dispatch.js';
 import { Jobs } from './jobs.js';
 import { Link } from './link.js';
 import { Log } from './log.js';
-import { graceMs, isRefusal, pullWaitMs, type Holder, type News, type RequestFailure } from './messages.js';
+import { graceMs, isRefusal, pullWaitMs, type News, type RequestFailure } from './messages.js';
 import { stopOnSignal } from './signals.js';
 import { loadTelemetry, Telemetry } from './telemetry.js';
 import { sharedCells, Turns } from './turns.js';
@@ -31,7 +32,7 @@ const timerMsMax = 2 ** 31 - 1;
 export class WorkerRun<Meta> {
   readonly #stop = new AbortController();
   readonly #slots: number;
-  readonly #holder: Holder;
+  readonly #holder: VersionedHolder;
   readonly #log: Log;
   readonly #link: Link;
   readonly #telemetry: Telemetry;
@@ -64,7 +65,9 @@ export class WorkerRun<Meta> {
     }
     const { urls, apiKey, database, fetch, proxy } = options;
     const name = work.name ?? `${hostname()}-${process.pid}`;
-    this.#holder = { options: { urls, apiKey, database, fetch, proxy }, tokens, route, name, begun: sharedCells(1) };
+    const version = versionOf(work.version);
+    const begun = sharedCells(1);
+    this.#holder = { options: { urls, apiKey, database, fetch, proxy }, tokens, route, name, version, begun };
     this.#log = new Log(route, work.onError);
     const wrapped = wrap(dispatch(handler, route, this.#log), work.middleware ?? []);
     this.#link = new Link(this.#holder, { hear: (news) => this.#hear(news), loseAll: () => this.#loseAll() });
@@ -277,6 +280,13 @@ export async function createWorker<Meta>(
 ): Promise<WorkerRun<Meta>> {
   await loadTelemetry();
   return new WorkerRun(...parameters);
+}
+
+function versionOf(chosen?: string): string | undefined {
+  const version = chosen ?? process.env.npm_package_version ?? '';
+  if (/^[ -~]{1,128}$/.test(version) && version.trim()) return version;
+  if (chosen !== undefined) throw new RangeError('version must be 1 to 128 printable ASCII characters.');
+  return undefined;
 }
 
 function errorOf(failure: RequestFailure): TimeMachineError {

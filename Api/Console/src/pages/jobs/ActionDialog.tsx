@@ -42,7 +42,7 @@ export function ActionDialog({ action, jobs, onDone }: { action: Action; jobs: J
         {left.length > namedCountMax && <li>and {left.length - namedCountMax} more</li>}
       </ul>
       <p>
-        {action === "delete" ? "Each job becomes cancelled, and loses its meta and its attempts." : effect}
+        {action === "delete" ? "Each job becomes cancelled, and loses its data and its attempts." : effect}
         {isDangerous && " This cannot be undone."}
       </p>
       {action === "move" && (jobs.length > 1 ? <MoveByField /> : (

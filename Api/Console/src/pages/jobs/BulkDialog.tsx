@@ -24,10 +24,7 @@ export const statesFor = (action: Action, filter: Filter) =>
 export const FilterFacts = ({ db, filter }: { db: string; filter: Filter }) => (
   <Facts facts={{
     Database: db,
-    ...Object.fromEntries(filterNames.map((name) => [
-      filterLabels[name],
-      name === "state" ? statesOf(filter).join(", ") : textOf(filter, name),
-    ])),
+    ...Object.fromEntries(filterNames.map((name) => [filterLabels[name], textOf(filter, name)])),
   }} />
 );
 

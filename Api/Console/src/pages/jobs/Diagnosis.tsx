@@ -15,7 +15,7 @@ import { isOverdue } from "./pace";
 const blockedText = "It had no attempt. Its trigger time may have been in the past, its route may have been "
   + "paused, held or at its limit, or the cluster may have been down. The nodes log each pause of a route.";
 
-/** Says whether the webhook has arrived, and if not, why. It follows docs/troubleshooting.md. */
+/** Says whether the job has succeeded, and if not, why. It follows docs/troubleshooting.md. */
 export function Diagnosis({ job }: { job: Job }) {
   const isLate = isOverdue(job);
   const obstacle = useObstacle(job, isLate);
@@ -35,7 +35,7 @@ export function Diagnosis({ job }: { job: Job }) {
 
 function FlowReasons({ job }: { job: Job }) {
   const blocker = job.blocked_by && <a href={jobLink({ ...job, id: job.blocked_by })}>{shortened(job.blocked_by)}</a>;
-  const sending = job.waits_in_lane ? "It opens" : "It will be sent";
+  const sending = job.waits_in_lane ? "It opens" : "It will start";
   return (
     <>
       {job.waits_in_lane && <>It waits in its lane{blocker && <>, behind {blocker}</>}. </>}
@@ -50,29 +50,29 @@ function headline(job: Job, isLate: boolean) {
   const attempts = plural(job.attempt_count, "attempt");
   switch (job.state) {
     case "scheduled":
-      if (job.waits_in_lane || job.waits_for_opening) return "Not sent yet.";
+      if (job.waits_in_lane || job.waits_for_opening) return "Not started yet.";
       return job.trigger_time < now() - lateMs && (isLate || !job.lane)
-        ? <>Not sent, although it was due <Time at={job.trigger_time} />.</>
-        : <>Not sent yet: it is due {due}.</>;
+        ? <>Not started, although it was due <Time at={job.trigger_time} />.</>
+        : <>Not started yet: it is due {due}.</>;
     case "claimed":
-      return "An attempt is under way.";
+      return "Running.";
     case "retrying":
-      if (job.waits_in_lane) return "Not delivered so far.";
-      return <>Not delivered so far. The next attempt {isLate ? "was" : "is"} due {due}.</>;
+      if (job.waits_in_lane) return "Not finished yet.";
+      return <>Not finished yet. The next attempt {isLate ? "was" : "is"} due {due}.</>;
     case "delivered":
-      return job.last_status ? `Delivered. The recipient responded with status ${job.last_status}.` : "Delivered.";
+      return job.last_status ? `Succeeded. The recipient responded with status ${job.last_status}.` : "Succeeded.";
     case "dead":
-      return `Not delivered. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
+      return `Failed. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
     case "unknown":
-      return "It may or may not have arrived. Its mode is at most once, so it is not repeated.";
+      return "It may or may not have run. Its mode is at most once, so it is not repeated.";
     case "cancelled":
-      return job.attempt_count > 0 ? `Cancelled after ${attempts}.` : "Cancelled before it was sent.";
+      return job.attempt_count > 0 ? `Cancelled after ${attempts}.` : "Cancelled before it started.";
     case "expired":
-      return `Not delivered. It could not be sent within ${duration(job.expire_after_ms ?? 0)} of its trigger time.`;
+      return `Expired. It did not succeed within ${duration(job.expire_after_ms ?? 0)} of its trigger time.`;
   }
 }
 
-/** Returns why the job's route does not send it. The job itself does not record that. */
+/** Returns why the job's route does not start it. The job itself does not record that. */
 function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: boolean): string | undefined {
   const isWaiting = next_attempt_at != null;
   const isDistant = isWaiting && next_attempt_at > now() + minute;

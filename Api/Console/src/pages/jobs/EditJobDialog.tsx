@@ -44,8 +44,8 @@ export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
     <Dialog title={`Edit the job ${job.id}`} confirm="Save" onSubmit={submit}>
       {job.state === "retrying" && (
         <Note tone="warn">
-          An earlier attempt may have arrived. The edited job has a new webhook-id, so the recipient treats it as a new
-          job. If its time is in the past, it is sent now.
+          An earlier attempt may have run. The edited job is a new job for its worker or recipient, with a new
+          webhook-id. If its time is in the past, it runs now.
         </Note>
       )}
       <div class="fields">

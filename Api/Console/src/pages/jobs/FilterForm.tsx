@@ -97,8 +97,8 @@ function Presets({ onChoose }: { onChoose: () => void }) {
     Late: overdueFilter,
     "Dead today": { state: "dead", finished_from: midnight(0) },
     "Dead yesterday": { state: "dead", finished_from: midnight(-1), finished_to: midnight(0) },
-    "Delivered today": { state: "delivered", finished_from: midnight(0) },
-    "Delivered yesterday": { state: "delivered", finished_from: midnight(-1), finished_to: midnight(0) },
+    "Succeeded today": { state: "delivered", finished_from: midnight(0) },
+    "Succeeded yesterday": { state: "delivered", finished_from: midnight(-1), finished_to: midnight(0) },
   };
   const noTimes = Object.fromEntries(timeNames.map((name) => [name, undefined]));
   return (

@@ -144,6 +144,6 @@ const columns: Column<Row>[] = [
     title: "Due or finished",
     cell: (job) => <Time at={job.finished_at ?? job.next_attempt_at ?? job.trigger_time} withDate />,
   },
-  { title: "Meta", kind: "minor", cell: ({ metaText }) => metaText && <Excerpt text={metaText} /> },
+  { title: "Data", kind: "minor", cell: ({ metaText }) => metaText && <Excerpt text={metaText} /> },
   { title: "Last result", cell: resultOf },
 ];

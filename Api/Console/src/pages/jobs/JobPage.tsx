@@ -1,15 +1,17 @@
 import { useState } from "preact/hooks";
 import { okOrNull, rest } from "../../api/client";
+import { readLinkTemplates, readRoute } from "../../api/reads";
 import type { Job } from "../../api/types";
 import type { PageProps } from "../../App";
-import { Card, Code, Facts, Heading, Loaded, Name, Note, Time } from "../../parts/basics";
+import { Card, Code, Facts, Failure, Heading, Loaded, Name, Note, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
-import { link, routeLink, scheduleLink } from "../../state/address";
+import { link, routeLink, scheduleLink, workerLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { curl } from "../../text/curl";
 import { indent, rawField, withRawMeta } from "../../text/json";
 import { count } from "../../text/numbers";
+import { restNameHint, stateWord } from "../../text/states";
 import { duration } from "../../text/times";
 import { GiveUpDialog } from "../lanes/GiveUpDialog";
 import { laneLink, limitsText } from "../lanes/lanes";
@@ -19,6 +21,7 @@ import { actions, fits, rules } from "./actions";
 import { Diagnosis } from "./Diagnosis";
 import { EditJobDialog, isEditable } from "./EditJobDialog";
 import { JobBadges, Tags } from "./JobList";
+import { LastAttempt, lastAttemptOf } from "./LastAttempt";
 import { NewJobDialog } from "./NewJobDialog";
 import { paceMs } from "./pace";
 import { Timeline } from "./Timeline";
@@ -43,7 +46,7 @@ export function JobPage({ db, params: { collection = "", id = "" } }: PageProps)
       <Heading title={`Job ${id}`} badge={found.value && <JobBadges job={found.value.job} />}>
         {found.value && may("write", db) && <JobButtons {...found.value} />}
       </Heading>
-      <Loaded live={found}>{(value) => value ? <Details {...value} /> : (
+      <Loaded live={found}>{(value) => value ? <Story {...value} /> : (
         <Note tone="warn">
           The collection {collection} has no such job. It was never created, or it has finished and was removed.{" "}
           <a href={link("jobs", { id_prefix: id })}>Search all collections</a>
@@ -67,55 +70,70 @@ const JobButtons = ({ job, meta }: Found) => (
   </>
 );
 
-function Details({ job, meta, progress }: Found) {
-  const schedule = job.nominal_time ? job.id.slice(0, job.id.lastIndexOf("@")).replace(/^\{|\}$/g, "") : undefined;
-  const traceId = job.attempts?.findLast((attempt) => attempt.trace_id)?.trace_id;
+/** The data comes first, so that neither a stack nor a long timeline hides it. */
+function Story({ job, meta, progress }: Found) {
+  const { value: templates, error } = useLive(readLinkTemplates, [], Infinity);
+  const last = lastAttemptOf(job);
   return (
     <>
       <Diagnosis job={job} />
-      <div class="columns wide-left">
-        <Card title="Timeline"><Timeline job={job} /></Card>
-        <Card title="Details">
-          <Facts facts={{
-            Collection: <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
-            Route: <Name text={job.route} href={routeLink(job.route)} />,
-            Lane: job.lane && (
-              <><Name text={job.lane.key} href={laneLink(job.collection, job.lane.key)} />{limitsText(job.lane)}</>
-            ),
-            Worker: job.worker && <Name text={job.worker} />,
-            Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
-            Schedule: schedule && <Name text={schedule} href={scheduleLink({ ...job, id: schedule })} />,
-            "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
-            Tags: Object.keys(job.tags ?? {}).length > 0 && <Tags job={job} />,
-            Attempts: count(job.attempt_count),
-            "Last attempt": job.lateness_ms != null && `began ${duration(job.lateness_ms)} late`,
-            Mode: job.mode?.replaceAll("_", " "),
-            Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
-            Version: job.version,
-            Successor: job.successor && (
-              <>version {job.successor.version}, due <Time at={job.successor.trigger_time} withDate /></>
-            ),
-          }} />
-          {progress && <><h3>Progress</h3><Code label="the progress" text={indent(progress)} /></>}
-          {job.webhook_id && <><h3>webhook-id</h3><Code label="the webhook-id" text={job.webhook_id} /></>}
-          {traceId && <><h3>Trace id</h3><Code label="the trace id" text={traceId} /></>}
-        </Card>
+      {error && <Failure error={error}> The links to traces and logs may be missing.</Failure>}
+      <div class={last && "columns wide-right"}>
+        <Data job={job} meta={meta} />
+        {last && <LastAttempt job={job} attempt={last} templates={templates} />}
       </div>
-      <Meta job={job} meta={meta} />
+      <div class="columns wide-right">
+        <Details job={job} progress={progress} />
+        <Card title="Timeline"><Timeline job={job} templates={templates} /></Card>
+      </div>
       <Commands job={job} meta={meta} />
     </>
   );
 }
 
-function Meta({ job, meta }: Found) {
+function Details({ job, progress }: Found) {
+  const schedule = job.nominal_time ? job.id.slice(0, job.id.lastIndexOf("@")).replace(/^\{|\}$/g, "") : undefined;
+  const route = useLive((signal) => readRoute(job.db, job.route, signal), [job.db, job.route], Infinity);
+  const mayBeWebhook = route.error !== undefined || (route.value !== undefined && route.value?.type !== "pull");
+  const restName = restNameHint(job.state);
+  return (
+    <Card title="Details">
+      <Facts facts={{
+        State: <>{stateWord(job.state)} {restName && <span class="muted">({restName})</span>}</>,
+        "Running on": job.worker && <Name text={job.worker} href={workerLink(job.worker)} />,
+        Collection: <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
+        Route: <Name text={job.route} href={routeLink(job.route)} />,
+        Lane: job.lane && (
+          <><Name text={job.lane.key} href={laneLink(job.collection, job.lane.key)} />{limitsText(job.lane)}</>
+        ),
+        Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
+        Schedule: schedule && <Name text={schedule} href={scheduleLink({ ...job, id: schedule })} />,
+        "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
+        Tags: Object.keys(job.tags ?? {}).length > 0 && <Tags job={job} />,
+        Attempts: count(job.attempt_count),
+        Lateness: job.lateness_ms != null && duration(job.lateness_ms),
+        Mode: job.mode?.replaceAll("_", " "),
+        Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
+        Version: job.version,
+        Successor: job.successor && (
+          <>version {job.successor.version}, due <Time at={job.successor.trigger_time} withDate /></>
+        ),
+      }} />
+      {progress && <><h3>Progress</h3><Code label="the progress" text={indent(progress)} /></>}
+      {job.webhook_id && mayBeWebhook && <><h3>webhook-id</h3><Code label="the webhook-id" text={job.webhook_id} /></>}
+    </Card>
+  );
+}
+
+function Data({ job, meta }: Found) {
   const [isRaw, setIsRaw] = useState(false);
   const choice = meta && (
     <label class="check"><input type="checkbox" checked={isRaw} onChange={() => setIsRaw(!isRaw)} /> Exact bytes</label>
   );
   return (
-    <Card title="Meta" aside={choice}>
-      {meta ? <Code label="the meta" text={isRaw ? meta : indent(meta)} />
-        : <p class="muted">The job is {job.state}, and its meta was not kept.</p>}
+    <Card title="Data (meta)" aside={choice}>
+      {meta ? <Code label="the data" text={isRaw ? meta : indent(meta)} />
+        : <p class="muted">The job has finished, and its data was not kept.</p>}
       {!meta && job.state === "delivered" && <KeepHint db={job.db} route={job.route} setting="keep_delivered" />}
     </Card>
   );

@@ -12,6 +12,7 @@ import { curl } from "../../text/curl";
 import { type Filter, filterOf, queryOf, statesOf } from "../../text/filter";
 import { rawField, rawObjects } from "../../text/json";
 import { atLeast, sum } from "../../text/numbers";
+import { restNameHint, stateWord } from "../../text/states";
 import { findInLanes, FoundInLanes } from "../lanes/FoundInLanes";
 import { FoundSchedules } from "../schedules/FoundSchedules";
 import { actions, rules } from "./actions";
@@ -68,7 +69,13 @@ export function JobsPage({ db, params }: PageProps) {
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>
           : !hasFailed && <span class="muted">Counting…</span>}
         footer={({ command }) => (
-          <details><summary>This search with curl</summary><Code label="the command" text={command} /></details>
+          <>
+            <details><summary>This search with curl</summary><Code label="the command" text={command} /></details>
+            <p class="muted">
+              In REST and tm, a running job is <code>claimed</code>, and one that has succeeded
+              is <code>delivered</code>.
+            </p>
+          </>
         )} />
     </>
   );
@@ -84,8 +91,9 @@ function StateButtons({ filter, counted, counts }: { filter: Filter; counted: Fi
     <div class="buttons states" role="group" aria-label="States">
       {jobStates.map((state) => (
         <button class={counts?.states[state] ? stateTones[state] : "plain"} aria-pressed={chosen.includes(state)}
-          onClick={() => toggle(state)}>
-          {state} <strong>{counts && isCounted(state) && atLeast(counts.states[state], counts.exact)}</strong>
+          title={restNameHint(state)} onClick={() => toggle(state)}>
+          {stateWord(state)}{" "}
+          <strong>{counts && isCounted(state) && atLeast(counts.states[state], counts.exact)}</strong>
         </button>
       ))}
     </div>

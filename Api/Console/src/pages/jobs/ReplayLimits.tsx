@@ -23,19 +23,19 @@ export function ReplayLimits({ db, filter, keptCount }: { db: string; filter: Fi
   return (
     <>
       <p class="muted">
-        This covers only kept jobs. This database removes them {duration(retentionMs)} after their delivery. To keep
+        This covers only kept jobs. This database removes them {duration(retentionMs)} after they succeed. To keep
         future jobs, turn on <code>keep_delivered</code> for{" "}
         {filter.route ? <a href={link("route", { db, id: filter.route })}>the route</a>
           : <a href={link("routes", { db })}>their routes</a>}.
       </p>
       {from && parseTime(from) < oldest && (
         <Note tone="warn">
-          The filter reaches back further than that. Jobs delivered before {absolute(oldest)} may be gone.
+          The filter reaches back further than that. Jobs that succeeded before {absolute(oldest)} may be gone.
         </Note>
       )}
       {missedCount > 0 && (
         <Note tone="warn">
-          {!exact && "At least "}{plural(missedCount, "matching delivered job")} {missedCount === 1 ? "was" : "were"}
+          {!exact && "At least "}{plural(missedCount, "matching succeeded job")} {missedCount === 1 ? "was" : "were"}
           {" "}not kept, and will not be replayed.
         </Note>
       )}

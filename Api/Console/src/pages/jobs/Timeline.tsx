@@ -1,8 +1,11 @@
-import type { Attempt, Job } from "../../api/types";
-import { Message, stateTones, Time, type Tone } from "../../parts/basics";
+import type { Attempt, Job, LinkTemplates } from "../../api/types";
+import { Message, Stack, stateTones, Time, type Tone } from "../../parts/basics";
+import { workerLink } from "../../state/address";
 import { now } from "../../state/clock";
-import { isHandedBack, shortReason } from "../../text/reasons";
+import { shortReason } from "../../text/reasons";
+import { stateWord } from "../../text/states";
 import { duration, precise } from "../../text/times";
+import { AttemptLinks, type AttemptProps, lastAttemptOf, toneOf } from "./LastAttempt";
 
 interface Step {
   at: number;
@@ -12,8 +15,9 @@ interface Step {
   attempt?: Attempt;
 }
 
-export function Timeline({ job }: { job: Job }) {
-  const attempts = job.attempts ?? [];
+export function Timeline({ job, templates }: { job: Job; templates?: LinkTemplates | null }) {
+  const last = lastAttemptOf(job);
+  const attempts = job.attempts ?? (last ? [last] : []);
   const steps: Step[] = [
     { at: job.created_at, tone: "plain", title: "Created" },
     { at: job.trigger_time, tone: "plain", title: "Trigger time" },
@@ -24,7 +28,8 @@ export function Timeline({ job }: { job: Job }) {
   }
   if (job.finished_at) {
     const detail = shortReason({ status: job.last_status });
-    steps.push({ at: job.finished_at, tone: stateTones[job.state], title: `Finished as ${job.state}`, detail });
+    const title = `Finished: ${stateWord(job.state)}`;
+    steps.push({ at: job.finished_at, tone: stateTones[job.state], title, detail });
   }
   return (
     <>
@@ -33,30 +38,37 @@ export function Timeline({ job }: { job: Job }) {
           <li class={at > now() ? `${tone} future` : tone}>
             <span><strong>{title}</strong> {detail}</span>
             <span class="muted">{precise(at)} · <Time at={at} /></span>
-            {attempt && <Evidence attempt={attempt} />}
+            {attempt && <Evidence job={job} attempt={attempt} templates={templates} isLast={attempt === last} />}
           </li>
         ))}
       </ol>
-      {job.attempt_count > attempts.length + 1 && (
-        <small>{job.attempts ? "Only the newest attempts are kept." : "The attempts of this job are not kept."}</small>
+      {job.attempt_count > attempts.length + (job.state === "claimed" ? 1 : 0) && (
+        <small>{attempts.length > 0 ? "Earlier attempts are not kept." : "The attempts are not kept."}</small>
       )}
     </>
   );
 }
 
-const Evidence = ({ attempt: { worker, error_type, message, error_stack, trace_id } }: { attempt: Attempt }) => (
-  <>
-    {worker && <small>Worker <code>{worker}</code></small>}
-    {error_type && <small>Error type <code>{error_type}</code></small>}
-    {message && <Message text={message} />}
-    {error_stack && <><small>Stack</small><Message text={error_stack} /></>}
-    {trace_id && <small>Trace id <code>{trace_id}</code></small>}
-  </>
-);
+/** The last attempt has its own card, which shows its stack and its trace id. */
+function Evidence({ job, attempt, templates, isLast }: AttemptProps & { isLast: boolean }) {
+  const { worker, error_type, message, error_stack, trace_id } = attempt;
+  return (
+    <>
+      <small class="evidence">
+        {worker && <span>Worker <a href={workerLink(worker)}>{worker}</a></span>}
+        {error_type && <span>Error type <code>{error_type}</code></span>}
+        {trace_id && !isLast && !templates?.trace && <span>Trace id <code>{trace_id}</code></span>}
+        <AttemptLinks job={job} attempt={attempt} templates={templates} />
+      </small>
+      {message && <Message text={message} />}
+      {error_stack && !isLast && <details><summary>Stack</summary><Stack text={error_stack} /></details>}
+    </>
+  );
+}
 
 const stepOf = (attempt: Attempt, job: Job): Step => ({
   at: attempt.at,
-  tone: isHandedBack(attempt) ? "plain" : attempt.error ? "bad" : "good",
+  tone: toneOf(attempt),
   title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
   detail: `${shortReason(attempt) || "succeeded"}, after ${duration(attempt.ms)}`,
   attempt,

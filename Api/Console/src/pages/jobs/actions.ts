@@ -16,38 +16,38 @@ export const rules: Record<Action, Rule> = {
   redrive: {
     verb: "Redrive",
     states: ["dead", "unknown"],
-    effect: "Each job is sent again with the same webhook-id, but not before its trigger time. "
-      + "A job in the state unknown may then arrive twice.",
+    effect: "Each job runs again, but not before its trigger time. A job in the state unknown may then run twice. "
+      + "A webhook keeps its webhook-id.",
   },
   replay: {
     verb: "Replay",
     states: ["delivered"],
-    effect: "Each job is sent again now. It gets a new webhook-id, so the recipient treats it as a new job.",
+    effect: "Each job runs again now, as a new job. A webhook gets a new webhook-id.",
     isDangerous: true,
   },
   run: {
     verb: "Run",
     states: ["scheduled", "retrying"],
-    effect: "Each job is sent now, and does not wait for its time.",
+    effect: "Each job runs now, and does not wait for its time.",
     isDangerous: true,
   },
   move: {
     verb: "Move",
     states: ["scheduled"],
-    effect: "Each job gets a new trigger time. If that is in the past, the job is sent now.",
+    effect: "Each job gets a new trigger time. If that is in the past, the job runs now.",
   },
   cancel: {
     verb: "Cancel",
     states: ["scheduled", "claimed", "retrying"],
-    effect: "No further request is sent, and each job's meta is deleted. A request under way may still arrive.",
+    effect: "No further attempt starts, and each job's data is deleted. A running attempt may still succeed.",
     isDangerous: true,
     destroys: true,
   },
   delete: {
     verb: "Delete",
     states: jobStates,
-    effect: "Each job is removed with its meta and its attempts. It is never sent again, and cannot be redriven. "
-      + "A job with a request under way is cancelled instead, and that request may still arrive.",
+    effect: "Each job is removed with its data and its attempts. It never runs again, and cannot be redriven. "
+      + "A running job is cancelled instead, and its attempt may still succeed.",
     isDangerous: true,
     destroys: true,
   },
@@ -62,18 +62,18 @@ export const fits = (action: Action, job: Job) =>
 
 /** The outcomes of an action, as sentences about one job and about a number of jobs. */
 const outcomes = {
-  redriven: ["The job will be sent again.", "redriven"],
-  replayed: ["The job is sent again, as a new version.", "replayed"],
+  redriven: ["The job will run again.", "redriven"],
+  replayed: ["The job runs again, as a new version.", "replayed"],
   due: ["The job is due now.", "due now"],
   moved: ["The job is moved.", "moved"],
-  won: ["The job is cancelled. It was never sent.", "cancelled and never sent"],
+  won: ["The job is cancelled. It never ran.", "cancelled before any attempt"],
   stopped: [
-    "The job is cancelled, but a request may have arrived or may still arrive.",
-    "cancelled, but a request may have arrived or may still arrive",
+    "The job is cancelled, but it may have run or may still be running.",
+    "cancelled, but an attempt may have run or may still be running",
   ],
-  erased: ["The job's meta and attempts are deleted.", "erased, with meta and attempts"],
+  erased: ["The job's data and attempts are deleted.", "erased, with data and attempts"],
   cancelled: ["The job is already cancelled.", "already cancelled"],
-  delivered: ["It is too late: the job was delivered.", "already delivered"],
+  delivered: ["It is too late: the job has succeeded.", "already succeeded"],
   skipped: ["Nothing was done, because the job's state has changed.", "skipped, because the state has changed"],
 } as const;
 

@@ -13,7 +13,7 @@ export function GiveUpDialog({ db, collection, id }: Record<"db" | "collection" 
   return (
     <Dialog title={`Give up the job ${id}`} confirm="Give up" isDangerous onSubmit={submit}>
       <p>The job becomes dead, and the next job of its lane can begin without it. No route is notified.</p>
-      <p>It keeps its meta. You can redrive it later, but other jobs of its lane may have run by then.</p>
+      <p>It keeps its data. You can redrive it later, but other jobs of its lane may have run by then.</p>
     </Dialog>
   );
 }

@@ -82,7 +82,7 @@ function Remedy({ db, lane: { collection, blocker, waiting_count } }: { db: stri
   if (waiting_count === 0) return <>No job waits.</>;
   if (!blocker) return <>The next job is about to begin.</>;
   if (blocker.state === "claimed") return <>Wait for the attempt to end. To prevent another one, cancel the job.</>;
-  if (blocker.state !== "retrying") return <>The job is unsent. Open it to see why, and to run or cancel it.</>;
+  if (blocker.state !== "retrying") return <>The job has not started. Open it to see why, and to run or cancel it.</>;
   if (!may("write", db)) return <>A key with the scope write can give the job up.</>;
   return (
     <button aria-label={`Give up ${blocker.id}`}

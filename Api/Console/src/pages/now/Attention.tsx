@@ -1,7 +1,6 @@
 import { ok, rest } from "../../api/client";
 import {
-  countByRoute, countJobs, readCluster, readHealth, readLanes, readOverdueSchedules, readPages, readRoutes,
-  readSchedules,
+  countByRoute, countJobs, readCluster, readHealth, readLanes, readOverdueSchedules, readRoutes, readSchedules,
 } from "../../api/reads";
 import type { Activity, States } from "../../api/types";
 import { Card, Excerpt, Failure, Note } from "../../parts/basics";
@@ -18,6 +17,7 @@ import { withoutReminders } from "../schedules/reminders";
 import {
   clusterConcerns, type Concern, laneConcerns, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
 } from "./concerns";
+import { failureFilterOf, findCommonFailure } from "./failures";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
 const namedCountMax = 5;
@@ -53,23 +53,20 @@ export function Attention({ db, activity, states }: Props) {
   const overdue = useLive(async (signal) => closed && countLate(db, closed, signal), [db, closed], 5_000);
 
   // A job has its reason for as long as it is stored, whereas the activity covers only an hour.
-  const queries = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, namedCountMax)
-    .map(({ id, states }) => ({ route: id, state: states?.retrying ? "retrying" : "dead" }));
-  const failedJobs = useLive(async (signal) => {
-    const pages = await Promise.all(queries.map((query) => readPages(1, undefined, async (limit, cursor) => {
-      const request = { params: { ...params, query: { ...query, limit, cursor } }, signal };
-      const page = await ok(rest.GET("/job/{db}", request));
-      return { items: page.jobs, cursor: page.cursor };
-    })));
-    return pages.flatMap(({ items }) => items);
-  }, [db, queries], 10_000);
+  const filters = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, namedCountMax)
+    .map(failureFilterOf);
+  const failures = useLive(
+    (signal) => Promise.all(filters.map((filter) => findCommonFailure(db, filter, signal))), [db, filters], 15_000);
+  const ofRoutes = firstOf(routeConcerns(rows, Boolean(overdue.value?.total), failures.value), "route");
+  const deadRouteCount = [...byRoute.value?.values() ?? []].filter(({ dead }) => dead > 0).length;
+  const areDeadNamed = deadRouteCount > 0 && ofRoutes.filter(({ deadHref }) => deadHref).length === deadRouteCount;
   const blocked = laneConcerns(lanes.value?.lanes ?? [], now());
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
     ...firstOf(blocked, "lane"),
-    ...firstOf(routeConcerns(rows, Boolean(overdue.value?.total), failedJobs.value), "route"),
+    ...ofRoutes,
     ...firstOf(scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? []), "schedule"),
-    ...(states.value ? stateConcerns(states.value.states) : []),
+    ...(states.value ? stateConcerns(states.value.states, areDeadNamed) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0)] : []),
     ...(overdue.value === null ? [uncounted()] : []),
     ...expiredJobs(activity.value, expired.value),
@@ -79,7 +76,7 @@ export function Attention({ db, activity, states }: Props) {
 
   // The absence of concerns is good news only if every check has a result.
   const checks: Live<unknown>[] = [
-    activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failedJobs,
+    activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failures,
   ];
   const error = checks.find((check) => check.error)?.error;
   return (
@@ -106,9 +103,10 @@ export function Attention({ db, activity, states }: Props) {
 
 export const Concerns = ({ concerns }: { concerns: Concern[] }) => (
   <ul class="concerns">
-    {concerns.map(({ tone, title, detail, message, href, jobHref }) => (
+    {concerns.map(({ tone, title, detail, message, href, jobHref, deadHref }) => (
       <li class={tone}>
-        <a href={href}>{title}</a> <span>{detail} {jobHref && <a href={jobHref}>Show a failed job</a>}</span>
+        <a href={href}>{title}</a> <span>{detail}</span>{" "}
+        {jobHref && <a href={jobHref}>Show a failed job</a>} {deadHref && <a href={deadHref}>Show the dead jobs</a>}
         {message && <Excerpt text={message} />}
       </li>
     ))}
@@ -151,7 +149,7 @@ function expiredJobs(activity?: Activity, stored: Count = { total: 0, exact: tru
   return total === 0 ? [] : [{
     tone: "warn",
     title: `${isExact ? "" : "At least "}${plural(total, "job")} expired in the last hour`,
-    detail: `They were not delivered in time.${kept}`,
+    detail: `They did not succeed in time.${kept}`,
     href: link("jobs", expiredFilter),
   }];
 }

@@ -35,7 +35,7 @@ function concernOf({ id, rate_per_s, estimate }: RouteForecast): Concern {
     outside_hours_from
       && `From ${absolute(outside_hours_from)}, ${plural(outside_hours, "job")} will wait for an opening.`,
     outside_hours_from && wait_max_ms && `The longest wait is ${duration(wait_max_ms)}.`,
-    backlog_ends_at && `The last delayed job will be sent at ${absolute(backlog_ends_at)}.`,
+    backlog_ends_at && `The last delayed job will start at ${absolute(backlog_ends_at)}.`,
     wait_max_ms == null && "The route needs more than a year for its jobs.",
   ];
   return {

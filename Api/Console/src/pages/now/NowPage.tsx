@@ -35,7 +35,7 @@ export function NowPage({ db, params }: PageProps) {
         </DueChart>
       </div>
       {later.value && <Delays range={ahead} due={later.value} />}
-      <HistoryCharts {...history} lastHour={activity.value?.lateness} />
+      <HistoryCharts {...history} lastHour={activity.value} />
     </>
   );
 }

@@ -1,7 +1,5 @@
 // Decides what needs attention. The thresholds are those of deploy/monitoring/alerts.yml.
-import type {
-  Cluster, ClusterHealth, ClusterNode, Database, Job, LaneSummary, Schedule, States,
-} from "../../api/types";
+import type { Cluster, ClusterHealth, ClusterNode, Database, LaneSummary, Schedule, States } from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
 import { bytes, count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
@@ -10,6 +8,7 @@ import { shortened } from "../../text/visible";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
 import type { CheckedSchedule } from "../schedules/failures";
+import type { CommonFailure } from "./failures";
 
 export const skewMsMax = 500;
 export const freeShareMin = 0.1;
@@ -23,19 +22,23 @@ export interface Concern {
   href: string;
   /** This link leads to a job that has the problem. */
   jobHref?: string;
+  /** This link leads to the dead jobs that the concern counts. */
+  deadHref?: string;
 }
 
 /** A concern that exists only if its condition holds. */
 const when = (condition: unknown, concern: Concern) => (condition ? [concern] : []);
 
 /** The counts of a route include future jobs. So a missing worker is a concern only if the database has late jobs. */
-export function routeConcerns(rows: RouteRow[], hasLateJobs: boolean, failedJobs: Job[] = []): Concern[] {
+export function routeConcerns(
+  rows: RouteRow[], hasLateJobs: boolean, failures: (CommonFailure | undefined)[] = [],
+): Concern[] {
   return rows.flatMap(({ id, route, activity, states }): Concern[] => {
     const { word, tone } = healthOf(route, activity);
     const [name, href] = [`Route ${shortened(id)}`, routeLink(id)];
     const title = `${name} is ${word}`;
     const waitingCount = states ? states.scheduled + states.retrying : 0;
-    const waiting = waitingCount > 0 ? ` It has ${plural(waitingCount, "job")} to send, now or later.` : "";
+    const waiting = waitingCount > 0 ? ` It has ${plural(waitingCount, "job")} to run, now or later.` : "";
     const worker = lacksWorker(route, activity) ? " No worker is connected." : "";
     if (word === "paused" && waiting) return [{ tone: "warn", title, detail: waiting, href }];
     if (word === "no worker" && waiting && hasLateJobs) {
@@ -43,11 +46,12 @@ export function routeConcerns(rows: RouteRow[], hasLateJobs: boolean, failedJobs
     }
     const failed = (["retrying", "dead"] as const)
       .flatMap((state) => (states?.[state] ? plural(states[state], `${state} job`) : [])).join(" and ");
-    const job = failedJobs.find((job) => job.route === id);
-    const error = tone === "bad" ? activity?.last_error : job?.attempts?.at(-1);
-    const detail = longReason(error ?? {}) + worker;
-    const shared = { message: error?.message, href, jobHref: job && jobLink(job) };
-    return tone === "bad" ? [{ ...shared, tone, title, detail: detail + (failed && ` It has ${failed}.`) }]
+    const { job, share } = failures.find((failure) => failure?.job.route === id) ?? {};
+    const error = job?.attempts?.at(-1) ?? (tone === "bad" ? activity?.last_error : undefined);
+    const detail = [longReason(error ?? {}), share].filter(Boolean).join(" ") + worker;
+    const deadHref = states?.dead ? link("jobs", { route: id, state: "dead" }) : undefined;
+    const shared = { message: error?.message, href, jobHref: job && jobLink(job), deadHref };
+    return tone === "bad" ? [{ ...shared, tone, title, detail: (failed && `It has ${failed}. `) + detail }]
       : when(failed, { ...shared, tone: states?.dead ? "bad" : "warn", title: `${name} has ${failed}`, detail });
   });
 }
@@ -90,17 +94,18 @@ const failureConcerns = (schedules: CheckedSchedule[]): Concern[] =>
     href: scheduleLink(schedule),
   });
 
-export const stateConcerns = ({ dead, unknown }: States): Concern[] => [
-  ...when(dead, {
+/** The dead jobs get no concern of their own if those of their routes name them all. */
+export const stateConcerns = ({ dead, unknown }: States, areDeadNamed: boolean): Concern[] => [
+  ...when(dead && !areDeadNamed, {
     tone: "bad",
-    title: plural(dead, "dead job"),
+    title: `${plural(dead, "dead job")} in total`,
     detail: "The cluster has given up. Repair the cause, and then redrive.",
     href: link("jobs", { state: "dead" }),
   }),
   ...when(unknown, {
     tone: "bad",
     title: `${plural(unknown, "job")} with an unknown outcome`,
-    detail: "The request may have arrived. Check the recipient before you redrive.",
+    detail: "They may have run. Check their effects before you redrive.",
     href: link("jobs", { state: "unknown" }),
   }),
 ];

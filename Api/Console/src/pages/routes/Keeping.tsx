@@ -16,10 +16,10 @@ const settings = {
     result: "The route keeps the response of each failed attempt from now on.",
   },
   keep_delivered: {
-    verb: "Keep delivered jobs",
-    off: "A route can keep its delivered jobs, so that you can read and replay them.",
-    on: "The route keeps delivered jobs now. This one was delivered before the setting was turned on.",
-    result: "The route keeps each job that it delivers from now on.",
+    verb: "Keep succeeded jobs",
+    off: "A route can keep the data and attempts of succeeded jobs, so that you can read and replay them.",
+    on: "The route keeps succeeded jobs now. This one finished before the setting was turned on.",
+    result: "The route keeps each job that succeeds from now on.",
   },
 };
 

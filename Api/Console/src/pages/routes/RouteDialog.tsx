@@ -23,7 +23,7 @@ const pullNumbers = [
 const retryNumbers = [
   { name: "attempts_max", label: "Failures until dead", empty: "1000" },
   { name: "retry_for_ms", label: "Retry for", empty: "3d" },
-  { name: "backoff_initial_ms", label: "First pause", empty: "1s" },
+  { name: "backoff_initial_ms", label: "First pause, at most", empty: "1s" },
   { name: "backoff_max_ms", label: "Longest pause", empty: "10m" },
 ] as const;
 
@@ -74,7 +74,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
           defaultValue={route?.on_dead ?? ""} />
       </div>
       <HoursFields hours={route?.hours} />
-      <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, send the newest jobs first</Check>
+      <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, start the newest jobs first</Check>
       {!isPull && (
         <Check name="keep_responses" isOn={route?.keep_responses}>
           Keep failed responses
@@ -82,8 +82,8 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
         </Check>
       )}
       <Check name="keep_delivered" isOn={route?.keep_delivered}>
-        Keep delivered jobs
-        <small>Their meta and attempts stay until their retention ends, and you can replay them.</small>
+        Keep succeeded jobs (keep_delivered)
+        <small>Their data and attempts stay until their retention ends, and you can replay them.</small>
       </Check>
       {!isPull && <Credentials route={route} />}
     </Dialog>

@@ -7,11 +7,11 @@ import { Badge, Card, Facts, Failure, Heading, Loaded, Note, Time } from "../../
 import { Dialog, open } from "../../parts/Dialog";
 import { HistoryCharts, useHistory } from "../../parts/History";
 import { StateTiles } from "../../parts/Tiles";
-import { jobLink, link, routeLink } from "../../state/address";
+import { jobLink, link, routeLink, workerLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
-import { longReason, shortReason } from "../../text/reasons";
+import { longReason } from "../../text/reasons";
 import { duration } from "../../text/times";
 import { shortened } from "../../text/visible";
 import { BulkDialog } from "../jobs/BulkDialog";
@@ -42,7 +42,7 @@ export function RoutePage({ db, params }: PageProps) {
         {route.value && may("admin", db) && <RouteButtons route={route.value} />}
       </Heading>
       {all.error && <Failure error={all.error}> The health of the route is not up to date.</Failure>}
-      {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot be sent.</Note>}
+      {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot run.</Note>}
       {route.value?.paused && <Note tone="warn">The route is paused. Its jobs wait until you resume it.</Note>}
       {route.value?.open_now === false && <ClosedNote route={route.value} />}
       {lacksWorker(route.value, activity) && (
@@ -50,7 +50,7 @@ export function RoutePage({ db, params }: PageProps) {
       )}
       {activity?.last_error && (
         <Note tone={health.tone === "bad" ? "bad" : "warn"}>
-          <strong>Last error, <Time at={activity.last_error.at} />: {shortReason(activity.last_error)}.</strong>{" "}
+          <strong>Last error, <Time at={activity.last_error.at} />.</strong>{" "}
           {longReason(activity.last_error)}{" "}
           {activity.last_error.job && (
             <a href={jobLink(activity.last_error.job)}>Show the job {shortened(activity.last_error.job.id)}</a>
@@ -65,7 +65,7 @@ export function RoutePage({ db, params }: PageProps) {
         </Note>
       )}
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
-      <HistoryCharts {...history} lastHour={activity?.lateness} />
+      <HistoryCharts {...history} lastHour={activity} />
       <Loaded live={route}>{(value) => value && (
         <div class="columns wide-left">
           <Card title="Recent attempts" aside={<small>At most four successes are listed.</small>}>
@@ -100,8 +100,8 @@ function PauseDialog({ route: { db, id, paused } }: { route: Route }) {
   };
   return (
     <Dialog title={`${verb} the route ${id}`} confirm={verb} onSubmit={submit}>
-      <p>{paused ? "All jobs that became due during the pause are sent, within the route's limits."
-        : "No node sends its jobs until you resume it. They wait, and may expire if they have a time limit."}</p>
+      <p>{paused ? "All jobs that became due during the pause start, within the route's limits."
+        : "None of its jobs starts until you resume it. They wait, and may expire if they have a time limit."}</p>
     </Dialog>
   );
 }
@@ -135,6 +135,11 @@ function TestDialog({ route: { db, id, method, webhook_url, secret_count } }: { 
   );
 }
 
+function pauseText({ backoff_initial_ms: firstMs, backoff_max_ms: lastMs }: Route): string {
+  if (firstMs >= lastMs) return `random, up to ${duration(lastMs)}`;
+  return `random, up to ${duration(firstMs)} at first. That limit doubles with each failure, to ${duration(lastMs)}.`;
+}
+
 const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
   <Facts facts={{
     Type: isPull && "pull: workers fetch the jobs",
@@ -142,14 +147,15 @@ const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
     Mode: route.mode.replaceAll("_", " "),
     "First lease": route.lease_ms && duration(route.lease_ms),
     Timeout: duration(route.timeout_ms),
-    "Gives up after": `${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
-    "Pause after a failure": `${duration(route.backoff_initial_ms)} to ${duration(route.backoff_max_ms)}`,
+    "Gives up": route.gives_up?.text
+      ?? `after ${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
+    "Pause after a failure": pauseText(route),
     [isPull ? "Running jobs" : "Open requests"]: route.concurrency ? `at most ${count(route.concurrency)}` : "no limit",
     Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",
     Order: route.prefer_new && "jobs that have just become due first",
     "Notifies of dead jobs": route.on_dead && <a href={routeLink(route.on_dead)}>{route.on_dead}</a>,
     "Failed responses": !isPull && (route.keep_responses ? "kept" : "not kept"),
-    "Delivered jobs": route.keep_delivered ? "kept" : "uses the database's setting",
+    "Succeeded jobs": route.keep_delivered ? "kept" : "uses the database's setting",
     Headers: !isPull && (route.headers?.map(({ name }) => name).join(", ") || "none"),
     "Signing secrets": !isPull && (route.secret_count || "none: requests are not signed"),
     Authorities: route.authorities?.map(({ subject }) => subject).join("; "),
@@ -162,7 +168,7 @@ const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
 const Workers = ({ activity: { id, workers, open: runningCount } }: { activity: RouteActivity }) => (
   <Facts facts={{
     "Seen in the last 30 s": workers?.length
-      ? <span class="tags">{workers.map((name) => <span title={name}>{name}</span>)}</span>
+      ? <span class="tags">{workers.map((name) => <a href={workerLink(name)} title={name}>{name}</a>)}</span>
       : "none",
     "Running jobs": runningCount && <a href={link("jobs", { route: id, state: "claimed" })}>{count(runningCount)}</a>,
   }} />

@@ -37,7 +37,7 @@ export function RoutesPage({ db, params: { q, cursor } }: PageProps) {
         <>
           {rows.length > 0
             ? <Table label="Routes" columns={columns} rows={rows.slice(0, rowCountMax)} keyOf={({ id }) => id} />
-            : <Empty>{q ? "No route matches." : "There are no routes. A route defines where jobs are sent."}</Empty>}
+            : <Empty>{q ? "No route matches." : "There are no routes. A route leads to workers or a webhook."}</Empty>}
           <p class="muted">
             {rows.length > rowCountMax && `These are ${rowCountMax} of ${count(rows.length)} routes. Use the filter. `}
             {rows.length > 0 && "Attempts and lateness are those of the last hour."}
@@ -96,7 +96,7 @@ const columns: Column<RouteRow>[] = [
     ),
   },
   jobs("Waiting", ["scheduled", "retrying"]),
-  jobs("Open", ["claimed"]),
+  jobs("Running", ["claimed"]),
   jobs("Dead", ["dead", "unknown"]),
   attempts("Succeeded", "succeeded"),
   attempts("Failed", "failed"),

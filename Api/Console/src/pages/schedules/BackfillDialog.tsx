@@ -28,7 +28,7 @@ export function BackfillDialog({ schedule }: { schedule: Schedule }) {
   return (
     <Dialog title={`Backfill the schedule ${id}`} onSubmit={submit} onValues={setTyped} isBlocked={!timeCount}
       confirm={timeCount ? `Backfill ${timesText(timeCount)}` : "Backfill"}>
-      <p>Each past time in this range gets a job, unless it has had one. The jobs are sent now, even during a pause.</p>
+      <p>Each past time in this range gets a job, unless it has had one. The jobs run now, even during a pause.</p>
       <div class="fields">
         <Field label={`From (${shownZone()})`} name="from" required hint="Examples: -7d, 2030-01-31 18:00." />
         <Field label={`To (${shownZone()})`} name="to" required defaultValue="now" hint="Both ends are included." />

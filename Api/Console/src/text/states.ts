@@ -1,0 +1,9 @@
+// The console uses the words of workers for two states. Addresses and requests keep the names of the REST interface.
+import type { JobState } from "../api/types";
+
+const words: Partial<Record<JobState, string>> = { claimed: "running", delivered: "succeeded" };
+
+export const stateWord = (state: JobState) => words[state] ?? state;
+
+/** Returns undefined if the console shows the state under its own name. */
+export const restNameHint = (state: JobState) => words[state] && `${state} in REST and tm`;

@@ -1,0 +1,27 @@
+namespace TimeMachine.Api.Endpoints.Workers;
+
+/// <summary>Reads the headers by which a pull or an extend describes its worker.</summary>
+/// <remarks>They are headers because older nodes refuse unknown fields. A bad value never stops a worker.</remarks>
+internal static class WorkerHeaders
+{
+    public const string Version = "Time-Machine-Worker-Version";
+
+    public const string VersionDescription = "The version of the worker's application, for the list of workers: 1 to "
+        + "128 printable ASCII characters. Any other value is ignored, with a warning.";
+
+    public static string? VersionOf(HttpRequest request) => OrNull(request.Headers[Version].ToString());
+
+    public static string? ClientOf(HttpRequest request)
+    {
+        var agent = request.Headers.UserAgent.ToString();
+        return OrNull(agent[..Math.Min(agent.Length, WorkerRules.VersionCharsMax)]);
+    }
+
+    public static string? WarningOf(HttpRequest request) =>
+        request.Headers.ContainsKey(Version) && VersionOf(request) is null
+            ? $"The header {Version} is ignored, because it is not 1 to {WorkerRules.VersionCharsMax} printable ASCII "
+                + "characters."
+            : null;
+
+    private static string? OrNull(string text) => WorkerRules.IsVersion(text) ? text : null;
+}
