@@ -90,7 +90,7 @@ internal static class ClientCalls
         await CallRoutesAsync(client.Routes());
         await CallOperationsAsync(client.Operations());
         await CallDatabaseAsync(client);
-        await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r"));
+        await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r", version: "1.0"));
     }
 
     private static async Task CallJobsAsync(JobsClient jobs)
