@@ -34,7 +34,9 @@ public sealed class WorkerVersionTests
         pull.Respond(new { jobs = new[] { JsonNode.Parse(Job) }, awaits_receipts = true });
         var receipt = await nodes.NextAsync("extend");
 
-        receipt.Respond(new { results = new[] { new { status = "lost" } } });
+        receipt.Respond(new { results = new[] { new { status = "held", lease_ms = 5_000 } } });
+        var settle = await nodes.NextAsync("settle");
+        settle.Respond(new { results = new[] { new { status = "settled" } } });
         await stop.CancelAsync();
         nodes.EndPulls();
         await run.WaitAsync(AnsweredNodes.Patience, TestContext.Current.CancellationToken);
