@@ -4,7 +4,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>A job.</summary>
-internal readonly struct JobResponse(Job job) : IVersioned
+internal readonly struct JobResponse(Job job, bool isForOlderTool) : IVersioned
 {
     /// <summary>The id of the job.</summary>
     /// <example>swagger-1</example>
@@ -69,7 +69,7 @@ internal readonly struct JobResponse(Job job) : IVersioned
 
     /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. From
     /// feature level 5 on, a job keeps it even without <c>attempts</c>.</summary>
-    public AttemptResponse? LastAttempt => job.LastAttempt is { } last ? Describe(last) : null;
+    public AttemptResponse? LastAttempt => !isForOlderTool && job.LastAttempt is { } last ? Describe(last) : null;
 
     /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.
     /// </summary>

@@ -3,7 +3,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A route.</summary>
-internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersioned
+internal readonly struct RouteResponse(Grains.Interfaces.Route route, bool isForOlderTool = false) : IVersioned
 {
     /// <summary>The id of the route.</summary>
     /// <example>hook</example>
@@ -44,7 +44,7 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route) : IVersion
     public int BackoffMaxMs => route.BackoffMaxMs;
 
     /// <summary>When a job that always fails becomes dead. It is computed from the other fields.</summary>
-    public GivingUpResponse? GivesUp => GivingUpResponse.Of(route);
+    public GivingUpResponse? GivesUp => isForOlderTool ? null : GivingUpResponse.Of(route);
 
     /// <summary>The highest number of open requests or running jobs. Absent if there is no limit.</summary>
     public int? Concurrency => route.Concurrency;

@@ -32,6 +32,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
     /// </remarks>
     [Errors(ErrorCodes.IndexBuilding)]
     private async Task<ApiResult<JobPageResponse>> FindAsync(
+        HttpRequest request,
         string db,
         [AsParameters] FilterQuery filter,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
@@ -44,7 +45,9 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         }
 
         var page = await grains.Search(db).FindAsync(selector, query);
-        return new(new JobPageResponse(page.Jobs.Select(job => new JobResponse(job)), page.Cursor), page.Error);
+        var isForOlderTool = OlderTools.HasSent(request);
+        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool));
+        return new(new JobPageResponse(jobs, page.Cursor), page.Error);
     }
 
     /// <summary>Count jobs by state</summary>

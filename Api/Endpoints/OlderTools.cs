@@ -1,0 +1,17 @@
+namespace TimeMachine.Api.Endpoints;
+
+/// <summary>Recognizes <c>tm</c> up to 0.3.1. It takes an unknown field of a route or a job for a setting, so such a
+/// field would break its commands <c>apply</c>, <c>export</c> and <c>job import</c>.</summary>
+internal static class OlderTools
+{
+    private static readonly Version Newest = new(0, 3, 1);
+
+    public static bool HasSent(HttpRequest request)
+    {
+        // Before 0.3, tm had the name of its client.
+        var agent = request.Headers.UserAgent.ToString().Split('/');
+        return agent is ["time-machine-tm" or "time-machine-client-dotnet", var number]
+            && Version.TryParse(number.Split('-')[0], out var version)
+            && version <= Newest;
+    }
+}
