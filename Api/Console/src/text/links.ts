@@ -31,5 +31,9 @@ export function fillLink(template: string | null | undefined, job: Job, attempt:
   const values = valuesOf(job, attempt);
   const placeholders = /\{(\w+)\}/g;
   if (!template || [...template.matchAll(placeholders)].some(([, name]) => !values[name!])) return undefined;
+
+  // In a path, a browser resolves these two values, even if they are encoded.
+  const path = template.split(/[?#]/)[0]!;
+  if ([...path.matchAll(placeholders)].some(([, name]) => [".", ".."].includes(values[name!]!))) return undefined;
   return template.replace(placeholders, (_, name: string) => encode(values[name]!));
 }
