@@ -196,7 +196,7 @@ public sealed partial class NodeLoop
             if (Core.Engine.Find(group) is null && !_stopped.ContainsKey(group) && !Core.Engine.IsDead(replica))
             {
                 var isCreated = Create(group, replica, configuration);
-                Invariant.Require(isCreated);
+                DiskFullException.ThrowIf(!isCreated, "The disk has no room for the log of a new node.");
                 _formedBy = long.MaxValue;
             }
         }
