@@ -36,6 +36,13 @@ internal sealed class ParentProcess
         return new ParentProcess(use, stop.Token);
     }
 
+    /// <summary>Tells the parent that the REST port is this node's, so that it can send the API key there.</summary>
+    public static void ReportListening() => Console.WriteLine("parent: listening");
+
+    /// <summary>Lets the parent decide about a signal. A terminal or systemd signals both processes, and the parent's
+    /// workers then need the node while they stop.</summary>
+    public static void ReportSignal() => Console.WriteLine("parent: signal");
+
     private static void ReadPipe(CancellationTokenSource stop)
     {
         using var pipe = Console.OpenStandardInput();

@@ -65,11 +65,13 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         void Ask(PosixSignalContext context)
         {
             context.Cancel = true;
-
-            // Ctrl+C reaches the parent too, whose workers need the node while they stop.
-            if (parent is null || context.Signal != PosixSignal.SIGINT)
+            if (settings.Use == NodeUse.Cluster)
             {
                 stop.Cancel();
+            }
+            else
+            {
+                ParentProcess.ReportSignal();
             }
         }
     }
@@ -198,6 +200,11 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             await starting.OpenAsync(stop.Token);
             await using var app = await StartNodeAsync(starting, EndWith, stop.Token);
             LogRunning(settings.Node.Name, settings.Cluster.Id, settings.Listen.Address, settings.Listen.RestPort);
+            if (settings.Use != NodeUse.Cluster)
+            {
+                ParentProcess.ReportListening();
+            }
+
             PlainHttp.WarnIfOpen(logger, settings.Api, [settings.RestUrl]);
             var drain = starting.DrainAsync(time, app.Lifetime.ApplicationStopping);
             await Task.WhenAll(drain, app.WaitForShutdownAsync(stop.Token));

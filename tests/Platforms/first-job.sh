@@ -15,10 +15,10 @@ install() {
     echo "<configuration><packageSources><add key='ours' value='$1' /></packageSources></configuration>" > nuget.config
     dotnet add package TimeMachine.Local --version "$2" > add.log || fail "$(< add.log)"
 
-    local sample=$root/docs/samples/first-job/Program.cs changes
+    local sample=$root/docs/samples/clients/FirstJob.cs changes
     changes=$(diff --strip-trailing-cr Program.cs "$sample" | grep -c '^[<>]' || true)
     ((changes >= 1 && changes <= 10)) || fail "the first job changes $changes lines of the template"
-    cp "$sample" .
+    cp "$sample" Program.cs
 
     # A developer's job store must not be deployed over the real one.
     mkdir -p data/jobs/node1/data/store/1
@@ -27,13 +27,15 @@ install() {
     [ ! -e published/data ] || fail 'the job store was published'
     grep -q '^Microsoft.Orleans.Core' published/time-machine-node/portable/THIRD-PARTY-NOTICES.txt ||
         fail 'the node lacks its notices'
+    dotnet publish -o single --use-current-runtime --self-contained -p:PublishSingleFile=true --nologo -v quiet \
+        -p:NuGetAudit=false
     echo "the first job needs $changes more lines than the template"
 }
 
-# start_application LOG: sets pid.
+# start_application LOG COMMAND...: sets pid.
 start_application() {
     : > "$1"
-    dotnet Hello.dll --urls "$url" >> "$1" 2>&1 &
+    "${@:2}" --urls "$url" >> "$1" 2>&1 &
     pid=$!
     wait_for "$pid" "$1" 'Its console is at'
     wait_for "$pid" "$1" 'Application started'
@@ -50,11 +52,30 @@ kill_application() {
     done
 }
 
+# refuses MOUNT_OPTIONS CAUSE: the application must not start on such a file system.
+refuses() {
+    mkdir -p data
+    # shellcheck disable=SC2016 # The inner shell expands its arguments.
+    if unshare --map-root-user --mount bash -c 'mount -t tmpfs -o "$1" test data && dotnet Hello.dll --urls "$2"' \
+        bash "$1" "$url" > refused.log 2>&1; then
+        fail "the application has started with $1"
+    fi
+
+    grep -q "is not running. $2" refused.log || fail "the cause '$2' is not in: $(< refused.log)"
+}
+
 use() {
     trap 'jobs -pr | xargs -r kill; wait' EXIT
     unset "${!TimeMachine__@}"
     cd published
-    start_application first.log
+    if unshare --map-root-user --mount true; then
+        refuses ro 'Read-only file system'
+        refuses size=30m 'The disk is full'
+    else
+        echo 'SKIPPED: a read-only and a full directory need a mount namespace'
+    fi
+
+    start_application first.log dotnet Hello.dll
     curl --silent --fail --noproxy '*' -X POST "$url/greet/Ada" > /dev/null
     wait_for "$pid" first.log 'Hello, Ada'
 
@@ -66,12 +87,17 @@ use() {
 
     # The second start takes the node that other platforms get.
     find time-machine-node -mindepth 1 -maxdepth 1 ! -name portable -exec rm -r {} +
-    start_application second.log
+    start_application second.log dotnet Hello.dll
     wait_for "$pid" second.log 'Hello, Grace'
     if grep -qF -- "$(cut -d ' ' -f 3 data/jobs/key)" first.log second.log; then
         fail 'the key is in the log'
     fi
 
+    kill_application
+    cd ../single
+    start_application single.log env PATH=/nonexistent ./Hello
+    grep -q 'time-machine-node/runtime/shared' "/proc/$(pgrep --parent "$pid")/maps" ||
+        fail 'the node of a self-contained application needs an installed .NET'
     echo 'ran a job on a local node, and another one after a kill'
 }
 

@@ -48,15 +48,21 @@ public static class LocalNodeExtensions
         }
 
         // Jobs that are meant for a cluster must not end up on the disk of a container.
-        if (options.BearerToken is not null)
+        if (options.BearerToken is not null || !string.IsNullOrWhiteSpace(section?[nameof(options.ApiKey)]))
         {
             throw new InvalidOperationException(
                 "The settings of Time Machine DB have an ApiKey, but no Urls. Add the addresses of the cluster, or "
                 + "remove the key to use the local node.");
         }
 
+        var node = services.GetRequiredService<LocalNodeService>();
+        if (options.TokenProvider is not null)
+        {
+            node.WarnAboutTokens();
+        }
+
         options.Urls.Add(LocalNodeHandler.Url);
-        options.Handler = services.GetRequiredService<LocalNodeService>().Handler;
+        options.Handler = node.Handler;
         options.Gather ??= true;
         options.Proxy = null;
         options.TokenProvider = null;
@@ -67,7 +73,7 @@ public static class LocalNodeExtensions
         if (node.IsInUse)
         {
             options.Registrations.Add(new HealthCheckRegistration(
-                LocalNodeHealth.Name, _ => new LocalNodeHealth(node.Start()), failureStatus: null, tags: null));
+                LocalNodeHealth.Name, _ => node.CreateHealthCheck(), failureStatus: null, tags: null));
         }
     }
 }

@@ -153,8 +153,8 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
     private async Task<int> RunNodeAsync(Dictionary<string, string> settings, string logPath)
     {
         await using var log = TextWriter.Synchronized(new StreamWriter(logPath, append: true) { AutoFlush = true });
-        var purpose = nodeCount == 1 ? NodePurpose.Alone : NodePurpose.Cluster;
-        await using var process = NodeProcess.Start(NodeProgram.CreateStart(), purpose, settings, log.WriteLine);
+        var start = NodeProgram.CreateStart();
+        await using var process = NodeProcess.Start(start, NodePurpose.Cluster, settings, log.WriteLine);
         return await process.Ended.WaitAsync(_stop.Token);
     }
 

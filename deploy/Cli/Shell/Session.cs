@@ -243,8 +243,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         await using var visit = new NodeVisit();
         try
         {
-            var settings = new Dictionary<string, string>();
-            await visit.OpenAsync(new LocalDirectory(Path.GetFullPath(directory)), settings, Token);
+            await visit.OpenAsync(new LocalDirectory(Path.GetFullPath(directory)), Token);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -36,6 +36,19 @@ public sealed class AdmissionTests
     }
 
     [Fact]
+    public void A_node_that_holds_webhooks_makes_no_attempt()
+    {
+        var rig = TriggerEngineTests.ARig(new TriggerOptions { HoldsWebhooks = true });
+        rig.PutRoute("r", static route => route);
+        rig.Create("j", 1_000);
+
+        rig.RunTo(60_000);
+
+        Assert.Empty(rig.Arrivals);
+        Assert.Equal(JobState.Scheduled, rig.View("j").State);
+    }
+
+    [Fact]
     public void Open_responses_hold_the_slots_of_a_limited_route()
     {
         var rig = TriggerEngineTests.ARig();

@@ -7,6 +7,7 @@ using TimeMachine.Chaos.Tests;
 using TimeMachine.Cli.Local;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Local;
 
@@ -21,6 +22,8 @@ public sealed class LocalNodeTests : IDisposable
     // A path may have characters that have a meaning in a connection string or a command.
     private string Data => Path.Combine(_tm.Directory, "my jobs; \"ü\"=1");
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public void Dispose() => _tm.Dispose();
 
     [Fact]
@@ -30,25 +33,28 @@ public sealed class LocalNodeTests : IDisposable
         await using var application = new LocalApplication(Data);
 
         // The host has not started yet.
-        await application.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.Zero, id: "a/b %41?");
+        await application.Jobs.ScheduleAsync(
+            new Greeting("Ada"), after: TimeSpan.Zero, id: "a/b %41?", cancellationToken: Token);
         await application.StartAsync();
 
         await application.WaitForGreetingAsync("Ada");
         await application.WaitForHealthAsync(HealthStatus.Healthy);
-        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("a/b %41?"));
+        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("a/b %41?", cancellationToken: Token));
         Assert.Contains("a/b %41?", await _tm.OutputAsync($"job list default greeting --local '{Data}' -o csv"));
+        Assert.Contains("MiB (TimeMachine:Node:MemoryLimitMib)", application.Log.All);
         Assert.Contains($"{application.Url}/console", application.Log.All);
-        Assert.DoesNotContain((await File.ReadAllTextAsync($"{Data}/key")).Split(' ')[2].Trim(), application.Log.All);
+        Assert.DoesNotContain(
+            (await File.ReadAllTextAsync($"{Data}/key", Token)).Split(' ')[2].Trim(), application.Log.All);
         Assert.All(
             Directory.GetFileSystemEntries(Data).Append(Data),
             static path => Assert.Equal(0, (int)File.GetUnixFileMode(path) & 0b000_111_111));
 
         using var stranger = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var response = await stranger.GetAsync(new Uri($"{application.Url}/route/default"));
+        using var response = await stranger.GetAsync(new Uri($"{application.Url}/route/default"), Token);
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
         var hook = new RouteSpec { WebhookUrl = application.Url };
         var refusal = await Assert.ThrowsAsync<TimeMachineException>(
-            () => application.Client.Routes().PutAsync("hook", hook));
+            () => application.Client.Routes().PutAsync("hook", hook, cancellationToken: Token));
         Assert.Contains("loopback", refusal.Message, StringComparison.OrdinalIgnoreCase);
 
         await application.StopAsync();
@@ -60,19 +66,20 @@ public sealed class LocalNodeTests : IDisposable
     {
         await using var application = new LocalApplication(Data);
         await application.StartAsync();
-        await application.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+        await application.Jobs.ScheduleAsync(
+            new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
         var port = new Uri(application.Url).Port;
 
         // The node cannot start without its key.
-        var key = await File.ReadAllTextAsync($"{Data}/key");
-        await File.WriteAllTextAsync($"{Data}/key", "");
+        var key = await File.ReadAllTextAsync($"{Data}/key", Token);
+        await File.WriteAllTextAsync($"{Data}/key", "", Token);
         application.KillNode();
         await application.Log.SeenAsync("is damaged. Delete this file");
         var down = await application.WaitForHealthAsync(HealthStatus.Unhealthy);
         using var squatter = await ListenAsync(port);
-        await File.WriteAllTextAsync($"{Data}/key", key);
+        await File.WriteAllTextAsync($"{Data}/key", key, Token);
 
-        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("ada"));
+        Assert.NotNull(await application.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
         Assert.Contains("is damaged", down.Description);
         Assert.Contains("The node has ended with status 137.", application.Log.All);
         Assert.NotEqual(port, new Uri(application.Url).Port);
@@ -86,15 +93,16 @@ public sealed class LocalNodeTests : IDisposable
         await using var second = new LocalApplication(Data);
         await first.StartAsync();
         await second.StartAsync();
-        await second.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
-        Assert.NotNull(await first.Jobs.GetAsync<Greeting>("ada"));
+        await second.Jobs.ScheduleAsync(
+            new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
+        Assert.NotNull(await first.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
         Assert.Single(LocalApplication.NodesOf(Data));
 
         await first.StopAsync();
-        await second.Jobs.ScheduleAsync(new Greeting("Grace"), after: TimeSpan.Zero);
+        await second.Jobs.ScheduleAsync(new Greeting("Grace"), after: TimeSpan.Zero, cancellationToken: Token);
 
         await second.WaitForGreetingAsync("Grace");
-        Assert.NotNull(await second.Jobs.GetAsync<Greeting>("ada"));
+        Assert.NotNull(await second.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
     }
 
     [Fact]
@@ -102,7 +110,8 @@ public sealed class LocalNodeTests : IDisposable
     {
         await using (var newer = new LocalApplication(Data))
         {
-            await newer.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
+            await newer.Jobs.ScheduleAsync(
+                new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
         }
 
         await using var older = new LocalApplication(Data, "LocalNode:Node:FeatureLevelMax=4");
@@ -115,27 +124,62 @@ public sealed class LocalNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_tm_starts_sends_no_webhook_and_keeps_its_level()
+    public async Task A_node_that_tm_starts_has_the_last_settings_and_sends_no_webhook()
     {
         string[] older = ["LocalNode:Node:FeatureLevelMax=4", "LocalNode:Webhooks:AllowLoopback=true"];
         var arrived = new TaskCompletionSource();
         await using var recipient = await Recipient.StartAsync((_, _) => { arrived.TrySetResult(); });
         await using (var application = new LocalApplication(Data, older))
         {
-            await application.Client.Routes().PutAsync("hook", new RouteSpec { WebhookUrl = recipient.Url });
+            await application.StartAsync();
         }
 
+        await _tm.OutputAsync($"route set default hook --webhook-url {recipient.Url} --local '{Data}'");
         await _tm.OutputAsync($"job create default orders --id 1 --route hook --in 0s --local '{Data}'");
         var job = await _tm.OutputAsync($"job get default orders 1 -o json --local '{Data}'");
 
         Assert.Equal("scheduled", (string?)JsonNode.Parse(job)!["state"]);
+        Assert.False(arrived.Task.IsCompleted);
         await using var again = new LocalApplication(Data, older);
         await again.StartAsync();
-        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        await arrived.Task.WaitAsync(TimeSpan.FromMinutes(5), Token);
     }
 
     [Fact]
-    public async Task A_node_ends_when_its_parent_is_killed()
+    public async Task A_signal_to_the_node_alone_restarts_it()
+    {
+        await using var application = new LocalApplication(Data);
+        await application.StartAsync();
+
+        var node = Assert.Single(LocalApplication.NodesOf(Data));
+        using var kill = new ChildProcess("bash", ["-c", $"kill -TERM {node}"], new Dictionary<string, string>());
+
+        await application.Log.SeenAsync("The node has ended with status 0.");
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_program_that_has_the_chosen_port_gets_no_request()
+    {
+        using var squatter = await ListenAsync(0);
+        var port = ((IPEndPoint)squatter.LocalEndpoint).Port;
+        await using var application = new LocalApplication(Data, $"LocalNode:Listen:RestPort={port}");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
+
+        Assert.Contains("is in use", refusal.Message);
+        Assert.False(squatter.Pending());
+    }
+
+    [Theory]
+    [InlineData(512, 512)]
+    [InlineData(4_096, 1_024)]
+    [InlineData(65_536, 2_048)]
+    public void The_node_gets_a_quarter_of_the_memory_within_limits(long machineMib, long shareMib) =>
+        Assert.Equal(shareMib, TimeMachine.Local.LocalSettings.ShareMibOf(machineMib));
+
+    [Fact]
+    public async Task A_node_ends_with_a_killed_tm_dev_and_an_application_opens_its_directory()
     {
         var port = FreePorts.First();
         using var parent = _tm.Start($"dev --data '{Data}' --port {port} --listen-port {port + 3}");
@@ -148,6 +192,11 @@ public sealed class LocalNodeTests : IDisposable
         {
             await poll.PauseAsync("The node has outlived its parent.");
         }
+
+        await using var application = new LocalApplication(Data);
+        await application.StartAsync();
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
+        Assert.NotNull(await application.Client.Routes("dev").GetAsync("catcher", cancellationToken: Token));
     }
 
     /// <summary>Another test's connection may have the port for a moment.</summary>

@@ -12,6 +12,8 @@ public sealed class LocalRefusalTests : IDisposable
 
     private string Data => Path.Combine(_tm.Directory, "jobs");
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public void Dispose() => _tm.Dispose();
 
     [Theory]
@@ -38,7 +40,7 @@ public sealed class LocalRefusalTests : IDisposable
     {
         var path = Path.Combine(Data, file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        await File.WriteAllTextAsync(path, "ours");
+        await File.WriteAllTextAsync(path, "ours", Token);
         var before = Directory.GetFileSystemEntries(_tm.Directory, "*", SearchOption.AllDirectories);
         await using var application = new LocalApplication(Data);
 
@@ -74,12 +76,14 @@ public sealed class LocalRefusalTests : IDisposable
         await application.StartAsync();
         await server.ConnectWorkersAsync(application.Services);
 
-        await application.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1));
-        await server.AdvanceAsync(TimeSpan.FromDays(1));
+        await application.Jobs.ScheduleAsync(
+            new Greeting("Ada"), after: TimeSpan.FromDays(1), cancellationToken: Token);
+        await server.AdvanceAsync(TimeSpan.FromDays(1), cancellationToken: Token);
 
         await application.WaitForGreetingAsync("Ada");
         Assert.False(Directory.Exists(Data));
-        Assert.Empty((await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries);
+        Assert.Empty(
+            (await application.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Token)).Entries);
     }
 
     [Theory]

@@ -12,6 +12,8 @@ public sealed partial class MoveToClusterTests : IDisposable
 
     private string Data => Path.Combine(_tm.Directory, "jobs");
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     public void Dispose() => _tm.Dispose();
 
     [Fact]
@@ -19,11 +21,13 @@ public sealed partial class MoveToClusterTests : IDisposable
     {
         await using (var local = new LocalApplication(Data))
         {
-            await local.Jobs.ScheduleAsync(new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada");
-            await local.Jobs.RepeatAsync(new Greeting("Grace"), new() { Cron = "0 0 29 2 *" }, id: "grace");
-            await local.Client.Routes("other").PutAsync("work", RouteSpec.ForWorkers);
+            await local.Jobs.ScheduleAsync(
+                new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
+            await local.Jobs.RepeatAsync(
+                new Greeting("Grace"), new() { Cron = "0 0 29 2 *" }, id: "grace", cancellationToken: Token);
+            await local.Client.Routes("other").PutAsync("work", RouteSpec.ForWorkers, cancellationToken: Token);
             await local.Client.Jobs("orders", "other").CreateAsync(
-                new() { Route = "work", Delay = TimeSpan.Zero, Meta = "42" });
+                new() { Route = "work", Delay = TimeSpan.Zero, Meta = "42" }, cancellationToken: Token);
         }
 
         await using var cluster = new ThreeNodes();
@@ -33,9 +37,9 @@ public sealed partial class MoveToClusterTests : IDisposable
         await using (var early = new LocalApplication(Data, $"Urls={urls}"))
         {
             await early.StartAsync();
-            await early.Log.SeenAsync("schedules: 1. They do not run there.");
+            await early.Log.SeenAsync("schedules: 1. They do not run.");
             Assert.Matches($"Warning: .*{Data}. Waiting jobs: 2, dead jobs: 0, schedules: 1", early.Log.All);
-            Assert.Null(await early.Jobs.GetAsync<Greeting>("ada"));
+            Assert.Null(await early.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
             await early.StopAsync();
         }
 
@@ -45,9 +49,26 @@ public sealed partial class MoveToClusterTests : IDisposable
         await moved.StartAsync();
         await _tm.OutputAsync("job run default greeting ada");
         await moved.WaitForGreetingAsync("Ada");
-        Assert.Equal("grace", Assert.Single(await moved.Client.ListSchedulesAsync().ToListAsync()).Id);
-        Assert.Equal(1, (await moved.Client.CountAsync(database: "other")).Total);
-        await moved.StopAsync();
+        Assert.Equal("grace", Assert.Single(await moved.Client.ListSchedulesAsync(null, Token).ToListAsync(Token)).Id);
+        Assert.Equal(1, (await moved.Client.CountAsync(database: "other", cancellationToken: Token)).Total);
+    }
+
+    [Fact]
+    public async Task A_directory_without_work_causes_no_warning()
+    {
+        await using (var local = new LocalApplication(Data))
+        {
+            await local.Jobs.ScheduleAsync(
+                new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
+            await local.Jobs.CancelAsync<Greeting>("ada", cancellationToken: Token);
+        }
+
+        using var place = new NodePlace();
+        await using var cluster = new RunningNode(place);
+        await using var moved = new LocalApplication(Data, $"Urls={cluster.Url}");
+        await moved.StartAsync();
+
+        await moved.Log.SeenAsync("has no waiting jobs and no schedules");
         Assert.DoesNotContain("left behind", moved.Log.All);
     }
 

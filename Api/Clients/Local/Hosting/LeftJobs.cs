@@ -1,12 +1,10 @@
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using TimeMachine.Client;
 
 namespace TimeMachine.Local;
 
 /// <summary>Reports the work that a local node still holds after its application has changed to a cluster.</summary>
-internal sealed partial class LeftJobs(
-    LocalDirectory directory, IReadOnlyDictionary<string, string> settings, ILogger log)
+internal sealed partial class LeftJobs(LocalDirectory directory, ILogger log)
 {
     private static readonly JobState[] Unfinished = [JobState.Scheduled, JobState.Claimed, JobState.Retrying];
     private static readonly JobState[] Failed = [JobState.Dead, JobState.Unknown];
@@ -66,7 +64,7 @@ internal sealed partial class LeftJobs(
         var visit = new NodeVisit();
         await using (visit.ConfigureAwait(false))
         {
-            await visit.OpenAsync(directory, settings, stop).ConfigureAwait(false);
+            await visit.OpenAsync(directory, stop).ConfigureAwait(false);
             using var client = new TimeMachineClient(new() { Urls = { visit.Access.Url }, ApiKey = visit.Access.Key });
             foreach (var database in await ListDatabasesAsync(client, stop).ConfigureAwait(false))
             {
@@ -82,8 +80,8 @@ internal sealed partial class LeftJobs(
     [LoggerMessage(
         LogLevel.Warning,
         "The settings name a cluster, but jobs are left behind in the local node's directory {Directory}. Waiting "
-        + "jobs: {JobCount}, dead jobs: {DeadCount}, schedules: {ScheduleCount}. They do not run there. Move them as "
-        + "docs/local-node.md describes. If you have done that, rename the directory.")]
+        + "jobs: {JobCount}, dead jobs: {DeadCount}, schedules: {ScheduleCount}. They do not run. Move them as "
+        + "docs/local-node.md describes. If you have done that, move the directory away.")]
     private partial void LogLeft(string directory, long jobCount, long deadCount, long scheduleCount);
 
     [LoggerMessage(

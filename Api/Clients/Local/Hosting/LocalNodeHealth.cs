@@ -1,11 +1,10 @@
-using System.Text.Json;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace TimeMachine.Local;
 
 /// <summary>The node is unhealthy if it cannot serve requests. It is degraded if it has a problem that a restart of the
 /// application would not solve, such as a full disk.</summary>
-internal sealed class LocalNodeHealth(NodeStatus status) : IHealthCheck
+internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory directory) : IHealthCheck
 {
     public const string Name = "time-machine-node";
 
@@ -27,17 +26,22 @@ internal sealed class LocalNodeHealth(NodeStatus status) : IHealthCheck
         return hasHealth ? ResultOf(health) : HealthCheckResult.Unhealthy(health);
     }
 
-    private static HealthCheckResult ResultOf(string json)
+    private HealthCheckResult ResultOf(string json)
     {
         using var health = JsonDocument.Parse(json);
-        var messages = health.RootElement.GetProperty("problems").EnumerateArray()
-            .Select(static problem => problem.GetProperty("message").GetString());
-        var description = string.Join(' ', messages);
-        return health.RootElement.GetProperty("status").GetString() switch
+
+        // A directory of tm dev asks for three copies, which a local node never gets.
+        var problems = health.RootElement.GetProperty("problems").EnumerateArray()
+            .Where(static problem => !problem.GetProperty("code").ValueEquals("too_few_nodes")).ToList();
+        if (problems.Count == 0)
         {
-            "green" => HealthCheckResult.Healthy(),
-            "yellow" => HealthCheckResult.Degraded(description),
-            _ => HealthCheckResult.Unhealthy(description),
-        };
+            return HealthCheckResult.Healthy();
+        }
+
+        var messages = problems.Select(static problem => problem.GetProperty("message").GetString());
+        var description = directory.DescribeShortage() + string.Join(' ', messages);
+        return health.RootElement.GetProperty("status").ValueEquals("red")
+            ? HealthCheckResult.Unhealthy(description)
+            : HealthCheckResult.Degraded(description);
     }
 }

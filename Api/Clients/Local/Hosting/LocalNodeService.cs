@@ -21,7 +21,6 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly IServiceProvider _services;
     private readonly ILogger _log;
     private readonly LocalDirectory _directory;
-    private readonly Dictionary<string, string> _settings;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
     private volatile Task? _supervision;
@@ -34,8 +33,9 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _services = services;
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("TimeMachine.LocalNode") ?? NullLogger.Instance;
         _directory = new LocalDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, root)));
-        _settings = ReadSettings(services.GetService<IConfiguration>());
-        _supervisor = new NodeSupervisor(_directory, _settings, _log);
+        var settings = ReadSettings(services.GetService<IConfiguration>());
+        var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+        _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
         Handler = new LocalNodeHandler(Start);
     }
 
@@ -54,6 +54,10 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
 
         return _supervisor.Status;
     }
+
+    public LocalNodeHealth CreateHealthCheck() => new(Start(), _directory);
+
+    public void WarnAboutTokens() => LogTokensUnused(_directory.FullPath);
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +89,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         if (!IsInUse && _services.GetService<SteppedWorkers>() is null)
         {
-            _report = new LeftJobs(_directory, _settings, _log).ReportAsync(_stop.Token);
+            _report = new LeftJobs(_directory, _log).ReportAsync(_stop.Token);
         }
 
         return Task.CompletedTask;
@@ -163,6 +167,12 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         await _stop.CancelAsync().ConfigureAwait(false);
         await (_supervision ?? _report).WaitAsync(CancellationToken.None).ConfigureAwait(false);
     }
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The application has a token provider for a cluster, but no Urls. Its jobs go to the local node in "
+        + "{Directory}.")]
+    private partial void LogTokensUnused(string directory);
 
     [LoggerMessage(LogLevel.Warning, "The application starts before its local node in {Directory} is ready. {Reason}")]
     private partial void LogLate(string directory, string reason);

@@ -6,17 +6,18 @@ namespace TimeMachine.Local;
 /// <summary>Keeps a node running on a directory. While another process has the directory's lock, it uses the node of
 /// that process, and it takes over when that process ends.</summary>
 internal sealed partial class NodeSupervisor(
-    LocalDirectory directory, IReadOnlyDictionary<string, string> settings, ILogger log)
+    LocalDirectory directory, IReadOnlyDictionary<string, string> settings, ILogger log, Func<bool> isStopping)
 {
     /// <summary>A start can fail because another program was quicker to take a port, or because the node of a killed
     /// application has not ended yet.</summary>
     private const int FirstTriesMax = 3;
 
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SignalPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestartPauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RestartPauseMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>The end of a node that has run for this long is not a part of a series.</summary>
+    /// <summary>After this uptime, the pauses between restarts begin again at their minimum.</summary>
     private static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
 
     private int _failureCount;
@@ -81,7 +82,7 @@ internal sealed partial class NodeSupervisor(
         {
             Status.SetDown("Another process has the directory: an instance whose node is starting, or tm.");
         }
-        else if (published.Url != Status.Access?.Url)
+        else if (published.Url != Status.Access?.Url || published.Key != Status.Access.Key)
         {
             LogShared(directory.FullPath, published.Url, directory.KeyFile);
             Status.SetUp(published);
@@ -109,15 +110,30 @@ internal sealed partial class NodeSupervisor(
 
     private async Task ServeAsync(NodeRun run, CancellationToken stop)
     {
+        TryWrite(() => directory.WriteSettings(settings));
         TryWrite(() => directory.Publish(run.Access.Url));
         LogRunning(directory.FullPath, run.Access.Url, directory.KeyFile);
         Status.SetUp(run.Access);
 
-        Task ended = run.Process.Ended.WaitAsync(stop);
-        await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await WaitForEndAsync(run, stop).ConfigureAwait(false);
         TryWrite(directory.Withdraw);
         await run.Process.StopAsync().ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Returns when the node has ended or is to be stopped. A signal stops it, unless the application has got
+    /// one too: its workers then still need the node.</summary>
+    private async Task WaitForEndAsync(NodeRun run, CancellationToken stop)
+    {
+        while (!run.Process.Ended.IsCompleted && !stop.IsCancellationRequested)
+        {
+            var hasSignal = run.TakeSignal();
+            await run.Process.WaitForEndAsync(SignalPause, stop).ConfigureAwait(false);
+            if (hasSignal && !isStopping())
+            {
+                return;
+            }
+        }
     }
 
     /// <summary>On a full disk, the node still sends its jobs.</summary>
@@ -135,14 +151,14 @@ internal sealed partial class NodeSupervisor(
 
     private void Fail(string reason, bool isLasting)
     {
-        var failure = $"The local node of Time Machine DB in '{directory.FullPath}' is not running. {reason}";
+        var failure = $"The local node of Time Machine DB in '{directory.FullPath}' is not running. "
+            + directory.DescribeShortage() + reason;
         _failureCount++;
-        LogFailed(failure, RestartPauseOf(_failureCount).TotalSeconds);
+        LogFailed(failure);
         Status.SetFailed(failure, failsTheStart: isLasting || _failureCount >= FirstTriesMax);
     }
 
-    /// <summary>The node's ordinary lines are about its own workings, so the application sees them only on request.
-    /// </summary>
+    /// <summary>Lines below the level Warning are logged as Debug.</summary>
     private void Forward(NodeLine line)
     {
         var level = line.Level < LogLevel.Warning ? LogLevel.Debug : line.Level;
@@ -160,8 +176,8 @@ internal sealed partial class NodeSupervisor(
         + "{Url}/console: sign in with the content of {KeyFile}")]
     private partial void LogShared(string directory, string url, string keyFile);
 
-    [LoggerMessage(LogLevel.Error, "{Failure} The next start is in {Seconds} s.")]
-    private partial void LogFailed(string failure, double seconds);
+    [LoggerMessage(LogLevel.Error, "{Failure}")]
+    private partial void LogFailed(string failure);
 
     [LoggerMessage(LogLevel.Warning, "tm and other instances may not find the local node: {Reason}")]
     private partial void LogAddressUnwritten(string reason);

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Formats.Tar;
 using System.Security.AccessControl;
 using System.Security.Cryptography;
 using System.Security.Principal;
@@ -13,6 +14,7 @@ internal sealed class LocalDirectory(string path)
 {
     private const string LockName = "lock";
     private const string KeyHeader = "Authorization: Bearer ";
+    private const int FreeMibMin = 64;
     private const int KeyBytes = 32;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -27,6 +29,8 @@ internal sealed class LocalDirectory(string path)
     public bool IsUsed => ListNames().Contains(NodeFolder.FirstNode);
 
     private string AddressFile => PathOf("address");
+
+    private string SettingsFile => PathOf("settings");
 
     private string LastAddressFile => PathOf("address.last");
 
@@ -73,6 +77,72 @@ internal sealed class LocalDirectory(string path)
         var key = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
         NodeFolder.EnsureFile(KeyFile, $"{KeyHeader}{key}\n");
         return ReadKey();
+    }
+
+    /// <summary>Refuses to let root run the node of another user, who could not open the files that it creates.
+    /// </summary>
+    public void CheckOwner()
+    {
+        if (OperatingSystem.IsWindows() || !Environment.IsPrivilegedProcess)
+        {
+            return;
+        }
+
+        // .NET reveals the owner of a file only in the entry of an archive.
+        using var archive = new MemoryStream();
+        using (var writer = new TarWriter(archive, leaveOpen: true))
+        {
+            writer.WriteEntry(PathOf(NodeFolder.FirstNode), NodeFolder.FirstNode);
+        }
+
+        archive.Position = 0;
+        using var reader = new TarReader(archive);
+        if (reader.GetNextEntry()!.Uid is not 0 and var owner)
+        {
+            throw new IOException($"It belongs to the user {owner}. Run this program as that user, not as root.");
+        }
+    }
+
+    /// <summary>Returns the application's settings with which the node has last run.</summary>
+    public Dictionary<string, string> ReadSettings()
+    {
+        var lines = ListNames().Contains(Path.GetFileName(SettingsFile)) ? File.ReadAllLines(SettingsFile) : [];
+        var settings = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var line in lines)
+        {
+            if (line.Split('=') is not [var name, var value] || LocalSettings.IsFixed(Uri.UnescapeDataString(name)))
+            {
+                throw new IOException($"'{SettingsFile}' is damaged. The application writes it again at its start.");
+            }
+
+            settings[Uri.UnescapeDataString(name)] = Uri.UnescapeDataString(value);
+        }
+
+        return settings;
+    }
+
+    public void WriteSettings(IReadOnlyDictionary<string, string> settings)
+    {
+        var lines = settings.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}");
+        NodeFolder.WriteFile(SettingsFile, string.Join('\n', lines));
+    }
+
+    /// <summary>Returns a sentence if the disk is nearly full, or else an empty text. SQLite reports a full disk only
+    /// as an error of I/O.</summary>
+    public string DescribeShortage()
+    {
+        try
+        {
+            var freeMib = new DriveInfo(path).AvailableFreeSpace >> 20;
+            return freeMib < FreeMibMin
+                ? $"The disk is full: {freeMib} MiB are free, and the node needs {FreeMibMin} MiB. "
+                : "";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // The caller reports the error that has led to this check.
+            return "";
+        }
     }
 
     public void Publish(string url) => NodeFolder.WriteFile(AddressFile, url + "\n");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -21,7 +20,7 @@ internal static class LocalSettings
     [
         "Cluster:", "Sql:Provider", "Sql:ConnectionString", "Listen:", "Tls:", "Encryption:", "Console:Format",
         "Api:Enabled", "Api:AllowAnonymous", "Api:CertificateFile", "Api:KeyFile", "Api:Keys:", "Node:Name",
-        "Node:DataDirectory", "Node:LogDirectory", "Node:ExpectedNodes", "Node:JoinsByItself",
+        "Node:DataDirectory", "Node:LogDirectory", "Node:ExpectedNodes", "Node:JoinsByItself", "Log:SegmentMib",
     ];
 
     /// <summary>The memory of the container, or else of the machine.</summary>

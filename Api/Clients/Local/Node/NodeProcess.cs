@@ -63,9 +63,15 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         if (TryRequestStop())
         {
-            Task ended = Ended.WaitAsync(StopMax);
-            await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await WaitForEndAsync(StopMax, CancellationToken.None).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The timeout and the token end the wait without an error.</summary>
+    public async Task WaitForEndAsync(TimeSpan timeout, CancellationToken token)
+    {
+        Task ended = Ended.WaitAsync(timeout, token);
+        await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Kills the node if it still runs. That is safe, because all acknowledged changes are on disk.</summary>

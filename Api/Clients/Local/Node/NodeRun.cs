@@ -23,6 +23,8 @@ internal sealed class NodeRun : IAsyncDisposable
 
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly Action<NodeLine> _onLine;
+    private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _hasSignal;
     private volatile string _wait = "The node is starting.";
 
     /// <param name="directory">The directory, which must exist.</param>
@@ -66,6 +68,8 @@ internal sealed class NodeRun : IAsyncDisposable
     /// <returns>False if the node has ended first.</returns>
     public async Task<bool> WaitUntilUsableAsync(CancellationToken token)
     {
+        // Until then, another program may have the port, and must not get the key.
+        await Task.WhenAny(_listening.Task, Process.Ended).WaitAsync(token).ConfigureAwait(false);
         var servingCount = 0;
         for (var probeCount = 1; !Process.Ended.IsCompleted; probeCount++)
         {
@@ -96,12 +100,31 @@ internal sealed class NodeRun : IAsyncDisposable
     public string DescribeEnd(int status) =>
         string.Join(' ', [$"The node has ended with status {status}.", .. _errors]);
 
+    /// <summary>Returns whether the node has got SIGTERM or SIGINT since the last call. It does not stop by itself.
+    /// </summary>
+    public bool TakeSignal() => Interlocked.Exchange(ref _hasSignal, 0) == 1;
+
     public ValueTask DisposeAsync() => Process.DisposeAsync();
 
     private void Take(string text)
     {
+        if (text == "parent: listening")
+        {
+            _listening.TrySetResult();
+        }
+        else if (text == "parent: signal")
+        {
+            Volatile.Write(ref _hasSignal, 1);
+        }
+        else
+        {
+            TakeLogLine(NodeLine.Parse(text));
+        }
+    }
+
+    private void TakeLogLine(NodeLine line)
+    {
         // The frames of a stack would push the cause out of the last lines.
-        var line = NodeLine.Parse(text);
         if (line.Level >= LogLevel.Error && line.Message.TrimStart() is not ("" or ['a', 't', ' ', ..]))
         {
             var error = $"{line.Message} {line.Exception}".Split('\n')[0].Trim();

@@ -16,11 +16,9 @@ internal sealed class NodeVisit : IAsyncDisposable
 
     /// <summary>Waits until the node serves requests.</summary>
     /// <param name="directory">The node's directory.</param>
-    /// <param name="chosen">Settings for the node, if the visit has to start it.</param>
     /// <param name="token">Ends the wait.</param>
     /// <exception cref="IOException">There is no node, or it does not start.</exception>
-    public async Task OpenAsync(
-        LocalDirectory directory, IReadOnlyDictionary<string, string> chosen, CancellationToken token)
+    public async Task OpenAsync(LocalDirectory directory, CancellationToken token)
     {
         if (!directory.IsUsed)
         {
@@ -45,9 +43,14 @@ internal sealed class NodeVisit : IAsyncDisposable
             await Task.Delay(Pause, token).ConfigureAwait(false);
         }
 
-        _run = new NodeRun(directory, NodePurpose.Inspection, chosen, static _ => { });
+        directory.CheckOwner();
+
+        // With other settings, the node could remove finished jobs sooner than the application has chosen.
+        var settings = directory.ReadSettings();
+        settings.Remove(LocalSettings.RestPort);
+        _run = new NodeRun(directory, NodePurpose.Inspection, settings, static _ => { });
         Access = _run.Access;
-        await WaitForAsync(_run, token).ConfigureAwait(false);
+        await WaitForAsync(_run, directory, token).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
@@ -61,7 +64,7 @@ internal sealed class NodeVisit : IAsyncDisposable
         _lock?.Dispose();
     }
 
-    private static async Task WaitForAsync(NodeRun run, CancellationToken token)
+    private static async Task WaitForAsync(NodeRun run, LocalDirectory directory, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
         limit.CancelAfter(StartMax);
@@ -70,7 +73,7 @@ internal sealed class NodeVisit : IAsyncDisposable
             if (!await run.WaitUntilUsableAsync(limit.Token).ConfigureAwait(false))
             {
                 var status = await run.Process.Ended.WaitAsync(token).ConfigureAwait(false);
-                throw new IOException(run.DescribeEnd(status));
+                throw new IOException(directory.DescribeShortage() + run.DescribeEnd(status));
             }
         }
         catch (OperationCanceledException error) when (!token.IsCancellationRequested)
