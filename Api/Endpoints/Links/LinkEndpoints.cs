@@ -4,12 +4,12 @@ namespace TimeMachine.Api.Endpoints.Links;
 internal sealed class LinkEndpoints(ApiOptions options)
 {
     public void Map(RouteGroupBuilder api) =>
-        api.MapGet("/links", Describe).WithName("getLinks").RequireScope(ApiScope.AnyKey);
+        api.MapGet("/activity/{db}/links", Describe).WithName("getLinks").RequireScope(ApiScope.Read);
 
     /// <summary>Read the templates of links to traces and logs</summary>
     /// <remarks>They come from the settings <c>Api:Links</c> of the node that responds. Replace each placeholder, such
-    /// as <c>{trace_id}</c>, by its percent-encoded value. Every valid key or token may send this request.</remarks>
-    private ApiResult<LinksResponse> Describe() =>
+    /// as <c>{trace_id}</c>, by its percent-encoded value. They are the same for all databases.</remarks>
+    private ApiResult<LinksResponse> Describe(string db) =>
         new(new LinksResponse(OrNull(options.Links.Trace), OrNull(options.Links.Logs)));
 
     private static string? OrNull(string template) => template.Length == 0 ? null : template;

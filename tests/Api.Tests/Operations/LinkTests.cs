@@ -59,7 +59,7 @@ public sealed class LinkTests
         var options = new ApiOptions { AllowAnonymous = true, Links = { Trace = "http://a.example/t/{trace_id}" } };
         await using var host = await ApiHost.StartEmptyAsync(options);
 
-        var answer = await host.SendAsync("GET", "/links");
+        var answer = await host.SendAsync("GET", "/activity/shop/links");
 
         Assert.Equal("""{"trace":"http://a.example/t/{trace_id}"}""", answer.Text);
     }

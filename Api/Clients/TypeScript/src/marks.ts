@@ -57,7 +57,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /activity/{db}/history": ["attempts","changes","complete","now","points","step_ms"],
   "GET /event/{db}": ["cursor","events","gap","more"],
   "GET /activity/{db}/workers": ["complete","now","workers"],
-  "GET /links": ["logs","trace"],
+  "GET /activity/{db}/links": ["logs","trace"],
   "GET /database": ["cursor","databases"],
   "GET /database/{db}": ["allow_networks","claims_max","db","dead_retention_ms","effective","finished_retention_ms","job_bytes_max","jobs_max","keep_delivered","request_bytes_max","routes_max","usage","version"],
   "PUT /database/{db}": ["db","version"],

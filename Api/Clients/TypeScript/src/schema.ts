@@ -902,7 +902,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/links": {
+    "/activity/{db}/links": {
         parameters: {
             query?: never;
             header?: never;
@@ -911,7 +911,7 @@ export interface paths {
         };
         /**
          * Read the templates of links to traces and logs
-         * @description They come from the settings `Api:Links` of the node that responds. Replace each placeholder, such as `{trace_id}`, by its percent-encoded value. Every valid key or token may send this request.
+         * @description They come from the settings `Api:Links` of the node that responds. Replace each placeholder, such as `{trace_id}`, by its percent-encoded value. They are the same for all databases.
          */
         get: operations["getLinks"];
         put?: never;
@@ -9409,7 +9409,13 @@ export interface operations {
         parameters: {
             query?: never;
             header?: never;
-            path?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
             cookie?: never;
         };
         requestBody?: never;
@@ -9432,7 +9438,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 413, 429, 500, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

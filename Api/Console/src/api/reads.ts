@@ -51,7 +51,8 @@ export const readWorkers = (db: string, signal: AbortSignal) =>
   okIfSupported(rest.GET("/activity/{db}/workers", { params: { path: { db } }, signal }));
 
 /** All pages share this read, so none of them may abort it. An older node has no templates. */
-export const readLinkTemplates = () => cached(["links"], () => okIfSupported(rest.GET("/links")));
+export const readLinkTemplates = (db: string) =>
+  cached(["links", db], () => okIfSupported(rest.GET("/activity/{db}/links", { params: { path: { db } } })));
 
 export const readCluster = (signal: AbortSignal) => ok(rest.GET("/cluster", { signal }));
 

@@ -72,7 +72,7 @@ const JobButtons = ({ job, meta }: Found) => (
 
 /** The data comes first, so that neither a stack nor a long timeline hides it. */
 function Story({ job, meta, progress }: Found) {
-  const { value: templates, error } = useLive(readLinkTemplates, [], Infinity);
+  const { value: templates, error } = useLive(() => readLinkTemplates(job.db), [job.db], Infinity);
   const last = lastAttemptOf(job);
   return (
     <>
