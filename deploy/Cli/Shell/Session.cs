@@ -158,7 +158,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("count", _) => ["exact", "cursor", "lanes"],
             ("lane", _) => ["fixed_limits"],
             ("operation", _) => ["action", "operations"],
-            ("activity", _) => ["minutes", "points"],
+            ("activity", _) => ["minutes", "points", "workers"],
             ("key" or "whoami", true) => ["scopes", "keys"],
             ("event", _) => ["events"],
             ("key", false) => ["id"],

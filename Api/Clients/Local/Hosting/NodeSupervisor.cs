@@ -154,8 +154,8 @@ internal sealed partial class NodeSupervisor(
         var failure = $"The local node of Time Machine DB in '{directory.FullPath}' is not running. "
             + directory.DescribeShortage() + reason;
         _failureCount++;
-        LogFailed(failure);
         Status.SetFailed(failure, failsTheStart: isLasting || _failureCount >= FirstTriesMax);
+        LogFailed(failure);
     }
 
     /// <summary>Lines below the level Warning are logged as Debug.</summary>

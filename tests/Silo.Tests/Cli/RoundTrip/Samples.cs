@@ -17,7 +17,8 @@ internal static class Samples
     /// </summary>
     public static Sample Failure(string lease) => new("settleJobs", "/route/shop/pager/settle", $$"""
         {"worker":"worker-61","jobs":[{"lease":"{{lease}}","outcome":"retry","delay_ms":86400000,
-         "error":"card declined","error_type":"PaymentError","error_stack":"at Pay()","progress":62}]}
+         "error":"card declined","error_type":"PaymentError","error_stack":"at Pay()","progress":62,
+         "trace_id":"6363636363636363636363636363636f"}]}
         """);
 
     private static Sample[] Databases() =>
