@@ -10,7 +10,5 @@ internal sealed class LinkEndpoints(ApiOptions options)
     /// <remarks>They come from the settings <c>Api:Links</c> of the node that responds. Replace each placeholder, such
     /// as <c>{trace_id}</c>, by its percent-encoded value. They are the same for all databases.</remarks>
     private ApiResult<LinksResponse> Describe(string db) =>
-        new(new LinksResponse(OrNull(options.Links.Trace), OrNull(options.Links.Logs)));
-
-    private static string? OrNull(string template) => template.Length == 0 ? null : template;
+        new(new LinksResponse(options.Links.Trace, options.Links.Logs));
 }

@@ -175,7 +175,7 @@ public sealed class OpenApiTests : IAsyncLifetime
         var known = schema["properties"]!.AsObject().Select(property => property.Key).ToList();
         var sent = answer.Json.AsObject().Select(property => property.Key).ToList();
         Assert.True(!sent.Except(known).Any(), $"{operation} answers with unknown fields: {answer.Text}");
-        var required = schema["required"]?.AsArray().Select(name => (string)name!) ?? [];
+        var required = schema["required"]!.AsArray().Select(name => (string)name!);
         Assert.True(!required.Except(sent).Any(), $"{operation} answers without required fields: {answer.Text}");
     }
 

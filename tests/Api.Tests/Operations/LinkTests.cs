@@ -61,6 +61,6 @@ public sealed class LinkTests
 
         var answer = await host.SendAsync("GET", "/activity/shop/links");
 
-        Assert.Equal("""{"trace":"http://a.example/t/{trace_id}"}""", answer.Text);
+        Assert.Equal("""{"trace":"http://a.example/t/{trace_id}","logs":""}""", answer.Text);
     }
 }

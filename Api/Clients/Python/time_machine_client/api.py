@@ -1020,10 +1020,10 @@ class LeaseResults(TypedDict):
 
 class Links(TypedDict):
     """The templates of links from an attempt to other tools."""
-    trace: NotRequired['str | None']
-    """The address of its trace. Absent if none is set."""
-    logs: NotRequired['str | None']
-    """The address of its logs. Absent if none is set."""
+    trace: 'str'
+    """The address of its trace. Empty if none is set."""
+    logs: 'str'
+    """The address of its logs. Empty if none is set."""
 
 
 class ListedWorker(TypedDict):

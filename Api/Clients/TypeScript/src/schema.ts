@@ -3048,15 +3048,15 @@ export interface components {
         /** @description The templates of links from an attempt to other tools. */
         Links: {
             /**
-             * @description The address of its trace. Absent if none is set.
+             * @description The address of its trace. Empty if none is set.
              * @example https://jaeger.example/trace/{trace_id}
              */
-            trace?: string | null;
+            trace: string;
             /**
-             * @description The address of its logs. Absent if none is set.
+             * @description The address of its logs. Empty if none is set.
              * @example https://logs.example/?job={job_id}
              */
-            logs?: string | null;
+            logs: string;
         };
         /** @description All workers that have one name. By default, these are the workers of one process. */
         ListedWorker: {
