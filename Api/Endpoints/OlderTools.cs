@@ -4,7 +4,10 @@ namespace TimeMachine.Api.Endpoints;
 /// field would break its commands <c>apply</c>, <c>export</c> and <c>job import</c>.</summary>
 internal static class OlderTools
 {
-    private static readonly Version Newest = new(0, 3, 1);
+    /// <summary>Builds of 0.3 also had the version 0.3.2-dev, so newer clients send this header.</summary>
+    private const string NewerHeader = "Time-Machine-All-Fields";
+
+    private static readonly Version Newest = new(0, 3, 2);
 
     public static bool HasSent(HttpRequest request)
     {
@@ -12,6 +15,7 @@ internal static class OlderTools
         var agent = request.Headers.UserAgent.ToString().Split('/');
         return agent is ["time-machine-tm" or "time-machine-client-dotnet", var number]
             && Version.TryParse(number.Split('-')[0], out var version)
-            && version <= Newest;
+            && version <= Newest
+            && !request.Headers.ContainsKey(NewerHeader);
     }
 }

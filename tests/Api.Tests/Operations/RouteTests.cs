@@ -61,7 +61,7 @@ public sealed class RouteTests : IAsyncLifetime
     [Theory]
     [InlineData("time-machine-tm/0.3.1", false)]
     [InlineData("time-machine-client-dotnet/0.2.0-dev", false)]
-    [InlineData("time-machine-tm/0.3.2-dev", true)]
+    [InlineData("time-machine-tm/0.3.2-dev", false)]
     [InlineData("time-machine-client-dotnet/0.10.0", true)]
     [InlineData("curl/0.3.1", true)]
     public async Task An_older_tm_gets_no_field_that_it_would_take_for_a_setting(string agent, bool isShown)

@@ -189,6 +189,7 @@ internal sealed class RestConnection : IDisposable
         Add("traceparent", trace.Parent);
         Add("tracestate", trace.State);
         Add(Leaders.Header, request.OnLeads is null ? null : "?");
+        Add("Time-Machine-All-Fields", request.IsChange ? null : "true");
         Add("Time-Machine-Keep-Limits", request.WritesJobs ? "true" : null);
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
