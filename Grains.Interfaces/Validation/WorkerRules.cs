@@ -8,7 +8,8 @@ public static class WorkerRules
 {
     private const int TraceIdLength = 32;
 
-    /// <summary>The longest <see cref="PullSpec.WorkerVersion"/> and <see cref="PullSpec.Client"/>.</summary>
+    /// <summary>The maximum length of <see cref="PullSpec.WorkerVersion"/> and <see cref="PullSpec.Client"/>.
+    /// </summary>
     public const int VersionCharsMax = 128;
 
     /// <summary>Returns whether a text can be the version of a worker, or name its client.</summary>

@@ -35,7 +35,7 @@ public sealed record AttemptCounts(DateTimeOffset At, long Succeeded, long Faile
     public DurationSummary? Duration { get; init; }
 }
 
-/// <summary>How long attempts have lasted: the median, the 99th percentile and the maximum.</summary>
+/// <summary>The median, the 99th percentile and the maximum of the durations of attempts.</summary>
 public sealed record DurationSummary(
     [property: JsonPropertyName("p50_ms")] TimeSpan P50,
     [property: JsonPropertyName("p99_ms")] TimeSpan P99,
