@@ -252,6 +252,38 @@ public sealed class FailingJobsTests
         Assert.Equal(JobState.Delivered, rig.View("good0").State);
     }
 
+    [Fact]
+    public void Retries_do_not_starve_the_backlog_of_a_route_that_prefers_new_jobs()
+    {
+        var rig = AResumedRig(badCount: 130, static route => route with { PrefersNew = true, BackoffMaxMs = 1_000 });
+
+        rig.RunTo(120_000);
+
+        Assert.Equal(JobState.Delivered, rig.View("good0").State);
+    }
+
+    [Fact]
+    public void A_held_route_reads_untried_jobs_from_its_backlog_before_its_next_probe()
+    {
+        var rig = AResumedRig(badCount: 400, static route => route);
+
+        RunUntilTried(rig, 401);
+
+        var times = rig.Arrivals.Where(static each => each.Attempt == 1).Select(static each => each.At).ToList();
+        Assert.InRange(times.Zip(times.Skip(1), static (first, next) => next - first).Max(), 0, 1_000);
+    }
+
+    /// <summary>A pause has moved the bad jobs to the backlog, and a healthy one behind them.</summary>
+    private static TriggerRig AResumedRig(int badCount, Func<Route, Route> change)
+    {
+        var rig = ARig(Failure, route => change(route) with { IsPaused = true });
+        CreateMany(rig, "bad", badCount, 1_000);
+        CreateMany(rig, "good", 1, 1_500);
+        rig.RunTo(5_000);
+        rig.PutRoute("r", route => change(route) with { IsPaused = false });
+        return rig;
+    }
+
     private static bool IsBad(string id) => id.Contains("bad", StringComparison.Ordinal);
 
     private static TriggerRig ARig(AttemptResult failure, Func<Route, Route>? change = null)

@@ -89,7 +89,9 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
             return false;
         }
 
-        var isOlder = queue.Jobs.Count == 0 || (!queue.PrefersNew && oldest < waiting[queue.Jobs.Min.Id].Due);
+        // Only first attempts count as new. Retries could keep the backlog waiting for ever.
+        var hasNew = queue.PrefersNew && queue.Jobs.HasUntried;
+        var isOlder = queue.Jobs.Count == 0 || (!hasNew && oldest < waiting[queue.Jobs.Min.Id].Due);
         return isOlder && (queue.Jobs.Count == 0 || !waiting.IsFull);
     }
 

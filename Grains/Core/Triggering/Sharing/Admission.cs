@@ -306,7 +306,7 @@ internal sealed class Admission(
 
     private void ReadBacklogs(RouteQueue queue)
     {
-        var reason = FindObstacle(queue, context.DueNow, isOvertaking: false, out var route);
+        var reason = FindObstacle(queue, context.DueNow, queue.LacksOvertaker(context.Now), out var route);
         if (reason is not (LateReason.None or LateReason.RouteUnknown) || IsAwaitingPermit(route))
         {
             Block(queue, reason);

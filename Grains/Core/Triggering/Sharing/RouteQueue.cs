@@ -137,6 +137,10 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         return hasTurn ? (PrefersNew ? Jobs.FirstUntried : Jobs.LastUntried).Id : null;
     }
 
+    /// <summary>Returns whether an untried job could overtake now, but none is in memory.</summary>
+    public bool LacksOvertaker(MonoMs now) =>
+        Window.Overtaking.IsOn && !Jobs.HasUntried && Window.HasRoomToOvertake(ClaimCount, now);
+
     /// <summary>Returns the job that goes next unless another overtakes it. The queue must not be empty.</summary>
     /// <remarks>A job that has failed once by chance would otherwise wait until each failing job has had a probe. So
     /// every second probe with a retry takes the job with the fewest attempts.</remarks>
