@@ -7,6 +7,7 @@ internal sealed class LaneRules
     private const long ClockErrorMs = 50;
 
     private readonly Shop _shop;
+    private readonly List<LimitChange> _fixed;
     private readonly List<Promise> _members;
     private readonly List<Promise> _begun;
     private readonly LimitHistory _limits;
@@ -14,6 +15,7 @@ internal sealed class LaneRules
     public LaneRules(Shop shop, ShopLane lane)
     {
         _shop = shop;
+        _fixed = lane.Changes.FindAll(static change => change is { Kind: LimitChangeKind.Fixed, Limits: not null });
         _members = shop.Ledger.Promises.FindAll(promise => promise.Work.Lane == lane);
         _begun = [.. _members.Where(static job => job.Attempts.Count > 0).OrderBy(static job => job.Attempts[0].Fence)];
         _limits = new LimitHistory(lane.Changes, HadJobs);
@@ -39,6 +41,19 @@ internal sealed class LaneRules
         {
             CheckCancel(during, covered.FindAll(_members.Contains));
         }
+    }
+
+    /// <summary>A job keeps its place from its first attempt on, unless an operator lowers the limit.</summary>
+    public bool MayLackPlace(Promise promise, Period wait)
+    {
+        if (!promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs))
+        {
+            return true;
+        }
+
+        var held = wait with { FromUs = ClaimOf(promise).FromUs };
+        var placesMax = _limits.PlacesMax(held);
+        return _fixed.Exists(change => change.Request.Overlaps(held) && change.Limits!.Concurrency < placesMax);
     }
 
     /// <summary>Returns the times in which other jobs may have had all places, or the right to them.</summary>

@@ -124,7 +124,7 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
     {
         var route = promise.Work.Route;
         yield return (Excuses.StoppedRoute, route.Pauses.Concat(ClosedTimes(route)));
-        if (promise.Work.Lane is { } lane && !promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs))
+        if (promise.Work.Lane is { } lane && lanes[lane].MayLackPlace(promise, wait))
         {
             yield return (Excuses.InLane, lanes[lane].Blocks(promise, wait));
             yield return (Excuses.SmallStep, UntilGapBeginsAgain(promise, wait));
