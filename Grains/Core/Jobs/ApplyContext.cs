@@ -118,7 +118,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
         if (next.IsInLane)
         {
-            next = Places.Place(key, old, next with { ArmedAt = default });
+            next = Places.Place(key, old, next);
         }
 
         if (IsTakenBack(next.ArmedAt) && next.TriggerTime < old?.TriggerTime)

@@ -1,6 +1,8 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Tests.Clocks;
 using TimeMachine.Core.Tests.Jobs;
 
 namespace TimeMachine.Core.Tests.Flow;
@@ -218,6 +220,33 @@ public sealed class LaneClockTests
         _vnode.Resolve(B, claim, OutcomeKind.Complete);
 
         Assert.Equal(_vnode.Now, _vnode.Get(A)!.Due);
+    }
+
+    [Theory]
+    [InlineData(false, 5_000)]
+    [InlineData(true, 4_000)]
+    public void The_backoff_of_a_parked_job_begins_again_after_a_step_back(bool isSwept, long waitMs)
+    {
+        _vnode.Enter(A, places: 2);
+        _vnode.Enter(B, places: 2);
+        var claim = _vnode.Claim(A);
+        _vnode.Now += HourMs;
+        _vnode.Run(B, OutcomeKind.Retry);
+        _vnode.Fix(new LaneTerms(1));
+        _vnode.Restart();
+
+        _vnode.Now -= HourMs;
+        _vnode.Sweep();
+        if (isSwept)
+        {
+            _vnode.SweepWaits();
+        }
+
+        Assert.Empty(_vnode.Due());
+        _vnode.Now += 1_000;
+        _vnode.Resolve(A, claim, OutcomeKind.Complete);
+
+        Assert.Equal(_vnode.Now + waitMs, _vnode.Get(B)!.Due);
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal static class FlowMutants
             Also = ("LaneWrites.cs", "if (!isEntered)", "if (lane.TermsVersion == default)"),
             Rule = "lane-limit",
         },
-        new("lane-jumps-the-queue", "LanePlaces.cs", "UnixMs.Max(row.Due, vnode.Time)", "row.Due")
+        new("lane-jumps-the-queue", "LanePlaces.cs", "UnixMs.Max(vnode.Time, lane.GapEnd))", "lane.GapEnd)")
         {
             Rule = "lane-turn",
         },

@@ -76,18 +76,15 @@ public sealed record SweepWaits : JobCommand
         }
     }
 
-    /// <summary>How much of the wait has passed is unknown, so it begins again.</summary>
     private void Rearm(ApplyContext vnode, JobKey key, JobRow row)
     {
-        var debounce = row.Debounce;
-        vnode.EmitDisarmed(key, row);
-        vnode.Wait(key, row, row with
+        if (row.IsParked)
         {
-            ArmedAt = Time,
-            Due = row.NotBeforeTrigger(Corrected(row.Due)),
-            Debounce = debounce is null ? null : debounce with { NotBefore = Corrected(debounce.NotBefore) },
-        });
+            vnode.Jobs.Put(key, row, row.RearmedAt(Time));
+            return;
+        }
 
-        UnixMs Corrected(UnixMs end) => end <= Time ? end : Time + Math.Max(0, end - row.ArmedAt);
+        vnode.EmitDisarmed(key, row);
+        vnode.Wait(key, row, row.RearmedAt(Time));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next))
             && vnode.Holds.FindHolding(job, next) is null;
         var gapEnd = lane.GapEndUnder(terms, vnode.Time);
-        return hasPlace ? next with { Due = UnixMs.Max(next.Due, gapEnd) } : Parked(lane, next);
+        return hasPlace ? Holding(next, gapEnd) : Parked(lane, next);
     }
 
     /// <summary>Begins the gap after an attempt of a job that keeps its place.</summary>
@@ -77,15 +77,22 @@ internal sealed class LanePlaces(ApplyContext vnode)
             lane.Holders[index] = lane.Holders[index] with { OwnWaitEnd = row.Due };
         }
 
-        return row with { IsParked = isParked, Due = UnixMs.Max(row.Due, lane.GapEnd) };
+        return Holding(row, lane.GapEnd) with { IsParked = isParked };
     }
 
+    /// <summary>The lane's row records when the wait of a holder began.</summary>
+    private static JobRow Holding(JobRow row, UnixMs notBefore) =>
+        row with { IsParked = false, ArmedAt = default, Due = UnixMs.Max(row.Due, notBefore) };
+
     /// <summary>A job's due time is computed again when it gets its place. So a parked job does not keep a due time
-    /// that came from the clock or the gap.</summary>
+    /// that came from the clock or the gap. It keeps a backoff, and the time at which that began.</summary>
     private JobRow Parked(LaneRow lane, JobRow row)
     {
         var hasOwnWait = !KeepsOrder || row.Due > UnixMs.Max(vnode.Time, lane.GapEnd);
-        return row with { IsParked = true, InBacklog = false, Due = hasOwnWait ? row.Due : row.TriggerTime };
+        var due = hasOwnWait ? row.Due : row.TriggerTime;
+        var armedAt = row.ArmedAt == default ? vnode.ArmedAt : row.ArmedAt;
+        var hasBackoff = KeepsOrder && due > row.TriggerTime;
+        return row with { IsParked = true, InBacklog = false, Due = due, ArmedAt = hasBackoff ? armedAt : default };
     }
 
     private bool TryPromote(LaneRow lane)
@@ -103,9 +110,12 @@ internal sealed class LanePlaces(ApplyContext vnode)
             return false;
         }
 
+        // The sweep after a step back may not have reached the job yet.
+        var isStale = vnode.IsTakenBack(row.ArmedAt) && !vnode.IsTakenBack(row.TriggerTime);
+        var corrected = isStale ? row.RearmedAt(vnode.Time) : row;
+
         // The job joins the end of its route's queue, so the lanes of a route take turns.
-        var due = UnixMs.Max(UnixMs.Max(row.Due, vnode.Time), lane.GapEnd);
-        vnode.Arm(job, row, row with { IsParked = false, Due = due });
+        vnode.Arm(job, row, Holding(corrected, UnixMs.Max(vnode.Time, lane.GapEnd)));
         return true;
     }
 
@@ -124,17 +134,16 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var row = vnode.Jobs.Find(idle.Job);
         Invariant.Require(row is { IsParked: false });
         vnode.EmitDisarmed(idle.Job, row);
-        var kept = HasStaleDue(lane, idle.Job, row) ? row with { Due = row.TriggerTime } : row;
-        vnode.Jobs.Put(idle.Job, row, Parked(lane, kept));
+        var armedAt = lane.Holders[lane.IndexOfHolder(idle.Job)].ArmedAt;
+        var due = HasStaleDue(lane, row, armedAt) ? row.TriggerTime : row.Due;
+        vnode.Jobs.Put(idle.Job, row, Parked(lane, row with { Due = due, ArmedAt = armedAt }));
         return true;
     }
 
     /// <summary>Returns whether a holder's due time came from the clock or the gap before a step back. It would look
     /// like the job's own wait.</summary>
-    private bool HasStaleDue(LaneRow lane, JobKey job, JobRow row)
+    private bool HasStaleDue(LaneRow lane, JobRow row, UnixMs armedAt)
     {
-        var armedAt = lane.Holders[lane.IndexOfHolder(job)].ArmedAt;
-
         // The gap may have been longer when the job got its place.
         var hasNoBackoff = row is { AttemptCount: 0, HasInheritedFailure: false };
         var isLanesWait = hasNoBackoff || row.Due <= armedAt + lane.Terms.GapMs;

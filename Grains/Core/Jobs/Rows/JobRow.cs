@@ -30,8 +30,8 @@ internal sealed record JobRow
 
     public UnixMs Due { get; init; }
 
-    /// <summary>The time from which the wait for a retry was computed. It is 0 if there was none, in a lane, and below
-    /// <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// <summary>The time from which the wait for a retry was computed. It is 0 if there was none, while the job has a
+    /// place in a lane, and below <see cref="FeatureLevel.Corrections"/>.</summary>
     public UnixMs ArmedAt { get; init; }
 
     public UnixMs CreatedAt { get; init; }
@@ -166,6 +166,20 @@ internal sealed record JobRow
 
     public UnixMs NotBeforeTrigger(UnixMs due) => due > TriggerTime ? due : TriggerTime;
 
+    /// <summary>Returns the row after a step back of the clock. How much of its wait has passed is unknown, so the wait
+    /// begins again.</summary>
+    public JobRow RearmedAt(UnixMs time)
+    {
+        return this with
+        {
+            ArmedAt = time,
+            Due = NotBeforeTrigger(Corrected(Due)),
+            Debounce = Debounce is null ? null : Debounce with { NotBefore = Corrected(Debounce.NotBefore) },
+        };
+
+        UnixMs Corrected(UnixMs end) => end <= time ? end : time + Math.Max(0, end - ArmedAt);
+    }
+
     /// <summary>Returns the row with another successor, or with none.</summary>
     public JobRow WithSuccessor(JobRow? successor)
     {
@@ -264,8 +278,8 @@ internal sealed record JobRow
             Fingerprint = fingerprint,
             AttemptCount = reader.VarInt(),
             FailedCount = reader.VarInt(),
-            InBacklog = reader.Closed(0, ArmedFlag | BacklogFlag) is var flags && (flags & BacklogFlag) != 0,
-            IsParked = flags == ParkedFlag,
+            InBacklog = reader.Closed(0, ArmedFlag | ParkedFlag) is var flags && (flags & BacklogFlag) != 0,
+            IsParked = (flags & ~ArmedFlag) == ParkedFlag,
             ArmedAt = (flags & ArmedFlag) == 0 ? default : reader.Time(),
             LastStatus = reader.U16(),
             LatenessMs = reader.VarI64(),
