@@ -12,7 +12,7 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
     public override async Task<JobOutcome> HandleAsync(
         GrainJob<T> job, AttemptContext context, CancellationToken cancellationToken)
     {
-        if (!GrainId.TryParse(job.Grain, out var id))
+        if (!GrainIdText.TryParse(job.Grain, out var id))
         {
             return JobOutcome.Never.Because("The meta of the job names no grain.");
         }

@@ -51,10 +51,13 @@ public static class GrainJobs
     /// <summary>Returns a job for a grain, to be passed to an <see cref="IJobScheduler"/>.</summary>
     /// <param name="grain">A reference to a grain, or <c>this</c> inside it.</param>
     /// <param name="data">What the grain receives.</param>
-    public static GrainJob<T> JobFor<T>(this IGrainWithJobs<T> grain, T data) => new($"{grain.GetGrainId()}", data);
+    public static GrainJob<T> JobFor<T>(this IGrainWithJobs<T> grain, T data) => grain.GetGrainId().JobFor(data);
 
     /// <inheritdoc cref="JobFor{T}(IGrainWithJobs{T}, T)"/>
-    public static GrainJob<T> JobFor<T>(this IGrainJobHandler<T> grain, T data) => new($"{grain.GetGrainId()}", data);
+    public static GrainJob<T> JobFor<T>(this IGrainJobHandler<T> grain, T data) => grain.GetGrainId().JobFor(data);
+
+    /// <summary>Returns a job for the grain with this id. It needs no connection to the grain's cluster.</summary>
+    public static GrainJob<T> JobFor<T>(this GrainId grain, T data) => new(GrainIdText.Of(grain), data);
 
     /// <summary>An Orleans client may have any <c>ServiceId</c>, and a silo without a worker schedules for others.
     /// </summary>

@@ -53,6 +53,29 @@ public sealed class ReminderContractTests
         Assert.Equal(TimeSpan.MaxValue, Assert.Single(shop.Ticks).Status.Period);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task With_both_providers_a_predicate_lets_a_tick_into_a_busy_grain(bool isOurs)
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await StartAsync(server, isOurs);
+        var due = TimeSpan.FromSeconds(47);
+        var registered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        shop.Ticks.During = () => Task.FromResult(registered.TrySetResult());
+        var busy = shop.Services.GetRequiredService<IGrainFactory>().GetGrain<ITowerGrain>("a").WaitForTickAsync(due);
+        await registered.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        if (!isOurs)
+        {
+            await shop.Clock.WaitForTimerAsync(due);
+        }
+
+        await server.AdvanceAsync(due);
+
+        await busy;
+        Assert.Equal(["a: noon"], shop.Ticks.Texts);
+    }
+
     [Fact]
     public async Task A_tick_that_outlasts_the_response_timeout_runs_once()
     {

@@ -15,7 +15,7 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
     public bool IsReserved { get; init; }
 
     [JsonIgnore]
-    public GrainId GrainId => GrainId.Parse(Grain);
+    public GrainId GrainId => GrainIdText.Parse(Grain);
 
     /// <summary>Tells two registrations apart. It has whole milliseconds, as Orleans' SQL tables do.</summary>
     [JsonIgnore]
@@ -24,7 +24,7 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
         $"{First.ToUnixTimeMilliseconds()}+{Period.Ticks / TimeSpan.TicksPerMillisecond}");
 
     public static ReminderMeta Of(ReminderEntry row) => new(
-        $"{row.GrainId}", row.ReminderName, DateTime.SpecifyKind(row.StartAt, DateTimeKind.Utc), row.Period);
+        GrainIdText.Of(row.GrainId), row.ReminderName, DateTime.SpecifyKind(row.StartAt, DateTimeKind.Utc), row.Period);
 
     /// <summary>Reads both forms of <see cref="ToJson"/>.</summary>
     public static ReminderMeta Parse(string json)

@@ -30,7 +30,7 @@ internal static class ReminderNames
 
     public static Dictionary<string, string> TagsOf(ReminderMeta meta) => new()
     {
-        ["grain"] = TagOf(meta.Grain),
+        ["grain"] = TagOf($"{meta.GrainId}"),
         ["reminder"] = TagOf(meta.Name),
     };
 

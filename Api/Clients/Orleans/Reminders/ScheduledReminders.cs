@@ -25,7 +25,8 @@ internal sealed class ScheduledReminders(
         ArgumentOutOfRangeException.ThrowIfLessThan(period, ReminderStore.PeriodMin);
         var now = store.Time.GetUtcNow();
         ArgumentOutOfRangeException.ThrowIfGreaterThan(dueTime, DateTimeOffset.MaxValue - now);
-        var meta = new ReminderMeta($"{callingGrainId}", reminderName, ReminderStore.RoundUp(now + dueTime), period);
+        var first = ReminderStore.RoundUp(now + dueTime);
+        var meta = new ReminderMeta(GrainIdText.Of(callingGrainId), reminderName, first, period);
         return RegisterAsync(meta, dueTime, cancellationToken);
     }
 
@@ -36,7 +37,7 @@ internal sealed class ScheduledReminders(
         GrainId callingGrainId, IGrainReminder reminder, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(reminder);
-        var grain = reminder is Reminder { Grain: { } owner } ? GrainId.Parse(owner) : callingGrainId;
+        var grain = reminder is Reminder { Grain: { } owner } ? GrainIdText.Parse(owner) : callingGrainId;
         if (orleans.HasTable)
         {
             await RemoveRowAsync(grain, reminder, cancellationToken).ConfigureAwait(false);
