@@ -58,6 +58,7 @@ class TelemetryTests(NodeTests):
         inner, span = self.spans.get_finished_spans()
         self.assertEqual((span.name, span.kind, span.status.description), ("process r", trace.SpanKind.CONSUMER, "No."))
         self.assertEqual((span.context.trace_id, inner.parent), (int(TRACE_ID, 16), span.context))
+        self.assertEqual([link.context for link in span.links], [span.parent])
         self.assertEqual([event.name for event in span.events], ["exception"])
         self.assertEqual(dict(span.attributes), {
             "messaging.system": "timemachine", "messaging.operation.name": "process",

@@ -51,6 +51,24 @@ public sealed class TelemetryTests : IDisposable
         Assert.Equal("System.IO.IOException", span.GetTagItem("error.type"));
     }
 
+    [Fact]
+    public async Task Only_the_span_of_a_traced_job_links_to_the_span_that_created_the_job()
+    {
+        await using var app = await StartAsync(() => { });
+        using var creator = new Activity("create") { ActivityTraceFlags = ActivityTraceFlags.Recorded };
+        creator.Start();
+        await app.Jobs.ScheduleAsync(2, TimeSpan.Zero, "traced");
+        creator.Stop();
+        _isOurs.Value = true;
+
+        await app.Cluster.AdvanceAsync(TimeSpan.Zero);
+
+        var spans = _spans.ToDictionary(span => $"{span.GetTagItem("timemachine.job.id")}");
+        var link = Assert.Single(spans["traced"].Links).Context;
+        Assert.Equal((creator.TraceId, spans["traced"].ParentSpanId), (link.TraceId, link.SpanId));
+        Assert.Empty(spans["a"].Links);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -47,6 +47,7 @@ test('an attempt continues the trace of its job, and no request of the worker is
   const [request, span, ...others] = await until(() => exporter.getFinishedSpans()[1] && exporter.getFinishedSpans());
   assert.deepEqual([span.name, span.kind, others], ['process r', SpanKind.CONSUMER, []]);
   assert.deepEqual([span.spanContext().traceId, span.parentSpanContext.spanId], [traceId, spanId]);
+  assert.deepEqual(span.links.map((link) => link.context.spanId), [spanId]);
   assert.equal(span.spanContext().traceState.get('k'), 'v');
   assert.equal(request.parentSpanContext.spanId, span.spanContext().spanId);
   assert.deepEqual(span.attributes, {

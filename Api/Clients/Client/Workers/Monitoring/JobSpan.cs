@@ -55,6 +55,8 @@ internal sealed class JobSpan : IDisposable
             new("timemachine.job.attempt", job.Attempt),
         ];
         var name = $"process {worker.Route}";
-        return Traces.StartActivity(name, ActivityKind.Consumer, isTraced ? parent : default, tags);
+        return isTraced
+            ? Traces.StartActivity(name, ActivityKind.Consumer, parent, tags, links: [new(parent)])
+            : Traces.StartActivity(name, ActivityKind.Consumer, default(ActivityContext), tags);
     }
 }

@@ -62,8 +62,11 @@ class Telemetry:
             "messaging.client.id": self._source.worker, "messaging.message.id": job["webhook_id"],
             "timemachine.job.collection": job["collection"], "timemachine.job.id": job["id"],
             "timemachine.job.attempt": job["attempt"]}
+        parent = api.propagator.extract(carrier)
+        creator = api.trace.get_current_span(parent).get_span_context()
+        links = [api.trace.Link(creator)] if creator.is_valid else []
         return api.tracer.start_as_current_span(
-            f"process {self._source.route}", api.propagator.extract(carrier), api.trace.SpanKind.CONSUMER, attributes)
+            f"process {self._source.route}", parent, api.trace.SpanKind.CONSUMER, attributes, links)
 
     def _finish(self, api: "_OpenTelemetry", span: Any, outcome: Outcome, seconds: float) -> None:
         result: dict[str, str] = {"timemachine.job.outcome": outcome.kind}

@@ -76,11 +76,13 @@ export class Telemetry {
     const attributes = { ...shared, ...this.#attributesOf(job) };
     const parent = parentOf(api, job);
     const tracer = trace.getTracer(scope, version);
-    const span = tracer.startSpan(`process ${this.holder.route}`, { kind: SpanKind.CONSUMER, attributes }, parent);
+    const creator = trace.getSpanContext(parent);
+    const options = { kind: SpanKind.CONSUMER, attributes, links: creator ? [{ context: creator }] : [] };
+    const span = tracer.startSpan(`process ${this.holder.route}`, options, parent);
     const begunAt = performance.now();
     this.#consumed?.add(1, shared);
     const own = span.spanContext();
-    const isOwn = trace.isSpanContextValid(own) && own.traceId !== trace.getSpanContext(parent)?.traceId;
+    const isOwn = trace.isSpanContextValid(own) && own.traceId !== creator?.traceId;
     return {
       ownTraceId: isOwn ? own.traceId.toLowerCase() : undefined,
       run: (code) => context.with(trace.setSpan(parent, span), code),
