@@ -63,9 +63,20 @@ internal sealed class SqlDatabase
     /// exception is that host's, because Npgsql's own does not name the cause.</exception>
     public static async Task OpenAsync(DbConnection connection, CancellationToken cancellation)
     {
+        // Opening removes the password from this property.
+        var given = connection.ConnectionString;
         try
         {
             await connection.OpenAsync(cancellation);
+        }
+        catch (NpgsqlException error) when (UsesPassfile(given) && PasswordErrorOf(error) is { } refusal)
+        {
+            // Another program renews the file, and may not have run yet. With this code, a start tries again.
+            throw new PostgresException(
+                $"The Passfile has no valid password: {refusal.Message}",
+                severity: "FATAL",
+                invariantSeverity: "FATAL",
+                PostgresErrorCodes.SqlServerRejectedEstablishmentOfSqlConnection);
         }
         catch (NpgsqlException error) when (IsOfAllHosts(error) && IsMisconfigured(error))
         {
@@ -124,6 +135,15 @@ internal sealed class SqlDatabase
         SqliteException sqlite => sqlite.SqliteErrorCode is SqliteCannotOpen or SqliteNoDatabase or SqliteReadOnly,
         _ => false,
     };
+
+    private static bool UsesPassfile(string connectionString) =>
+        new NpgsqlConnectionStringBuilder(connectionString) is { Passfile: not null, Password: null };
+
+    /// <summary>PgBouncer, PAM and Npgsql itself have no separate code for a wrong or missing password.</summary>
+    private static Exception? PasswordErrorOf(Exception error) => Causes(error).FirstOrDefault(static cause =>
+        cause is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword }
+        || cause.Message.Contains("authentication failed", StringComparison.Ordinal)
+        || cause.Message.StartsWith("No password has been provided", StringComparison.Ordinal));
 
     /// <summary>Npgsql calls the failure of all listed hosts permanent, whatever the errors of the hosts are.</summary>
     private static bool IsOfAllHosts(NpgsqlException error) => error.InnerException is AggregateException

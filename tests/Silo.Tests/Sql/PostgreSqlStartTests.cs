@@ -84,6 +84,28 @@ public sealed class PostgreSqlStartTests(PostgresServer server) : IAsyncLifetime
         await pool.With("Password=right").EnsureSchemaAsync(TestContext.Current.CancellationToken);
     }
 
+    [Theory]
+    [InlineData("*:*:*:tm:expired")]
+    [InlineData("")]
+    public async Task A_start_waits_until_its_password_file_is_renewed(string stale)
+    {
+        var token = TestContext.Current.CancellationToken;
+        using var pool = new PgBouncer(server);
+        await pool.StartAsync(Name, "scram-sha-256");
+        var file = Path.Combine(server.DataDirectory, "passwords");
+        var database = pool.With($"Passfile={file}");
+        await File.WriteAllTextAsync(file, stale, token);
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => database.EnsureSchemaAsync(token));
+
+        Assert.False(SqlDatabase.IsMisconfigured(error), error.Message);
+        Assert.True(SqlDatabase.IsAway(error), error.Message);
+
+        await File.WriteAllTextAsync(file, "*:*:*:tm:right", token);
+        await database.EnsureSchemaAsync(token);
+        await StartAssert.EndsWithStatus2Async(pool.With($"Passfile={file};Password=wrong"), "authentication failed");
+    }
+
     [Fact]
     public async Task Nodes_behind_PgBouncer_form_a_cluster_in_a_published_schema_and_repair_it()
     {
