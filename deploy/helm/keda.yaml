@@ -1,4 +1,4 @@
-# Scales the workers of one route with KEDA. It is untried. See docs/kubernetes.md.
+# Scales the workers of one route with KEDA. Only its query is tested. See docs/kubernetes.md.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata: { name: reports }
@@ -10,5 +10,13 @@ spec:
     - type: prometheus
       metadata:
         serverAddress: http://prometheus-operated.monitoring.svc:9090
-        query: sum({__name__=~"timemachine_route_(due_jobs|leases)", job="default/tm", db="shop", route="reports"})
+        # Running jobs, plus due jobs unless the route is paused. If the route has a concurrency, replace 200 with it.
+        query: >-
+          clamp_max(sum(
+            timemachine_route_leases{job="default/tm", db="shop", route="reports"}
+            + timemachine_route_due_jobs * (1 - timemachine_route_paused)
+          ), 200)
+        # The slots of one worker.
         threshold: "20"
+        # Otherwise a failed scrape counts as no jobs, and KEDA removes busy workers.
+        ignoreNullValues: "false"
