@@ -87,13 +87,17 @@ install_linters() {
     done
 }
 
-# Unpacks promtool alone, because its package would start a server.
+# Unpacks promtool alone, because its package would start a server. Newer distributions have a separate package for it.
 fetch_promtool() {
-    local directory
+    local directory package
     directory=$(mktemp -d)
+    export PATH="$PATH:$directory/usr/bin"
     apt_install || echo 'The lists of packages could not be updated.'
-    (cd "$directory" && apt-get download prometheus && dpkg-deb -x prometheus_*.deb .) &&
-        export PATH="$PATH:$directory/usr/bin"
+    for package in prometheus promtool; do
+        (cd "$directory" && apt-get download "$package" && dpkg-deb -x "$package"_*.deb .) && has promtool && return
+    done
+    echo 'FAILED: promtool is missing and could not be installed.'
+    return 1
 }
 
 install_postgresql() {

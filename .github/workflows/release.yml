@@ -60,6 +60,10 @@ jobs:
     env:
       IS_PREVIEW: ${{ contains(github.ref_name, '-') }}
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          path: source
+          persist-credentials: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: release
@@ -94,8 +98,14 @@ jobs:
           image=docker://ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION
           skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           skopeo inspect --raw "$image" || skopeo copy "oci-archive:$(echo oci/*.oci.tar)" "$image"
+          skopeo inspect --raw "$image"
         env:
           GH_TOKEN: ${{ github.token }}
+      # NuGet validates a package before it lists it, so this waits for up to an hour.
+      - name: Check that each package has arrived
+        run: >-
+          source/deploy/release/check-published.sh . "$VERSION"
+          https://api.nuget.org/v3-flatcontainer https://registry.npmjs.org https://pypi.org/simple 3600
       # The release stays a draft until everything else is public.
       - name: Archives, chart and bills of materials
         run: |
