@@ -17,7 +17,7 @@ updates:
         update-types: ["version-update:semver-major"]
 
   - package-ecosystem: npm
-    directories: [/, /.ci/linters, /Api/Clients/TypeScript, /Api/Console, /tests/**/*]
+    directories: [/, /.ci/linters, /Api/Clients/TypeScript, /Api/Console, /docs/site, /tests/**/*]
     schedule: { interval: weekly }
     cooldown: { default-days: 7 }
     versioning-strategy: increase-if-necessary

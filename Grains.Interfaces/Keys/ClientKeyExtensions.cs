@@ -16,11 +16,12 @@ public static class ClientKeyExtensions
     public static IClientBuilder UseApiKey(this IClientBuilder client, string key) =>
         client.UseApiKey(key, retryIfRefused: false);
 
-    /// <inheritdoc cref="UseApiKey(IClientBuilder, string)"/>
+    /// <summary>Sends an API key on each connection to a node, and can keep trying if the nodes refuse it.</summary>
     /// <param name="client">The client. If it uses TLS, configure that first.</param>
     /// <param name="key">The key, or the text of a key file.</param>
     /// <param name="retryIfRefused">Leaves a refusal to the retry filter, for a key that the nodes will get later.
     /// </param>
+    /// <exception cref="ArgumentException">There is no key in the text.</exception>
     public static IClientBuilder UseApiKey(this IClientBuilder client, string key, bool retryIfRefused)
     {
         ArgumentNullException.ThrowIfNull(client);
