@@ -1,7 +1,6 @@
 """Generates the site in artifacts/site/html. Run it through build.sh, which installs the tools."""
 
 import json
-import re
 import shutil
 import subprocess
 import sys
@@ -10,6 +9,7 @@ from pathlib import Path
 from navigation import Entry, navigation_of
 from pages import Pages, SiteError, write
 from references import add_rest, dotnet_settings
+from search import improve_index, simplify_queries
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -44,17 +44,6 @@ def run_docfx(verb: str, settings: Path) -> None:
         raise SiteError(f"docfx {verb}\n{result.stdout}{result.stderr}")
 
 
-def improve_search(index: Path, stage: Path) -> None:
-    """Ranks the words of headings higher, and splits names such as Node:VNodes and CancelAsync<T> into words."""
-    pages = json.loads(index.read_bytes())
-    for path, page in pages.items():
-        page["summary"] = re.sub(r"(?<=\w:)(?=[A-Za-z])|(?<=\w)(?=<)", " ", page["summary"])
-        markdown = (stage / path).with_suffix(".md")
-        if markdown.exists():
-            page["keywords"] = " ".join(re.findall(r"^#+ (.+)", markdown.read_text(encoding="utf-8"), re.MULTILINE))
-    write(index, json.dumps(pages))
-
-
 def main() -> None:
     site = ROOT / "artifacts/site"
     stage = site / "stage"
@@ -66,7 +55,8 @@ def main() -> None:
     write(stage / "metadata.json", json.dumps({"metadata": [dotnet_settings(ROOT)]}))
     run_docfx("metadata", stage / "metadata.json")
     run_docfx("build", stage / "docfx.json")
-    improve_search(site / "html/index.json", stage)
+    improve_index(site / "html/index.json", stage)
+    simplify_queries(site / "html/public/search-worker.min.js")
     print(f"{len(list(site.glob('html/**/*.html')))} pages are in {site / 'html'}")
 
 
