@@ -43,18 +43,9 @@ internal sealed class LaneRules
         }
     }
 
-    /// <summary>A job keeps its place from its first attempt on, unless an operator lowers the limit.</summary>
-    public bool MayLackPlace(Promise promise, Period wait)
-    {
-        if (!promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs))
-        {
-            return true;
-        }
-
-        var held = wait with { FromUs = ClaimOf(promise).FromUs };
-        var placesMax = _limits.PlacesMax(held);
-        return _fixed.Exists(change => change.Request.Overlaps(held) && change.Limits!.Concurrency < placesMax);
-    }
+    /// <summary>Returns whether a job may be without a place during a wait.</summary>
+    public bool MayLackPlace(Promise promise, Period wait) =>
+        !promise.Attempts.Exists(each => each.During.FromUs < wait.FromUs) || MayBeParked(promise, wait.ToUs);
 
     /// <summary>Returns the times in which other jobs may have had all places, or the right to them.</summary>
     public IEnumerable<Period> Blocks(Promise promise, Period wait)
@@ -62,6 +53,15 @@ internal sealed class LaneRules
         var others = _members.Where(other => other.Id != promise.Id).Select(other => new Period(
             Precedes(promise, other) ? HeldFromUs(other) : other.Request.FromUs, other.OverUs));
         return Period.Crowded(others, _limits.PlacesMin(wait));
+    }
+
+    /// <summary>A job keeps its place from its first attempt on, unless an operator lowers the limit.</summary>
+    private bool MayBeParked(Promise promise, long atUs)
+    {
+        var claim = ClaimOf(promise);
+        var held = claim with { ToUs = Math.Max(claim.ToUs, atUs) };
+        var placesMax = _limits.PlacesMax(held);
+        return _fixed.Exists(change => change.Request.Overlaps(held) && change.Limits!.Concurrency < placesMax);
     }
 
     private long HeldFromUs(Promise promise) =>
@@ -109,8 +109,11 @@ internal sealed class LaneRules
     private void CheckPlaces(Promise promise, List<Promise> earlier, int placesMax)
     {
         var first = promise.Attempts[0];
-        var retrying = earlier.FindAll(other => other.Attempts[^1].Fence > first.Fence);
-        var holders = earlier.Where(other => other.Attempts[^1].During.ToUs > first.During.FromUs).Union(retrying);
+        var retrying = earlier.FindAll(
+            other => other.Attempts[^1].Fence > first.Fence && !MayBeParked(other, first.During.FromUs));
+        var running = earlier.Where(
+            other => other.Attempts.Last(each => each.Fence <= first.Fence).During.ToUs > first.During.FromUs);
+        var holders = running.Union(retrying);
         string Story() => $"{first} begins beside {string.Join(" and ", holders)}, in at most {placesMax} places";
         if (retrying.Count >= placesMax)
         {

@@ -22,6 +22,7 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
 
     private const long ClockErrorMs = 15;
     private static readonly long HoldUs = 1_000L * new TriggerOptions().HoldMaxMs;
+    private static readonly int FailuresToHold = new TriggerOptions().FailuresToHold;
 
     private readonly ILookup<string, Arrival> _arrivalsById = shop.Ledger.Arrivals.ToLookup(static each => each.Id);
 
@@ -163,10 +164,19 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
 
     /// <summary>A recipient that seems to be down gets only probes. A job that has failed may wait for the next one.
     /// A job that has never failed waits only for other such jobs.</summary>
-    private IEnumerable<Period> HoldsOf(Promise promise, Period wait, List<Arrival> failures) =>
-        _arrivalsById[promise.Id].Any(each => each.IsFailure && each.During.FromUs < wait.ToUs)
-            ? failures.Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs })
-            : failures.Where(static each => each.Number == 1).Select(static each => each.During);
+    private IEnumerable<Period> HoldsOf(Promise promise, Period wait, List<Arrival> failures)
+    {
+        var own = _arrivalsById[promise.Id].Where(each => each.IsFailure && each.During.FromUs < wait.ToUs).ToList();
+        if (own.Count == 0)
+        {
+            return failures.Where(static each => each.Number == 1).Select(static each => each.During);
+        }
+
+        // A hold lasts until a job succeeds. So the job may itself be the probe, long after the others have failed.
+        var otherCount = failures.Where(each => each.During.FromUs < wait.FromUs).DistinctBy(each => each.Id).Count();
+        var probes = otherCount + 1 >= FailuresToHold ? failures.Concat(own) : failures;
+        return probes.Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs });
+    }
 
     private IEnumerable<Period> ClosedTimes(ShopRoute route) =>
         route.Spec.Hours is null ? [] : Timeline.When(route.Closed.FromMs, route.Closed.ToMs);
