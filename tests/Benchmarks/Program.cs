@@ -1,5 +1,6 @@
 using TimeMachine.Benchmarks;
 using TimeMachine.Benchmarks.Load;
+using TimeMachine.Benchmarks.Schedulers;
 using TimeMachine.Benchmarks.Storage;
 using TimeMachine.Benchmarks.Timers;
 
@@ -16,12 +17,17 @@ switch (args)
         return await LoadBenchmark.RunAsync(load, Console.Out);
     case ["timeouts", .. var rest] when TimerOptions.Parse(rest, TimeoutsBenchmark.Defaults) is { } timers:
         return await new TimeoutsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
-    case ["slow-disk", .. var rest] when TimerOptions.Parse(rest, SlowDiskBenchmark.Defaults) is { } timers:
+    case ["slow-disk", .. var rest] when TimerOptions.Parse(rest, SlowDiskBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new SlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["growth", .. var rest] when TimerOptions.Parse(rest, GrowthBenchmark.Defaults) is { } timers:
         return await new GrowthBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
-    case ["scrub", .. var rest] when TimerOptions.Parse(rest, ScrubBenchmark.Defaults) is { } timers:
+    case ["scrub", .. var rest] when TimerOptions.Parse(rest, ScrubBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new ScrubBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["light", .. var rest] when TimerOptions.Parse(rest, LightBenchmark.Defaults) is { } timers:
+        return await new LightBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["schedulers", .. var rest]
+        when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
+        return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["routes"]:
         return await RouteBenchmark.RunAsync();
     case ["storage", ..] when BenchmarkOptions.Parse(args.AsSpan(1)) is { } options:

@@ -31,6 +31,7 @@ npm_install tests/Benchmarks/Peers
 rm -rf "$out"
 mkdir -p "$out"
 dotnet build tests/Benchmarks -c Release -p:RunAnalyzers=false
+dotnet build tests/Benchmarks/Peers/Application -c Release -p:RunAnalyzers=false
 if [ -z "$silo" ]; then
     dotnet publish deploy/Cli -c Release --use-current-runtime --self-contained -p:PublishReadyToRun=true \
         -p:RunAnalyzers=false -o artifacts/node
@@ -43,7 +44,9 @@ measure triggers load idle-1024 idle first-jobs steady herd schedules-herd webho
     bullmq-backlog pg-boss-backlog lanes-backlog kill lanes-herd \
     --rounds 1 --seconds 20 --steady-seconds 60 --warm-up 20 --jobs 200000 --schedules 100000 --kills 10 \
     --out "$out/triggers"
-measure timeouts timeouts --jobs 2000000 --seconds 20 --warm-up 15
+measure comparison schedulers --out "$out"
+measure light light --rounds 3
+measure timeouts timeouts --jobs 2000000 --seconds 20 --warm-up 15 --operations 20000
 measure growth growth --jobs 5000000
 
 if [ "${#failures[@]}" != 0 ]; then

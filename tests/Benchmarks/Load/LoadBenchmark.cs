@@ -76,7 +76,11 @@ internal static class LoadBenchmark
         foreach (var result in report.Workloads)
         {
             var watch = Stopwatch.StartNew();
-            await runner.RunAsync(result);
+            for (var repeat = 0; repeat < report.Options.Repeats; repeat++)
+            {
+                await runner.RunAsync(result);
+            }
+
             await progress.WriteLineAsync($"  {result.Name} took {watch.Elapsed.TotalSeconds:F0} s");
             (report with { Options = report.Options with { Rounds = round } }).Save();
         }

@@ -25,6 +25,7 @@ internal sealed record LoadOptions
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --older-silo FILE  a second build, which takes turns with the first; their ratios are shown
+                 --repeats N    of each workload within a round, which saves starts and warm-ups (1)
                  --cluster URL,URL,URL  a running test cluster        --key-file FILE  its API key
                  --listen IP    the address at which its nodes reach this machine (127.0.0.1)
 
@@ -47,6 +48,9 @@ internal sealed record LoadOptions
     public int WarmUpSeconds { get; init; } = 30;
 
     public int Rounds { get; init; } = 5;
+
+    /// <summary>How often each workload runs within a round.</summary>
+    public int Repeats { get; init; } = 1;
 
     /// <summary>The number of jobs or schedules that a long workload stores; null for its default.</summary>
     public int? Jobs { get; init; }
@@ -102,6 +106,7 @@ internal sealed record LoadOptions
             "--schedules" when number is >= 100 and <= 10_000_000 => this with { Schedules = number },
             "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
             "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },
+            "--repeats" when number is >= 1 and <= 100 => this with { Repeats = number },
             "--jobs" when number is >= 1_000 and <= 100_000_000 => this with { Jobs = number },
             "--kills" when number is >= 1 and <= 1_000 => this with { Kills = number },
             "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },

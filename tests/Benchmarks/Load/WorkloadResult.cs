@@ -19,15 +19,24 @@ internal sealed class WorkloadResult(string name)
     [JsonIgnore]
     public Latencies Times { get; } = new();
 
+    public Figure? Find(string figure) => Figures.Find(known => known.Name == figure);
+
+    /// <summary>Returns NaN for a figure that was not measured.</summary>
+    public double MedianOf(string figure) => Find(figure)?.Median ?? double.NaN;
+
     /// <summary>Adds the value of a round. A value that could not be measured is left out.</summary>
     public void Add(string figure, double value)
     {
-        if (!double.IsFinite(value))
+        if (double.IsFinite(value))
         {
-            return;
+            AddUnbounded(figure, value);
         }
+    }
 
-        if (Figures.Find(known => known.Name == figure) is { } found)
+    /// <summary>Adds the value of a round. It is infinite if the round ended first, and still counts.</summary>
+    public void AddUnbounded(string figure, double value)
+    {
+        if (Find(figure) is { } found)
         {
             found.Values.Add(value);
         }

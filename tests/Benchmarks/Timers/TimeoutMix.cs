@@ -34,10 +34,8 @@ internal sealed class TimeoutMix(Trial trial, TimerOptions options, SeededJobs j
             : await CancelAsync(connection, NextOld());
     }
 
-    private bool Fires(int number) => number >= options.Jobs && number % Cycle == 0;
-
     /// <summary>Returns each stored timer once, in a scattered order. The oldest new timers follow.</summary>
-    private int NextOld()
+    public int NextOld()
     {
         while (true)
         {
@@ -49,6 +47,8 @@ internal sealed class TimeoutMix(Trial trial, TimerOptions options, SeededJobs j
             }
         }
     }
+
+    private bool Fires(int number) => number >= options.Jobs && number % Cycle == 0;
 
     private ValueTask<int> CreateAsync(RawConnection connection, int number, long dueMs) => options.UsesClient
         ? StatusAsync(() => _client.CreateAsync(SpecOf(number, dueMs)))

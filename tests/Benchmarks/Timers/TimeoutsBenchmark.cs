@@ -17,8 +17,7 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
         {
             results.Add(system switch
             {
-                "one" => await RunNodesAsync("one copy", options),
-                "three" => await RunNodesAsync("three copies", options with { Copies = 3 }),
+                "one" or "three" => await RunNodesAsync(options.For(system)),
                 _ => await RunPeerAsync(system),
             });
         }
@@ -31,17 +30,16 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
         return results.TrueForAll(static result => result.Problems.Count == 0);
     }
 
-    private async Task<WorkloadResult> RunNodesAsync(string name, TimerOptions nodes)
+    private async Task<WorkloadResult> RunNodesAsync(TimerOptions nodes)
     {
-        var result = await Trial.RunAsync(name, nodes, MeasureAsync);
-        await output.WriteResultAsync(result);
+        var result = await Trial.RunAsync(nodes.Name, nodes, MeasureAsync);
+        WorkloadResult? older = null;
         if (options.OlderSilo is { } silo)
         {
-            var older = await Trial.RunAsync($"{name} of the older build", nodes with { Silo = silo }, MeasureAsync);
-            await output.WriteResultAsync(older);
-            await output.WriteRatiosAsync(result, older);
+            older = await Trial.RunAsync($"{nodes.Name} of the older build", nodes with { Silo = silo }, MeasureAsync);
         }
 
+        await output.WriteBuildsAsync(result, older);
         return result;
     }
 
@@ -56,7 +54,11 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
             WarmUpSeconds = options.WarmUpSeconds,
             FirstPort = options.FirstPort,
         };
-        await peer.RunAsync(load, result);
+        for (var round = 0; round < options.Rounds; round++)
+        {
+            await peer.RunAsync(load, result);
+        }
+
         await output.WriteResultAsync(result);
         return result;
     }
@@ -68,16 +70,26 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
         using var arrivals = new Arrivals();
         var mix = new TimeoutMix(trial, options, jobs, arrivals.Awaited);
         var callers = new Callers(trial.Nodes, options.Connections);
+        var costs = new OperationCosts(trial, options, jobs, mix);
+        if (options.Operations > 0)
+        {
+            await costs.StoreBacklogsAsync();
+        }
+
         await trial.PutRouteAsync(jobs, arrivals.Url);
         await trial.FillAsync(jobs, options.Jobs);
         await callers.RepeatAsync(options.WarmUp, mix.StepAsync);
 
         var reads = await StoreReads.ReadAsync(trial);
         arrivals.FromMs = SeededJobs.NowMs;
-        trial.Result.Add("timers/s", await callers.RepeatAsync(options.Length, mix.StepAsync));
+        await trial.AddRoundsAsync("timers/s", () => callers.RepeatAsync(options.Length, mix.StepAsync));
         arrivals.ToMs = SeededJobs.NowMs;
         await reads.ReportSinceAsync(trial);
         await arrivals.ReportAsync(trial);
         trial.Result.Add("p99 of old timers, ms", arrivals.OtherLateness.MsAt(99));
+        if (options.Operations > 0)
+        {
+            await costs.MeasureAsync();
+        }
     }
 }

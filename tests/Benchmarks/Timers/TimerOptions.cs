@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Benchmarks.Timers;
 
-/// <summary>The command line of the benchmarks that address old jobs of a large store.</summary>
+/// <summary>The command line of the benchmarks of timers.</summary>
 internal sealed record TimerOptions
 {
     public const string Usage = """
@@ -19,16 +19,27 @@ internal sealed record TimerOptions
                  for timeouts:   --systems one,three,bullmq,pg-boss   --client rest|dotnet  for the nodes (rest)
                  for slow-disk:  --read-us N  added to a read (1000)  --cancels N     offered a second (200)
                  for growth:     --small-jobs N  of the small store (300000)
+                 for timeouts:   --operations N  then the CPU of N creates, cancels, moves, debounces and webhooks
+                 for timeouts and growth:  --rounds N  on the same nodes; medians are shown (1)
+               dotnet run -c Release --project tests/Benchmarks -- light|schedulers [OPTION VALUE]...
+                 light       CPU and wake-ups at ten jobs a second, and idle. An --older-silo runs beside it
+                 schedulers  our nodes, Quartz.NET and Hangfire, with --jobs (100000) waiting. Both need Linux
+                 --seconds N (10)   --warm-up N (30, 10)   --rounds N (1)   --silo FILE   --first-port N
+                 --systems three,one  and for schedulers also quartz,hangfire
+                 --out DIR   for the table and the picture of schedulers (artifacts/schedulers)
 
         """;
-
-    private static readonly string[] AllSystems = ["one", "three", "bullmq", "pg-boss"];
 
     public required int Jobs { get; init; }
 
     public required int Seconds { get; init; }
 
     public int WarmUpSeconds { get; init; } = 20;
+
+    public int Rounds { get; init; } = 1;
+
+    /// <summary>How many operations of each kind a round of <see cref="OperationCosts"/> has; 0 for none.</summary>
+    public int Operations { get; init; }
 
     public int MetaBytes { get; init; } = 200;
 
@@ -52,10 +63,13 @@ internal sealed record TimerOptions
     /// <summary>Whether the reads of the nodes can be delayed.</summary>
     public bool HasMachines { get; init; }
 
+    /// <summary>Whether the memory and the metrics of the nodes are sampled, which costs them CPU.</summary>
+    public bool IsWatched { get; init; } = true;
+
     /// <summary>Whether the callers share a .NET client, which gathers their requests.</summary>
     public bool UsesClient { get; init; }
 
-    public IReadOnlyList<string> Systems { get; init; } = AllSystems;
+    public IReadOnlyList<string> Systems { get; init; } = ["one", "three", "bullmq", "pg-boss"];
 
     /// <summary>More settings of each node, as arguments.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
@@ -63,6 +77,10 @@ internal sealed record TimerOptions
     public string? Silo { get; init; }
 
     public string? OlderSilo { get; init; }
+
+    public string OutputDirectory { get; init; } = Path.Combine("artifacts", "schedulers");
+
+    public string Name => Copies == 1 ? "one copy" : "three copies";
 
     public TimeSpan Length => TimeSpan.FromSeconds(Seconds);
 
@@ -80,6 +98,9 @@ internal sealed record TimerOptions
         return options;
     }
 
+    /// <summary>Returns the options of the system <c>one</c> or <c>three</c>.</summary>
+    public TimerOptions For(string system) => this with { Copies = system == "one" ? 1 : 3 };
+
     private TimerOptions? With(string name, string value)
     {
         var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
@@ -92,12 +113,15 @@ internal sealed record TimerOptions
             "--connections" when number is >= 1 and <= 4_096 => this with { Connections = number },
             "--seconds" when number is >= 1 and <= 1_800 => this with { Seconds = number },
             "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },
+            "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },
+            "--operations" when number is >= 100 and <= 1_000_000 => this with { Operations = number },
+            "--out" when value.Length > 0 => this with { OutputDirectory = value },
             "--read-us" when number is >= 0 and <= 100_000 => this with { ReadUs = number },
             "--cancels" when number is >= 1 and <= 100_000 => this with { CancelsPerSecond = number },
             "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
             "--seed" when number >= 0 => this with { Seed = number },
             "--client" when value is "rest" or "dotnet" => this with { UsesClient = value == "dotnet" },
-            "--systems" when value.Split(',').All(AllSystems.Contains) => this with { Systems = value.Split(',') },
+            "--systems" when value.Split(',').All(Systems.Contains) => this with { Systems = value.Split(',') },
             "--silo" when File.Exists(value) => this with { Silo = value },
             "--older-silo" when File.Exists(value) => this with { OlderSilo = value },
             _ => null,

@@ -8,7 +8,7 @@ using TimeMachine.Client;
 namespace TimeMachine.Benchmarks.Timers;
 
 /// <summary>One measurement on a new cluster. If a node ends, the result keeps the figures up to then.</summary>
-internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, WorkloadResult Result)
+internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, WorkloadResult Result, TimerOptions Options)
 {
     private const int KeyLength = 48;
     private static readonly TimeSpan RestSample = TimeSpan.FromSeconds(2);
@@ -30,7 +30,12 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
         {
             using var cluster = await ChaosCluster.StartAsync(settings, options.HasMachines);
             using var nodes = new WatchedCluster(cluster, settings.ApiKey);
-            var trial = new Trial(cluster, nodes, new WorkloadResult(name));
+            if (!options.IsWatched)
+            {
+                nodes.Watches.ForEach(static watch => watch.Dispose());
+            }
+
+            var trial = new Trial(cluster, nodes, new WorkloadResult(name), options);
             await trial.MeasureAsync(measure);
             return trial.Result;
         }
@@ -43,6 +48,17 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
     /// <summary>Creates the route of jobs. Without a recipient, it is a pull route.</summary>
     public Task PutRouteAsync(SeededJobs jobs, Uri? recipient = null) => Cluster.Client.Routes(jobs.Database).PutAsync(
         jobs.Name, recipient is null ? RouteSpec.ForWorkers : new RouteSpec { WebhookUrl = recipient.AbsoluteUri });
+
+    public ProcessUsage StartUsage() => new(() => Cluster.Nodes.Select(static node => node.ProcessId));
+
+    /// <summary>Measures a figure once for each round.</summary>
+    public async Task AddRoundsAsync(string figure, Func<Task<double>> measure)
+    {
+        for (var round = 0; round < Options.Rounds; round++)
+        {
+            Result.Add(figure, await measure());
+        }
+    }
 
     public async Task FillAsync(SeededJobs jobs, int count)
     {
@@ -85,8 +101,12 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
             Result.Problems.Add(string.Join("\n    ", diagnosis.Prepend(error.Message)));
         }
 
-        Result.Add("memory, MiB", Nodes.Watches.Max(static watch => watch.PeakMib));
-        Result.Add("RssAnon, MiB", Nodes.Watches.Max(static watch => watch.AnonymousPeakMib));
+        if (Options.IsWatched)
+        {
+            Result.Add("memory, MiB", Nodes.Watches.Max(static watch => watch.PeakMib));
+            Result.Add("RssAnon, MiB", Nodes.Watches.Max(static watch => watch.AnonymousPeakMib));
+        }
+
         Result.Add("retries", Nodes.RetryCount);
     }
 }

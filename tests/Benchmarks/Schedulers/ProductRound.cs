@@ -1,0 +1,148 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using TimeMachine.Benchmarks.Load;
+using TimeMachine.Benchmarks.Timers;
+using TimeMachine.Chaos;
+
+namespace TimeMachine.Benchmarks.Schedulers;
+
+/// <summary>One round of one product on a new store. All products go through the same steps.</summary>
+internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadResult result)
+{
+    private const int PerSecondMax = 1_000;
+    private const int LeadMs = 2_000;
+    private const int BehindMsMax = 5_000;
+    private const int RecoveryMsMax = 30_000;
+    private const int KillPerSecond = 10;
+    private const int KillSeconds = 4;
+    private const int KillWorkMs = 500;
+    private readonly ConcurrentDictionary<long, long> _startsUs = new();
+    private readonly RunClock _clock = new();
+    private long _storedCount;
+    private double _storeMsPerJob;
+
+    public async Task RunAsync()
+    {
+        using var first = new Application(store, _startsUs);
+        result.Notes.Add(await first.ReadReplyAsync());
+        await FillAsync(first);
+        await FinishAsync(await StoreAsync(first, PerSecondMax, options.WarmUpSeconds), patienceMs: 0);
+        await TidyAsync(first);
+        foreach (var perSecond in (int[])[10, 100, PerSecondMax])
+        {
+            await MeasureRateAsync(first, perSecond);
+        }
+
+        // The creates come after the rates, because they leave more jobs in a faster product.
+        await MeasureCreatesAsync(first);
+        using var second = new Application(store, _startsUs);
+        await second.ReadReplyAsync();
+        var survivor = await KillApplicationAsync(first, second);
+        await KillStoreAsync(survivor);
+    }
+
+    private async Task FillAsync(Application application)
+    {
+        const long DayMs = TimeSpan.MillisecondsPerDay;
+        var watch = Stopwatch.StartNew();
+        await application.AskAsync($"store 0 {options.Jobs} {_clock.NowMs + DayMs} {DayMs / options.Jobs} 0");
+        _storedCount = options.Jobs;
+        _storeMsPerJob = watch.Elapsed.TotalMilliseconds / options.Jobs;
+        await application.AskAsync("tidy");
+    }
+
+    private async Task MeasureRateAsync(Application application, int perSecond)
+    {
+        var jobs = await StoreAsync(application, perSecond, options.Seconds);
+
+        // Quartz.NET needs up to a second to find copied rows, and Hangfire starts up to a second early.
+        if (_clock.NowMs > jobs.FirstDueMs - 1_000)
+        {
+            result.Problems.Add(Rows.At(perSecond, "the jobs were stored too late. Is the machine busy?"));
+        }
+
+        await _clock.WaitAsync(jobs.FirstDueMs);
+        var usage = UsageOf(application);
+        await _clock.WaitAsync(jobs.EndMs - 1_000);
+        var cpuPercent = usage.PercentOfCore;
+        await FinishAsync(jobs, BehindMsMax);
+        result.AddUnbounded(Rows.Lateness(perSecond, 50), jobs.LatenessMsAt(50));
+        result.AddUnbounded(Rows.Lateness(perSecond, 99), jobs.LatenessMsAt(99));
+        result.Add(Rows.Early(perSecond), 100.0 * jobs.EarlyCount / jobs.Count);
+        if (perSecond == PerSecondMax)
+        {
+            result.Add(Rows.Started(perSecond), jobs.StartsPerSecond);
+        }
+
+        result.Add(Rows.Cpu(perSecond), cpuPercent);
+        result.Add(Rows.Memory(perSecond), usage.MemoryMib);
+        if (jobs.MissingCount > 0)
+        {
+            await TidyAsync(application);
+        }
+    }
+
+    private async Task MeasureCreatesAsync(Application application)
+    {
+        await application.AskAsync($"create {options.Connections} {options.WarmUp.TotalMilliseconds / 2}");
+        var usage = UsageOf(application);
+        var reply = await application.AskAsync($"create {options.Connections} {options.Length.TotalMilliseconds}");
+        var count = long.Parse(reply, CultureInfo.InvariantCulture);
+        result.Add(Rows.Creates, count / usage.Seconds);
+        result.Add("CPU of a create, ms", 1_000 * usage.CpuSeconds / count);
+    }
+
+    /// <summary>Kills an application in the middle of a job, and returns the other one.</summary>
+    private async Task<Application> KillApplicationAsync(Application first, Application second)
+    {
+        var jobs = await StoreAsync(first, KillPerSecond, KillSeconds, KillWorkMs);
+        var working = Task.WhenAny(first.WaitForWorkAsync(), second.WaitForWorkAsync());
+        var victim = await working.Unwrap().WaitAsync(Loops.Patience);
+        await Task.Delay(KillWorkMs / 2);
+        victim.Kill();
+        await FinishAsync(jobs, RecoveryMsMax);
+        result.AddUnbounded(Rows.ApplicationKill, jobs.LatenessMsAt(100));
+        return victim == first ? second : first;
+    }
+
+    private async Task KillStoreAsync(Application application)
+    {
+        var jobs = await StoreAsync(application, KillPerSecond, KillSeconds);
+        await _clock.WaitAsync(jobs.FirstDueMs + 1_000);
+        await store.KillAsync();
+        await FinishAsync(jobs, RecoveryMsMax);
+        result.AddUnbounded(Rows.StoreKill, jobs.LatenessMsAt(100));
+    }
+
+    private async Task<DueSeries> StoreAsync(Application application, int perSecond, int seconds, int workMs = 0)
+    {
+        var count = perSecond * seconds;
+        var firstDueMs = _clock.NowMs + LeadMs + (long)(2 * _storeMsPerJob * count);
+        var jobs = new DueSeries(_storedCount, count, firstDueMs, 1_000 / perSecond, _startsUs);
+        _storedCount += count;
+        await application.AskAsync($"store {jobs.First} {count} {firstDueMs} {jobs.GapMs} {workMs}");
+        return jobs;
+    }
+
+    private async Task FinishAsync(DueSeries jobs, int patienceMs)
+    {
+        await _clock.WaitAsync(jobs.EndMs);
+        await _clock.WaitAsync(() => jobs.MissingCount == 0, patienceMs);
+    }
+
+    /// <summary>Removes a backlog until no job has run for a second.</summary>
+    private async Task TidyAsync(Application application)
+    {
+        int startedCount;
+        do
+        {
+            await application.AskAsync("tidy");
+            startedCount = _startsUs.Count;
+            await Task.Delay(TimeSpan.FromSeconds(1));
+        }
+        while (_startsUs.Count > startedCount);
+    }
+
+    private ProcessUsage UsageOf(Application application) => new(() => store.ProcessIds.Append(application.ProcessId));
+}
