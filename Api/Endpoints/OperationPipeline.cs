@@ -124,7 +124,7 @@ internal sealed partial class OperationPipeline(
         body.DropBytes();
         if (body.UsesReserve && call.Body is GatheringRequest gathering)
         {
-            gathering.RefuseCreates();
+            gathering.RefuseJobs();
         }
 
         if (operation.Body.IsFreedEarly)

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The most frequent calls of <see cref="IJobsGrain"/>. A node offers them as a service, so that code in its
-/// process avoids the cost of a grain call.</summary>
+/// process avoids the cost of a grain call. <see cref="IJobChanges"/> has all changes of one job.</summary>
 public interface IJobCalls
 {
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
@@ -22,13 +22,16 @@ public interface IJobCalls
     public Task<BatchReply> CreateManyAsync(
         CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options);
 
-    /// <summary>Starts several calls together. Each has the effect and the reply that it would have alone.</summary>
+    /// <summary>Starts creates and cancels together. Each has the effect and the reply of a single call.</summary>
     /// <returns>One task for each call, in order.</returns>
     public IReadOnlyList<Task<JobReply>> BeginEach(CollectionName name, IReadOnlyList<JobCall> calls) =>
     [
-        .. calls.Select(async call => await (call.CancelId is { } id
-            ? DeleteAsync(name, id, call.Options)
-            : CreateAsync(name, call.Job!, call.Options))),
+        .. calls.Select(async call => await (call.Kind switch
+        {
+            JobCallKind.Create => CreateAsync(name, call.Job!, call.Options),
+            JobCallKind.Cancel => DeleteAsync(name, call.Id!, call.Options),
+            _ => throw new NotSupportedException($"{call.Kind} needs {nameof(IJobChanges)}."),
+        })),
     ];
 
     /// <summary>Returns for each vnode whether this process expects to lead it. Empty outside a node.</summary>

@@ -18,69 +18,52 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
 
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options) =>
-        WriteAsync(JobRequestKind.Create, job, options);
+        ChangeAsync(JobCall.Of(JobCallKind.Create, job, options));
 
     /// <inheritdoc cref="IJobsGrain.PutAsync"/>
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options) =>
-        WriteAsync(options is { IfWaiting: true } ? JobRequestKind.Edit : JobRequestKind.Upsert, job, options);
+        ChangeAsync(JobCall.Of(JobCallKind.Put, job, options));
 
     /// <inheritdoc cref="IJobsGrain.DebounceAsync"/>
-    public async Task<JobReply> DebounceAsync(JobSpec job, long? waitMaxMs, RequestOptions? options)
-    {
-        if ((RefusalOf(job, options)?.Error ?? FlowRules.CheckWaitMax(waitMaxMs)) is { } error)
-        {
-            return new JobReply { Error = error, Id = job?.Id ?? "" };
-        }
-
-        var request = RequestOf(JobRequestKind.Debounce, job, options, 0) with { WaitMaxMs = waitMaxMs };
-        return await AskAsync(request, job);
-    }
-
-    /// <inheritdoc cref="IJobsGrain.GetAsync"/>
-    public Task<JobReply> GetAsync(string id) => (CollectionErrorOf() ?? NameRules.Check("id", id)) is { } error
-        ? Task.FromResult(new JobReply { Error = error, Id = id ?? "" })
-        : AskAsync(new GetJob { Key = JobKey.Of(name.Database, name.Collection, id) });
+    public Task<JobReply> DebounceAsync(JobSpec job, long? waitMaxMs, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.Debounce, job, options) with { WaitMaxMs = waitMaxMs });
 
     /// <inheritdoc cref="IJobsGrain.DeleteAsync"/>
     public Task<JobReply> DeleteAsync(string id, RequestOptions? options) =>
-        ActAsync(JobRequestKind.Cancel, id, options);
-
-    /// <inheritdoc cref="IJobsGrain.RunAsync"/>
-    public async Task<JobReply> RunAsync(string id, RequestOptions? options)
-    {
-        var reply = await ActAsync(JobRequestKind.RunNow, id, options);
-        if (!reply.IsOk || await GetAsync(id) is not { Job: { } job })
-        {
-            return reply;
-        }
-
-        var isPaused = vnodes.KnownRoutes is { } routes
-            && routes.TryGet(RouteKey.Of(name.Database, job.Route), out var route) && route.IsPaused;
-        return reply with { Warning = JobWarnings.OfRun(job, isPaused, NowMs) };
-    }
+        ChangeAsync(JobCall.Of(JobCallKind.Cancel, id, options));
 
     /// <inheritdoc cref="IJobsGrain.MoveAsync"/>
-    public async Task<JobReply> MoveAsync(string id, JobMove move, RequestOptions? options)
+    public Task<JobReply> MoveAsync(string id, JobMove move, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.Move, id, options) with { Move = move });
+
+    /// <inheritdoc cref="IJobsGrain.RunAsync"/>
+    public Task<JobReply> RunAsync(string id, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.Run, id, options));
+
+    /// <inheritdoc cref="IJobsGrain.RedriveAsync"/>
+    public Task<JobReply> RedriveAsync(string id, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.Redrive, id, options));
+
+    /// <inheritdoc cref="IJobsGrain.ReplayAsync"/>
+    public Task<JobReply> ReplayAsync(string id, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.Replay, id, options));
+
+    /// <inheritdoc cref="IJobsGrain.GiveUpAsync"/>
+    public Task<JobReply> GiveUpAsync(string id, RequestOptions? options) =>
+        ChangeAsync(JobCall.Of(JobCallKind.GiveUp, id, options));
+
+    /// <inheritdoc cref="IJobsGrain.GetAsync"/>
+    public async Task<JobReply> GetAsync(string id)
     {
-        if (JobRules.Check(move, NowMs) is { } error)
+        if ((CollectionErrorOf() ?? NameRules.Check("id", id)) is { } error)
         {
             return new JobReply { Error = error, Id = id ?? "" };
         }
 
-        return await ActAsync(JobRequestKind.Move, id, options, move);
+        var request = new GetJob { Key = JobKey.Of(name.Database, name.Collection, id) };
+        var answer = vnodes.Count > 0 ? await vnodes.AskAsync(request) : new(ErrorCode.Unavailable);
+        return ReplyOf(request, answer, written: null);
     }
-
-    /// <inheritdoc cref="IJobsGrain.RedriveAsync"/>
-    public Task<JobReply> RedriveAsync(string id, RequestOptions? options) =>
-        ActAsync(JobRequestKind.Redrive, id, options);
-
-    /// <inheritdoc cref="IJobsGrain.ReplayAsync"/>
-    public Task<JobReply> ReplayAsync(string id, RequestOptions? options) =>
-        ActAsync(JobRequestKind.Replay, id, options);
-
-    /// <inheritdoc cref="IJobsGrain.GiveUpAsync"/>
-    public Task<JobReply> GiveUpAsync(string id, RequestOptions? options) =>
-        ActAsync(JobRequestKind.GiveUp, id, options);
 
     /// <inheritdoc cref="IJobsGrain.CreateManyAsync"/>
     public async Task<BatchReply> CreateManyAsync(ImmutableArray<JobSpec> jobs, RequestOptions? options)
@@ -114,38 +97,39 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         return new BatchReply { Jobs = [.. replies!] };
     }
 
-    /// <inheritdoc cref="IJobCalls.BeginEach"/>
+    /// <inheritdoc cref="IJobChanges.ChangeAsync"/>
+    public Task<JobReply> ChangeAsync(JobCall call) => Prepare(call, out var request) is { } refusal
+        ? Task.FromResult(refusal)
+        : FinishAsync(request!, vnodes.AskAsync(request!), call.Job);
+
+    /// <inheritdoc cref="IJobChanges.BeginEach"/>
     public Task<JobReply>[] BeginEach(IReadOnlyList<JobCall> calls)
     {
         var replies = new Task<JobReply>[calls.Count];
         var requests = new List<KeyedCall>(calls.Count);
         for (var i = 0; i < calls.Count; i++)
         {
-            var (job, id, options) = calls[i];
-            var error = (id is null ? RefusalOf(job, options)?.Error : ErrorOf(id, options))
-                ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null);
-            if (error is not null)
+            if (Prepare(calls[i], out var request) is { } refusal)
             {
-                replies[i] = Task.FromResult(new JobReply { Error = error, Id = id ?? job?.Id ?? "" });
-                continue;
+                replies[i] = Task.FromResult(refusal);
             }
-
-            requests.Add(id is null
-                ? RequestOf(JobRequestKind.Create, job!, options, 0)
-                : ActionOf(JobRequestKind.Cancel, id, options, move: null));
+            else
+            {
+                requests.Add(request!);
+            }
         }
 
         var answers = requests.Count == 0 ? [] : vnodes.AskEach(requests);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
-            replies[i] ??= ReplyAsync(next++, calls[i].Job);
+            if (replies[i] is null)
+            {
+                replies[i] = FinishAsync(requests[next], answers[next], calls[i].Job);
+                next++;
+            }
         }
 
         return replies;
-
-#pragma warning disable VSTHRD003 // This method has started the task.
-        async Task<JobReply> ReplyAsync(int index, JobSpec? job) => ReplyOf(requests[index], await answers[index], job);
-#pragma warning restore VSTHRD003
     }
 
     /// <inheritdoc cref="IJobsGrain.ListAsync"/>
@@ -184,10 +168,79 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             : new JobPage { Error = Replies.ErrorOf(page.Code) };
     }
 
-    private Task<JobReply> WriteAsync(JobRequestKind kind, JobSpec job, RequestOptions? options) =>
-        RefusalOf(job, options) is { } refusal
-            ? Task.FromResult(refusal)
-            : AskAsync(RequestOf(kind, job, options, 0), job);
+    private static JobRequestKind KindOf(in JobCall call) => call.Kind switch
+    {
+        JobCallKind.Create => JobRequestKind.Create,
+        JobCallKind.Put => call.Options is { IfWaiting: true } ? JobRequestKind.Edit : JobRequestKind.Upsert,
+        JobCallKind.Debounce => JobRequestKind.Debounce,
+        JobCallKind.Cancel => JobRequestKind.Cancel,
+        JobCallKind.Move => JobRequestKind.Move,
+        JobCallKind.Run => JobRequestKind.RunNow,
+        JobCallKind.Redrive => JobRequestKind.Redrive,
+        JobCallKind.Replay => JobRequestKind.Replay,
+        JobCallKind.GiveUp => JobRequestKind.GiveUp,
+        _ => throw new ArgumentOutOfRangeException(nameof(call), call.Kind, "The kind of the call is unknown."),
+    };
+
+    /// <summary>Checks a change, and makes its request.</summary>
+    /// <returns>The refusal; null if the request may be sent.</returns>
+    private JobReply? Prepare(in JobCall call, out JobRequest? request)
+    {
+        var error = call.Kind is JobCallKind.Create or JobCallKind.Put or JobCallKind.Debounce
+            ? PrepareWrite(call, out request)
+            : PrepareAction(call, out request);
+        if (request is { KindLevel: var level } && vnodes.Count > 0 && vnodes.Level < level)
+        {
+            error = Replies.NeedsLevel("This change is possible", level);
+        }
+
+        if (vnodes.Count == 0)
+        {
+            error ??= Replies.ErrorOf(ErrorCode.Unavailable);
+        }
+
+        return error is null ? null : new JobReply { Error = error, Id = request?.Key.Id ?? call.Id ?? "" };
+    }
+
+    private ErrorReply? PrepareWrite(in JobCall call, out JobRequest? request)
+    {
+        var error = RefusalOf(call.Job, call.Options)?.Error ?? FlowRules.CheckWaitMax(call.WaitMaxMs);
+        request = error is null ? RequestOf(KindOf(call), call.Job!, call.Options, 0, call.WaitMaxMs) : null;
+        return error;
+    }
+
+    private ErrorReply? PrepareAction(in JobCall call, out JobRequest? request)
+    {
+        var isMove = call.Kind == JobCallKind.Move;
+        var error = (isMove ? JobRules.Check(call.Move, NowMs) : null)
+            ?? CollectionErrorOf()
+            ?? NameRules.Check("id", call.Id)
+            ?? RequestRules.Check(call.Options);
+        request = error is null ? ActionOf(KindOf(call), call.Id!, call.Options, isMove ? call.Move : null) : null;
+        return error;
+    }
+
+    private async Task<JobReply> FinishAsync(KeyedCall request, Task<JobAnswer> answer, JobSpec? written)
+    {
+#pragma warning disable VSTHRD003 // The caller has just started the task.
+        var reply = ReplyOf(request, await answer, written);
+#pragma warning restore VSTHRD003
+        return reply.IsOk && request is JobRequest { Kind: JobRequestKind.RunNow }
+            ? await WithWarningOfRunAsync(reply)
+            : reply;
+    }
+
+    private async Task<JobReply> WithWarningOfRunAsync(JobReply reply)
+    {
+        if (await GetAsync(reply.Id) is not { Job: { } job })
+        {
+            return reply;
+        }
+
+        var isPaused = vnodes.KnownRoutes is { } routes
+            && routes.TryGet(RouteKey.Of(name.Database, job.Route), out var route) && route.IsPaused;
+        return reply with { Warning = JobWarnings.OfRun(job, isPaused, NowMs) };
+    }
 
     /// <returns>Null if the job is valid.</returns>
     private JobReply? RefusalOf(JobSpec? job, RequestOptions? options)
@@ -211,7 +264,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
     }
 
-    private JobRequest RequestOf(JobRequestKind kind, JobSpec job, RequestOptions? options, int item)
+    private JobRequest RequestOf(
+        JobRequestKind kind, JobSpec job, RequestOptions? options, int item, long? waitMaxMs = null)
     {
         var id = job.Id ?? (job.Lane is { Key: var key } ? $"{{{key}}}" : "") + IdOf(options, item);
         var request = new JobRequest
@@ -221,6 +275,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             TriggerTime = job.TriggerTimeMs is { } triggerMs ? new UnixMs(triggerMs) : null,
             DelayMs = job.DelayMs ?? 0,
             Content = ContentOf(job, options).AtLevel(vnodes.Level),
+            WaitMaxMs = waitMaxMs,
             IfMatch = RequestIds.IfMatchOf(options),
         };
         var content = options?.IdempotencyKey is null ? 0 : (ulong)request.Fingerprint();
@@ -240,15 +295,6 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         KeepsLaneLimits = job.Lane is { KeepsLimits: true },
     };
 
-    private async Task<JobReply> ActAsync(
-        JobRequestKind kind, string id, RequestOptions? options, JobMove? move = null) =>
-        ErrorOf(id, options) is { } error
-            ? new JobReply { Error = error, Id = id ?? "" }
-            : await AskAsync(ActionOf(kind, id, options, move));
-
-    private ErrorReply? ErrorOf(string id, RequestOptions? options) =>
-        CollectionErrorOf() ?? NameRules.Check("id", id) ?? RequestRules.Check(options);
-
     private JobRequest ActionOf(JobRequestKind kind, string id, RequestOptions? options, JobMove? move)
     {
         var request = new JobRequest
@@ -260,17 +306,6 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             IfMatch = RequestIds.IfMatchOf(options),
         };
         return request with { RequestId = RequestIdOf(kind, id, options, 0, (ulong)request.Fingerprint()) };
-    }
-
-    private async Task<JobReply> AskAsync(KeyedCall request, JobSpec? written = null)
-    {
-        if (request is JobRequest { KindLevel: var level } && vnodes.Count > 0 && vnodes.Level < level)
-        {
-            return new JobReply { Error = Replies.NeedsLevel("This change is possible", level), Id = request.Key.Id };
-        }
-
-        var answer = vnodes.Count > 0 ? await vnodes.AskAsync(request) : new(ErrorCode.Unavailable);
-        return ReplyOf(request, answer, written);
     }
 
     /// <summary>Converts an answer, and adds the facts that depend on the request or on the cluster.</summary>

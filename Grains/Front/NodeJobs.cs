@@ -6,7 +6,7 @@ using TimeMachine.Grains.Routing;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Serves the jobs of all collections to code in the node's process.</summary>
-internal sealed class NodeJobs(IVNodes vnodes, NodeServiceOptions node, TimeProvider time) : IJobCalls
+internal sealed class NodeJobs(IVNodes vnodes, NodeServiceOptions node, TimeProvider time) : IJobCalls, IJobChanges
 {
     public CollectionJobs Of(CollectionName name) => new(name, vnodes, node.Webhooks.Cluster, time);
 
@@ -24,6 +24,8 @@ internal sealed class NodeJobs(IVNodes vnodes, NodeServiceOptions node, TimeProv
     public Task<BatchReply> CreateManyAsync(
         CollectionName name, ImmutableArray<JobSpec> jobs, RequestOptions? options) =>
         Of(name).CreateManyAsync(jobs, options);
+
+    public Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => Of(name).ChangeAsync(change);
 
     public IReadOnlyList<Task<JobReply>> BeginEach(CollectionName name, IReadOnlyList<JobCall> calls) =>
         Of(name).BeginEach(calls);

@@ -46,7 +46,7 @@ public sealed class TimeMachineOptions
     /// such as batches, get more time.</summary>
     public TimeSpan TryTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether concurrent creates and cancels share requests, and go straight to the nodes that lead their
+    /// <summary>Whether concurrent changes of jobs share requests, and go straight to the nodes that lead their
     /// jobs. By default, this is true unless there is a <see cref="Handler"/>, which may need to see each call in its
     /// caller's context.</summary>
     public bool? Gather { get; set; }

@@ -9,6 +9,7 @@ from itertools import count
 from unittest import mock
 
 from time_machine_client import TimeMachine
+from time_machine_client.api import RESPONSE_MARKS
 from time_machine_client.gatherer import Gatherer
 from time_machine_client.tries import error_of
 
@@ -20,7 +21,7 @@ def schedule(client, job_id, meta=1):
 
 
 def line_of(index, job_id):
-    return json.dumps({"index": index, "status": 201, "body": {"id": job_id}}).encode() + b",\n"
+    return json.dumps({"index": index, "status": 201, "body": {"id": job_id, "created": True}}).encode() + b",\n"
 
 
 def succeeds(calls):
@@ -32,7 +33,7 @@ class GathererTests(unittest.TestCase):
         for module in ("gatherer", "retries"):
             self.enterContext(mock.patch(f"time_machine_client.{module}.try_once", send))
 
-    def schedule_all(self, ids, respond, meta=1, **options):
+    def schedule_all(self, ids, respond, meta=1, call=schedule, client=None, **options):
         """Starts each call when the one before it waits or was sent. Responses come only after the last call."""
         self.gatherings, self.keys = [], []
         arrived, may_respond, join = threading.Semaphore(0), threading.Event(), Gatherer._join
@@ -50,10 +51,10 @@ class GathererTests(unittest.TestCase):
         self.replace_network(send)
         self.enterContext(mock.patch("time_machine_client.gatherer.PATIENCE_SECONDS", PATIENCE))
         self.enterContext(mock.patch.object(Gatherer, "_join", lambda *args: (join(*args), arrived.release())[0]))
-        client = TimeMachine("http://a", **{"retry_for": PATIENCE, **options})
+        client = client or TimeMachine("http://a", **{"retry_for": PATIENCE, **options})
         threads, results = self.enterContext(ThreadPoolExecutor(len(ids))), []
         for job_id in ids:
-            results.append(threads.submit(schedule, client, job_id, meta))
+            results.append(threads.submit(call, client, job_id, meta))
             self.assertTrue(arrived.acquire(timeout=PATIENCE))
         may_respond.set()
         return results
@@ -93,3 +94,42 @@ class GathererTests(unittest.TestCase):
         self.assertEqual((quick.result(PATIENCE), slow.done()), ("c", False))
         may_finish.set()
         self.assertEqual(slow.result(PATIENCE), "b")
+
+    def test_each_operation_that_changes_one_job_is_gathered(self):
+        prefix = "POST /job/{db}/{collection}/{id}/"
+        actions = [key.removeprefix(prefix) for key in RESPONSE_MARKS if key.startswith(prefix)]
+        job = {"meta": 1, "route": "hook", "after": timedelta()}
+        arguments = {"schedule": job, "set": job, "replace": job, "debounce": {**job, "wait_max": timedelta(seconds=1)},
+                     "move": {"after": timedelta(seconds=2)}}
+
+        def call(client, name, _meta):
+            return getattr(client, name.replace("-", "_"))("c", id="a/?", **arguments.get(name, {}))
+
+        def respond(calls):
+            return io.BytesIO(b"".join(line_of(index, "a/?") for index in range(len(calls))))
+
+        for result in self.schedule_all(["schedule", "debounce", "set", "replace", *actions], respond, call=call):
+            result.result(PATIENCE)
+        [calls] = self.gatherings
+        self.assertEqual([one["action"] for one in calls], ["put"] * 3 + actions)
+        self.assertEqual({one["id"] for one in calls}, {"a/?"})
+        self.assertEqual((calls[0]["debounce"], calls[0]["wait_max_ms"]), (True, 1000))
+        self.assertEqual(calls[3 + actions.index("move")]["body"]["delay_ms"], 2000)
+
+    def test_a_node_that_refuses_actions_gets_them_alone_and_creates_together(self):
+        def put(client, job_id, meta):
+            return client.replace("c", meta, id=job_id, route="hook", after=timedelta())["id"]
+
+        self.enterContext(mock.patch("time_machine_client.gatherer.PAUSE_SECONDS", 10 * PATIENCE))
+        client = TimeMachine("http://a", retry_for=0)
+        refuses = mock.Mock(side_effect=error_of("", 400, "", {}))
+        for call, respond, gathering_count in [(put, refuses, 1), (put, refuses, 0), (schedule, succeeds, 1)]:
+            self.assert_scheduled("abc", respond, call=call, client=client)
+            self.assertEqual(len(self.gatherings), gathering_count)
+
+    def test_a_change_with_a_condition_is_sent_alone(self):
+        def put(client, job_id, _meta):
+            return client._sets.put_job("db", "c", job_id, {"id": job_id}, if_match='"1"')["id"]
+
+        self.assert_scheduled("abc", succeeds, call=put)
+        self.assertEqual(self.gatherings, [])

@@ -4,15 +4,38 @@ using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
 
-/// <summary>One call of a gathering. Set either <c>create</c> or <c>cancel</c>.</summary>
+/// <summary>One call of a gathering. Set one of <c>create</c>, <c>cancel</c> and <c>action</c>.</summary>
 internal sealed class GatheredCallRequest
 {
+    private static readonly ErrorReply WaitOutOfRange = InvalidField.NotWithin("wait_max_ms", 0, Limits.HorizonMs);
+
     /// <summary>The job to create.</summary>
     public JobSpecRequest? Create { get; set; }
 
     /// <summary>The id of the job to cancel.</summary>
     [Name]
     public string? Cancel { get; set; }
+
+    /// <summary>Another change of the job <c>id</c>: <c>put</c>, or the last segment of the operation's path.</summary>
+    [AllowedValues("put", "move", "run", "redrive", "replay", "give-up")]
+    public string? Action { get; set; }
+
+    /// <summary>With <c>action</c>: the id of the job.</summary>
+    [Name]
+    public string? Id { get; set; }
+
+    /// <summary>The <c>JobSpec</c> of a <c>put</c>, or the <c>JobMove</c> of a <c>move</c>.</summary>
+    public RawJson Body { get; set; }
+
+    /// <summary>With <c>put</c>: its query parameter of this name.</summary>
+    public bool? IfWaiting { get; set; }
+
+    /// <summary>With <c>put</c>: its query parameter of this name.</summary>
+    public bool? Debounce { get; set; }
+
+    /// <summary>With <c>put</c>: its query parameter of this name.</summary>
+    [Range(0, Limits.HorizonMs)]
+    public long? WaitMaxMs { get; set; }
 
     /// <summary>The <c>Idempotency-Key</c> of this call. Default: one made of that header and the call's position.
     /// </summary>
@@ -25,7 +48,13 @@ internal sealed class GatheredCallRequest
     /// <summary>The W3C state of that trace.</summary>
     public string? Tracestate { get; set; }
 
-    /// <summary>Explains why the job is invalid. It is null for a valid job and for a cancel.</summary>
+    internal GatheredOperation Operation { get; set; } = GatheredOperation.Create;
+
+    /// <summary>The value of <see cref="Create"/> or <see cref="Body"/>, as the operation's type. Those two properties
+    /// only describe the fields in the OpenAPI document.</summary>
+    internal object? Content { get; set; }
+
+    /// <summary>Explains why the content is invalid; otherwise null.</summary>
     internal ErrorReply? Refusal { get; set; }
 
     /// <summary>Converts the call, and returns why it is invalid, or null.</summary>
@@ -38,12 +67,37 @@ internal sealed class GatheredCallRequest
             TraceParent = Traceparent,
             TraceState = Traceparent is null ? null : Tracestate,
         };
-        JobSpec? job = null;
-        var refusal = RequestRules.Check(options)
+        call = default;
+        return RequestRules.Check(options)
+            ?? (Id is null ? null : NameRules.Check("id", Id))
+            ?? (WaitMaxMs is < 0 or > Limits.HorizonMs ? WaitOutOfRange : null)
             ?? Refusal
-            ?? Create?.Check(pathId: null, nowMs, out job, keepsLimits);
-        call = new JobCall(job, Cancel, options);
-        return refusal;
+            ?? CheckContent(options, nowMs, keepsLimits, out call);
+    }
+
+    private ErrorReply? CheckContent(RequestOptions options, long nowMs, bool keepsLimits, out JobCall call)
+    {
+        if (Content is null)
+        {
+            call = JobCall.Of(Operation.Kind, Cancel ?? Id!, options);
+            return null;
+        }
+
+        if (Content is JobMoveRequest move)
+        {
+            return move.Check(Id!, options, nowMs, out call);
+        }
+
+        var refusal = ((JobSpecRequest)Content).Check(Id, nowMs, out var job, keepsLimits);
+        if (Operation.Kind == JobCallKind.Create)
+        {
+            call = JobCall.Of(JobCallKind.Create, job, options);
+            return refusal;
+        }
+
+        var query = new PutJobQuery { IfWaiting = IfWaiting, Debounce = Debounce, WaitMaxMs = WaitMaxMs };
+        call = query.ToCall(job, options);
+        return refusal ?? query.Check();
     }
 
     /// <summary>The hash keeps the result within the length of a key.</summary>

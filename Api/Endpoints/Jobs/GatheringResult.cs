@@ -74,7 +74,7 @@ internal sealed class GatheringResult(
             }
 
             var status = Write(json, i, await ReplyOfAsync(i, http));
-            meter.Record(calls[i].Cancel is null ? "createJob" : "deleteJob", status, elapsed);
+            meter.Record(calls[i].Operation.Id, status, elapsed);
             _isWritten[i] = true;
             _lines.Write(--_openCount > 0 ? ",\n"u8 : "\n]}\n"u8);
         }
@@ -103,9 +103,9 @@ internal sealed class GatheringResult(
     /// <returns>The status of the call.</returns>
     private int Write(Utf8JsonWriter json, int index, JobReply reply)
     {
-        var isCreate = calls[index].Cancel is null;
+        var isCancel = calls[index].Cancel is not null;
         var status = reply.Error is not null ? Refusals.StatusOf(reply.Error)
-            : isCreate && reply.IsNew ? StatusCodes.Status201Created
+            : !isCancel && reply.IsNew ? StatusCodes.Status201Created
             : StatusCodes.Status200OK;
         json.WriteStartObject();
         json.WriteNumber("index"u8, index);
@@ -117,8 +117,8 @@ internal sealed class GatheringResult(
 
         json.WritePropertyName("body"u8);
         object body = reply.Error is not null ? new ProblemResponse(reply.Error)
-            : isCreate ? new JobChangeResponse(reply)
-            : JobEndpoints.DeletionOf(reply);
+            : isCancel ? JobEndpoints.DeletionOf(reply)
+            : new JobChangeResponse(reply);
         JsonSerializer.Serialize(json, body, body.GetType(), ApiJson.Strict);
         json.WriteEndObject();
         json.Flush();

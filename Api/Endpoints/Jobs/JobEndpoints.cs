@@ -8,7 +8,12 @@ namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>The operations on jobs. The XML comments of handlers appear in the OpenAPI document.</summary>
 internal sealed class JobEndpoints(
-    IGrainFactory grains, IJobCalls calls, OperationPipeline pipeline, ApiMeter meter, TimeProvider clock)
+    IGrainFactory grains,
+    IJobCalls calls,
+    IJobChanges changes,
+    OperationPipeline pipeline,
+    ApiMeter meter,
+    TimeProvider clock)
 {
     private const string Collection = "/job/{db}/{collection}";
     private const string Job = Collection + "/{id}";
@@ -53,12 +58,9 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     [KeepLimitsHeader]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
-        string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http)
-    {
-        ReportLeads(http);
-        return body.Check(pathId: null, NowMs, out var job, call.KeepsLimits)
-            ?? Changed(await calls.CreateAsync(new(db, collection), job, call.Options));
-    }
+        string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http) =>
+        body.Check(pathId: null, NowMs, out var job, call.KeepsLimits)
+        ?? Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Create, job, call.Options)));
 
     /// <summary>List jobs</summary>
     /// <remarks>Returns the jobs of a collection page by page, in a stable order. A page can be shorter than
@@ -125,7 +127,7 @@ internal sealed class JobEndpoints(
         return new(new BatchResultsResponse(results), reply.Error);
     }
 
-    /// <summary>Send up to 256 creates and cancels together</summary>
+    /// <summary>Send up to 256 changes of jobs together</summary>
     /// <remarks>
     /// The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and
     /// trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The
@@ -157,7 +159,7 @@ internal sealed class JobEndpoints(
             }
         }
 
-        var begun = calls.BeginEach(new(db, collection), valid);
+        var begun = changes.BeginEach(new(db, collection), valid);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
             replies[i] ??= begun[next++];
@@ -201,20 +203,15 @@ internal sealed class JobEndpoints(
         string id,
         [AsParameters] PutJobQuery query,
         JobSpecRequest body,
-        ApiCall call)
+        ApiCall call,
+        HttpContext http)
     {
         if ((body.Check(id, NowMs, out var job, call.KeepsLimits) ?? query.Check()) is { } invalid)
         {
             return invalid;
         }
 
-        if (query.Debounce == true)
-        {
-            return Changed(await grains.Jobs(db, collection).DebounceAsync(job, query.WaitMaxMs, call.Options));
-        }
-
-        var options = query.IfWaiting == true ? (call.Options ?? new()) with { IfWaiting = true } : call.Options;
-        return Changed(await calls.PutAsync(new(db, collection), job, options));
+        return Changed(await ChangeAsync(http, db, collection, query.ToCall(job, call.Options)));
     }
 
     /// <summary>Cancel a job</summary>
@@ -230,8 +227,7 @@ internal sealed class JobEndpoints(
     private async Task<ApiResult<JobDeletionResponse>> DeleteAsync(
         string db, string collection, string id, ApiCall call, HttpContext http)
     {
-        ReportLeads(http);
-        var reply = await calls.DeleteAsync(new(db, collection), id, call.Options);
+        var reply = await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Cancel, id, call.Options));
         return new(DeletionOf(reply), reply.Error);
     }
 
@@ -243,12 +239,8 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooLate)]
     [Errors(ErrorCodes.Finished, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
     private async Task<ApiResult<JobChangeResponse>> MoveAsync(
-        string db, string collection, string id, JobMoveRequest body, ApiCall call)
-    {
-        var move = new JobMove { TriggerTimeMs = body.TriggerTime, DelayMs = body.DelayMs };
-        return JobRules.Check(move, NowMs)
-            ?? Changed(await grains.Jobs(db, collection).MoveAsync(id, move, call.Options));
-    }
+        string db, string collection, string id, JobMoveRequest body, ApiCall call, HttpContext http) =>
+        body.Check(id, call.Options, NowMs, out var move) ?? Changed(await ChangeAsync(http, db, collection, move));
 
     /// <summary>Send a waiting job now</summary>
     /// <remarks>A job that was never sent gets a new version that is due now. A job that waits for another attempt
@@ -256,8 +248,9 @@ internal sealed class JobEndpoints(
     [TakesVersion]
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooLate)]
     [Errors(ErrorCodes.Finished, ErrorCodes.MetaDeleted, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
-    private async Task<ApiResult<JobChangeResponse>> RunAsync(string db, string collection, string id, ApiCall call) =>
-        Changed(await grains.Jobs(db, collection).RunAsync(id, call.Options));
+    private async Task<ApiResult<JobChangeResponse>> RunAsync(
+        string db, string collection, string id, ApiCall call, HttpContext http) =>
+        Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Run, id, call.Options)));
 
     /// <summary>Send a dead or unknown job again</summary>
     /// <remarks>The job keeps its version, so the recipient gets the same <c>webhook-id</c>. If the route was deleted,
@@ -266,8 +259,8 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.NotRedrivable)]
     [Errors(ErrorCodes.MetaDeleted, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
     private async Task<ApiResult<JobChangeResponse>> RedriveAsync(
-        string db, string collection, string id, ApiCall call) =>
-        Changed(await grains.Jobs(db, collection).RedriveAsync(id, call.Options));
+        string db, string collection, string id, ApiCall call, HttpContext http) =>
+        Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Redrive, id, call.Options)));
 
     /// <summary>Send a delivered job again</summary>
     /// <remarks>The job must have been delivered with <c>keep_delivered</c> on its route or database. It gets a new
@@ -278,8 +271,8 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.MetaDeleted, ErrorCodes.TooManyRequests, ErrorCodes.VersionMismatch)]
     [Errors(ErrorCodes.DatabaseJobsFull)]
     private async Task<ApiResult<JobChangeResponse>> ReplayAsync(
-        string db, string collection, string id, ApiCall call) =>
-        Changed(await grains.Jobs(db, collection).ReplayAsync(id, call.Options));
+        string db, string collection, string id, ApiCall call, HttpContext http) =>
+        Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Replay, id, call.Options)));
 
     /// <summary>Stop retrying a job</summary>
     /// <remarks>Makes a job dead that waits for another attempt. That frees its place in a lane. The job keeps its
@@ -288,11 +281,17 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.TooLate, ErrorCodes.Finished, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VersionMismatch)]
     private async Task<ApiResult<JobChangeResponse>> GiveUpAsync(
-        string db, string collection, string id, ApiCall call) =>
-        Changed(await grains.Jobs(db, collection).GiveUpAsync(id, call.Options));
+        string db, string collection, string id, ApiCall call, HttpContext http) =>
+        Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.GiveUp, id, call.Options)));
 
     private static ApiResult<JobChangeResponse> Changed(JobReply reply) =>
         new(new JobChangeResponse(reply), reply.Error, reply.IsNew);
+
+    private Task<JobReply> ChangeAsync(HttpContext http, string db, string collection, JobCall change)
+    {
+        ReportLeads(http);
+        return changes.ChangeAsync(new(db, collection), change);
+    }
 
     /// <summary>Names the vnodes that this node leads, if the request asks for them.</summary>
     private void ReportLeads(HttpContext http)

@@ -15,4 +15,12 @@ internal sealed record JobMoveRequest : IJsonBody<JobMoveRequest>
     /// <summary>Send the job after this number of milliseconds. At most 100 years.</summary>
     [Range(0, Limits.HorizonMs)]
     public long? DelayMs { get; set; }
+
+    /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
+    public ErrorReply? Check(string id, RequestOptions? options, long nowMs, out JobCall call)
+    {
+        var move = new JobMove { TriggerTimeMs = TriggerTime, DelayMs = DelayMs };
+        call = JobCall.Of(JobCallKind.Move, id, options) with { Move = move };
+        return JobRules.Check(move, nowMs);
+    }
 }

@@ -22,4 +22,11 @@ internal sealed class PutJobQuery
         { Debounce: not true, WaitMaxMs: not null } => InvalidField.Because("wait_max_ms", "needs debounce=true"),
         _ => FlowRules.CheckWaitMax(WaitMaxMs),
     };
+
+    public JobCall ToCall(JobSpec job, RequestOptions? options) => this switch
+    {
+        { Debounce: true } => JobCall.Of(JobCallKind.Debounce, job, options) with { WaitMaxMs = WaitMaxMs },
+        { IfWaiting: true } => JobCall.Of(JobCallKind.Put, job, (options ?? new()) with { IfWaiting = true }),
+        _ => JobCall.Of(JobCallKind.Put, job, options),
+    };
 }

@@ -6,7 +6,7 @@ using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Api.Tests.Operations;
 
-/// <summary>Several creates and cancels share one request.</summary>
+/// <summary>Several changes of jobs share one request.</summary>
 public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost>
 {
     private const string Path = ApiHost.Collection + "/gather";
@@ -44,6 +44,13 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
     [InlineData("""[{"cancel":"\ud800"}]""", "valid Unicode")]
     [InlineData("""[{"\ud800":1}]""", "valid Unicode")]
     [InlineData("""[{"cancel":"a"}]]""", "not valid JSON")]
+    [InlineData("""[{"action":"run"}]""", "action and id")]
+    [InlineData("""[{"action":"run","id":"a","cancel":"a"}]""", "action and id")]
+    [InlineData("""[{"action":"fly","id":"a"}]""", "put, move, run")]
+    [InlineData("""[{"action":"run","id":"a","body":{}}]""", "body is not taken")]
+    [InlineData("""[{"create":{},"debounce":true}]""", "debounce is not taken")]
+    [InlineData("""[{"action":"put","id":"a","debounce":1}]""", "true or false")]
+    [InlineData("""[{"action":"put","id":"a","wait_max_ms":1.5}]""", "an integer")]
     public async Task A_malformed_gathering_is_refused_as_a_whole(string body, string reason)
     {
         var answer = await shared.Host.SendAsync("POST", Path, body);
@@ -66,7 +73,8 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
     public async Task A_slow_call_does_not_hold_back_the_other_results()
     {
         var (calls, token) = (new PreparedCancels(), TestContext.Current.CancellationToken);
-        await using var host = await ApiHost.StartAsync(addMore: services => services.AddSingleton<IJobCalls>(calls));
+        await using var host = await ApiHost.StartAsync(
+            addMore: services => services.AddSingleton<IJobCalls>(calls).AddSingleton<IJobChanges>(calls));
         using var http = new HttpClient { Timeout = TimeSpan.FromMinutes(5) };
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(host.Address, Path))
         {
@@ -129,13 +137,16 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
         return [.. answer.Json["results"]!.AsArray().OfType<JsonNode>().OrderBy(IndexOf)];
     }
 
-    private sealed class PreparedCancels : IJobCalls
+    private sealed class PreparedCancels : IJobCalls, IJobChanges
     {
         public TaskCompletionSource<JobReply> Slow { get; } = new();
 
-        public async Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) => id == "slow"
+        public async Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => change.Id == "slow"
             ? await Slow.Task.WaitAsync(TimeSpan.FromMinutes(5))
             : new JobReply { Error = new(ErrorCodes.Overloaded, "It is busy.") { RetryAfterMs = 2_500 } };
+
+        public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) =>
+            throw new NotSupportedException();
 
         public bool[] FindLedVNodes() => [false, true, true];
 

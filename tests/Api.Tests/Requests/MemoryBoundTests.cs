@@ -32,12 +32,15 @@ public sealed class MemoryBoundTests : IAsyncLifetime
     {
         await _host.PutJobAsync("a");
         Assert.True(_bodies.TryTake("shop", 34 * Mib, isSmall: true));
-        const string Calls = """[{"cancel":"a"},{"create":{"delay_ms":1,"route":"hook"}}]""";
+        const string Calls = """
+            [{"cancel":"a"},{"create":{"delay_ms":1,"route":"hook"}},{"action":"run","id":"none"},
+             {"action":"put","id":"b","body":{"delay_ms":1,"route":"hook"}}]
+            """;
 
         var gathered = await _host.SendAsync("POST", ApiHost.Collection + "/gather", Calls);
 
         var results = gathered.Json["results"]!.AsArray().OrderBy(static result => (int)result!["index"]!);
-        Assert.Equal([200, 429], results.Select(static result => (int)result!["status"]!));
+        Assert.Equal([200, 429, 404, 429], results.Select(static result => (int)result!["status"]!));
         Assert.Equal(200, (await PullAsync()).Status);
         Assert.Equal(0, _bodies.Reserve.TakenBytes);
     }

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
+using TimeMachine.Clients.Tests.Coverage;
 
 namespace TimeMachine.Clients.Tests.Client;
 
@@ -49,6 +50,51 @@ public sealed class GatheringTests : IAsyncLifetime
         Assert.Equal("E010", (await Assert.ThrowsAsync<TimeMachineException>(() => bad)).Code);
         var calls = Assert.Single(Wire.Gatherings);
         Assert.Equal([null, null, activity.Id], calls.Select(call => (string?)call!["traceparent"]));
+    }
+
+    [Fact]
+    public async Task Each_documented_action_is_gathered()
+    {
+        const string Id = "a/?&=é";
+        await _cluster.Client.Jobs("c").CreateAsync(Job with { Id = Id });
+        var moved = Jobs.MoveAsync(Id, TimeSpan.FromDays(2));
+        var debounced = Jobs.DebounceAsync(Job with { Id = "b" }, TimeSpan.FromHours(1));
+        var set = Jobs.SetAsync(Job with { Id = "c" });
+        Task[] missing =
+        [
+            Jobs.PutIfWaitingAsync(Job with { Id = "none" }), Jobs.RunAsync("none"), Jobs.RedriveAsync("none"),
+            Jobs.ReplayAsync("none"), Jobs.GiveUpAsync("none"),
+        ];
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal(TimeSpan.FromHours(47), (await moved).TriggerTime - (await debounced).TriggerTime);
+        Assert.Equal(SetOutcome.Created, await set);
+        await Assert.AllAsync(missing, async call =>
+            Assert.Equal("E002", (await Assert.ThrowsAsync<TimeMachineException>(() => call)).Code));
+        var sent = Assert.Single(Wire.Gatherings).Select(call => (string?)call!["action"]).ToList();
+        var documented = RestDocument.Schema("GatheredCall")["properties"]!["action"]!["enum"]!.AsArray();
+        Assert.Empty(documented.OfType<JsonNode>().Select(word => (string?)word).Except(sent));
+        Assert.Equal((8, 0), (sent.Count, Wire.Singles.Count));
+    }
+
+    [Fact]
+    public async Task A_node_that_refuses_actions_gets_them_alone_and_creates_together()
+    {
+        Wire.Response = ScriptedNodes.Refuses(400, "E001");
+        var refused = Jobs.PutAsync(Job with { Id = "a" });
+        _clock.Advance(Gatherer.Patience);
+        await refused;
+        Wire.Response = null;
+
+        var other = _client.Jobs("other");
+        _ = other.CancelAsync("hangs");
+        var later = Task.WhenAll(other.CreateAsync(Job), other.PutAsync(Job with { Id = "b" }));
+        _clock.Advance(Gatherer.Patience);
+        await later;
+
+        Assert.Equal(["a", "b"], Wire.Singles);
+        Assert.Equal(["put", null], Wire.Gatherings.Select(calls => (string?)Assert.Single(calls)!["action"]));
     }
 
     [Fact]
@@ -180,6 +226,9 @@ public sealed class GatheringTests : IAsyncLifetime
     {
         public ConcurrentQueue<JsonArray> Gatherings { get; } = [];
 
+        /// <summary>The last segment of the path of each call that was sent alone.</summary>
+        public ConcurrentQueue<string> Singles { get; } = [];
+
         /// <summary>Replaces the response to a gathering.</summary>
         public Func<HttpResponseMessage>? Response { get; set; }
 
@@ -203,6 +252,10 @@ public sealed class GatheringTests : IAsyncLifetime
                     using var lost = Forwards ? await base.SendAsync(request, cancellationToken) : null;
                     return Response();
                 }
+            }
+            else
+            {
+                Singles.Enqueue(name);
             }
 
             return await base.SendAsync(request, cancellationToken);

@@ -106,13 +106,15 @@ public sealed class CoverageTests
     [Fact]
     public void Gathered_calls_have_each_field_and_no_other()
     {
-        var create = new RestRequest(HttpMethod.Post, "/", "{}")
+        var create = new RestRequest(HttpMethod.Post, "/c", "{}")
         {
             Options = new() { TraceParent = "a", TraceState = "b" },
+            Target = new JobTarget("db", "c", "/c", "a"),
         };
-        var cancel = new RestRequest(HttpMethod.Delete, "/") { Target = new JobTarget("db", "c", "/", "a") };
+        var cancel = create with { Method = HttpMethod.Delete, Path = "/c/a", Json = null };
+        var put = create with { Method = HttpMethod.Put, Path = "/c/a?if_waiting=true&debounce=true&wait_max_ms=1" };
 
-        var written = FieldsOf(create).Union(FieldsOf(cancel));
+        var written = FieldsOf(create).Union(FieldsOf(cancel)).Union(FieldsOf(put));
 
         var documented = RestDocument.FieldsOf(RestDocument.Schema("GatheredCall")).Select(field => field.Key);
         Assert.Equal(documented.Order(StringComparer.Ordinal), written.Order(StringComparer.Ordinal));

@@ -11,13 +11,16 @@ internal sealed class GatheredCall(RestRequest request, string key)
     /// <summary>Larger calls are sent alone, because they would gain little and delay the others.</summary>
     private const int BytesMax = 8 * 1024;
 
-    /// <summary>Room for the names of the fields, and for the punctuation.</summary>
-    private const int FrameBytes = 72;
+    /// <summary>Room for the names of the key and the trace, and for the punctuation.</summary>
+    private const int FrameBytes = 63;
 
     private readonly (string? Parent, string? State) _trace = request.Trace;
-    private readonly string _value = request.Json ?? $"\"{JsonEncodedText.Encode(request.Target!.Id!)}\"";
+    private readonly string _head = HeadOf(request);
 
-    public int Bytes => FrameBytes + Encoding.UTF8.GetByteCount(_value) + key.Length
+    /// <summary>Whether it is neither a create nor a cancel. Older nodes gather only those two.</summary>
+    public bool HasAction => _head.StartsWith("\"action\"", StringComparison.Ordinal);
+
+    public int Bytes => FrameBytes + _head.Length + Encoding.UTF8.GetByteCount(request.Json ?? "") + key.Length
         + _trace.Parent.AsSpan().Length + _trace.State.AsSpan().Length;
 
     /// <summary>Whether the call means the same in a gathering as alone.</summary>
@@ -26,11 +29,36 @@ internal sealed class GatheredCall(RestRequest request, string key)
 
     public void WriteTo(StringBuilder json)
     {
-        json.Append(request.Json is null ? "{\"cancel\":" : "{\"create\":").Append(_value);
+        json.Append('{').Append(_head).Append(request.Json);
         Write(json, "idempotency_key", key);
         Write(json, "traceparent", _trace.Parent);
         Write(json, "tracestate", _trace.State);
         json.Append('}');
+    }
+
+    /// <summary>Returns the call's JSON up to its body, in ASCII. It follows from the method and the path, so a new
+    /// operation needs no code here.</summary>
+    private static string HeadOf(RestRequest request)
+    {
+        var target = request.Target!;
+        if (request.Path == target.CollectionPath)
+        {
+            return "\"create\":";
+        }
+
+        var id = JsonEncodedText.Encode(target.Id!);
+        if (request.Method == HttpMethod.Delete)
+        {
+            return $"\"cancel\":\"{id}\"";
+        }
+
+        var parts = request.Path.Split('?', '&');
+        var action = request.Method == HttpMethod.Put ? "put" : parts[0][(parts[0].LastIndexOf('/') + 1)..];
+
+        // Each query parameter is a flag or an integer, so its text is valid JSON.
+        var query = parts.Skip(1).Select(static pair => ",\"" + pair.Replace("=", "\":", StringComparison.Ordinal));
+        var body = request.Json is null ? "" : ",\"body\":";
+        return $"\"action\":\"{action}\",\"id\":\"{id}\"{string.Concat(query)}{body}";
     }
 
     private static void Write(StringBuilder json, string name, string? text)

@@ -1,6 +1,6 @@
 namespace TimeMachine.Client;
 
-/// <summary>Combines the first tries of concurrent creates and cancels. A call is sent at once, unless a request for
+/// <summary>Combines the first tries of concurrent changes of jobs. A call is sent at once, unless a request for
 /// its collection is under way to its node. It then joins the next request. Thread-safe.</summary>
 internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
 {
@@ -12,6 +12,9 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
 
     private readonly Lock _gate = new();
     private readonly long?[] _pausedAt = new long?[connection.Nodes.Count];
+
+    /// <summary>An address that has refused a gathering with actions may still accept creates and cancels.</summary>
+    private readonly long?[] _actionsPausedAt = new long?[connection.Nodes.Count];
 
     /// <summary>The lanes with a request under way, each with the calls that wait for it.</summary>
     private readonly Dictionary<Lane, Gathering?> _lanes = [];
@@ -53,7 +56,7 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     {
         lock (_gate)
         {
-            var isPaused = _pausedAt[lane.Node] is { } since && clock.GetElapsedTime(since) < Pause;
+            var isPaused = IsRecent(_pausedAt[lane.Node]) || (call.HasAction && IsRecent(_actionsPausedAt[lane.Node]));
             isFirst = !isPaused && _lanes.TryAdd(lane, null);
             if (isPaused || isFirst)
             {
@@ -75,6 +78,8 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
             return (_lanes[lane] = new Gathering(connection.Nodes[lane.Node])).TryAdd(call);
         }
     }
+
+    private bool IsRecent(long? pausedAt) => pausedAt is { } since && clock.GetElapsedTime(since) < Pause;
 
     /// <summary>Sends the calls that wait in a lane, or frees the lane if there are none.</summary>
     private void SendNext(Lane lane)
@@ -136,7 +141,8 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
         {
             lock (_gate)
             {
-                _pausedAt[node] = clock.GetTimestamp();
+                var pausedAt = gathering.HasActions ? _actionsPausedAt : _pausedAt;
+                pausedAt[node] = clock.GetTimestamp();
             }
         }
 

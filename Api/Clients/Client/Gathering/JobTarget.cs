@@ -1,6 +1,6 @@
 namespace TimeMachine.Client;
 
-/// <summary>The job of a create or a cancel.</summary>
+/// <summary>The job that a request changes.</summary>
 /// <param name="Database">Its database.</param>
 /// <param name="Collection">Its collection.</param>
 /// <param name="CollectionPath">The path of that collection.</param>

@@ -128,7 +128,7 @@ public sealed partial class JobsClient
     {
         try
         {
-            var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options, Target = Of(id) };
+            var request = RequestOf(HttpMethod.Delete, id, "", options);
             return (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
                 .Read(ClientJson.Default.CancelResponse).Outcome;
         }
@@ -151,34 +151,38 @@ public sealed partial class JobsClient
     /// <summary>Makes a waiting job due now.</summary>
     public Task<JobChange> RunAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/run") { Options = options }, cancellationToken);
+        ChangeAsync(RequestOf(HttpMethod.Post, id, "/run", options), cancellationToken);
 
     /// <summary>Makes a job dead that waits for another attempt, which frees its place in a lane. It can be redriven
     /// later.</summary>
     public Task<JobChange> GiveUpAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/give-up") { Options = options }, cancellationToken);
+        ChangeAsync(RequestOf(HttpMethod.Post, id, "/give-up", options), cancellationToken);
 
     /// <summary>Sends a dead or unknown job again, with the same <c>webhook-id</c>.</summary>
     public Task<JobChange> RedriveAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/redrive") { Options = options }, cancellationToken);
+        ChangeAsync(RequestOf(HttpMethod.Post, id, "/redrive", options), cancellationToken);
 
     /// <summary>Sends a delivered job again now, as a new version with a new <c>webhook-id</c>. Fails with E007 unless
     /// its route or its database has kept it: see <see cref="RouteSpec.KeepDelivered"/>.</summary>
     public Task<JobChange> ReplayAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/replay") { Options = options }, cancellationToken);
+        ChangeAsync(RequestOf(HttpMethod.Post, id, "/replay", options), cancellationToken);
 
     private Task<JobChange> MoveAsync(string id, JobMove move, ChangeOptions? options, CancellationToken token)
     {
         var json = JsonSerializer.Serialize(move, ClientJson.Default.JobMove);
-        return ChangeAsync(new(HttpMethod.Post, PathOf(id) + "/move", json) { Options = options }, token);
+        return ChangeAsync(RequestOf(HttpMethod.Post, id, "/move", options, json), token);
     }
 
     private async Task<JobChange> ChangeAsync(RestRequest request, CancellationToken cancellationToken) =>
         (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
         .Read(ClientJson.Default.JobChange);
+
+    private RestRequest RequestOf(
+        HttpMethod method, string id, string suffix, ChangeOptions? options, string? json = null) =>
+        new(method, PathOf(id) + suffix, json) { Options = options, Target = Of(id) };
 
     private JobTarget Of(string? id) => _target with { Id = id };
 
@@ -196,7 +200,7 @@ public sealed partial class JobsClient
     }
 
     private RestRequest PutOf(JobSpec job, ChangeOptions? options) =>
-        new(HttpMethod.Put, PathOf(job?.FullId!), JsonOf(job!)) { Options = options, NeedsRoute = true };
+        RequestOf(HttpMethod.Put, job?.FullId!, "", options) with { Json = JsonOf(job!), NeedsRoute = true };
 
     private static CancelOutcome? OutcomeOf(RequestError error) => (error.Code, error.Details?.State) switch
     {

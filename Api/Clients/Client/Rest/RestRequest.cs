@@ -52,7 +52,7 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// </summary>
     internal bool WritesJobs => Json is not null && Path.StartsWith("/job/", StringComparison.Ordinal);
 
-    /// <summary>The job of a create or a cancel. Only these requests are gathered.</summary>
+    /// <summary>The job, if the request changes a single one. Only these requests are gathered.</summary>
     internal JobTarget? Target { get; init; }
 
     /// <summary>Reads the body of a successful response while it arrives.</summary>

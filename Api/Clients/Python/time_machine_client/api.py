@@ -523,11 +523,23 @@ Forecast = TypedDict('Forecast', {
 
 
 class GatheredCall(TypedDict):
-    """One call of a gathering. Set either `create` or `cancel`."""
+    """One call of a gathering. Set one of `create`, `cancel` and `action`."""
     create: NotRequired['JobSpec | None']
     """The job to create."""
     cancel: NotRequired['str | None']
     """The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone."""
+    action: NotRequired['Literal["put", "move", "run", "redrive", "replay", "give-up"] | None']
+    """Another change of the job `id`: `put`, or the last segment of the operation's path."""
+    id: NotRequired['str | None']
+    """With `action`: the id of the job. 1 to 256 code points, no control characters, not one or two dots alone."""
+    body: NotRequired['Any']
+    """The `JobSpec` of a `put`, or the `JobMove` of a `move`."""
+    if_waiting: NotRequired['bool | None']
+    """With `put`: its query parameter of this name."""
+    debounce: NotRequired['bool | None']
+    """With `put`: its query parameter of this name."""
+    wait_max_ms: NotRequired['int | None']
+    """With `put`: its query parameter of this name."""
     idempotency_key: NotRequired['str | None']
     """The `Idempotency-Key` of this call. Default: one made of that header and the call's position."""
     traceparent: NotRequired['str | None']
@@ -2477,7 +2489,7 @@ class Api:
         idempotency_key: str | None = None,
         time_machine_keep_limits: str | None = None,
     ) -> GatheredResults:
-        """Send up to 256 creates and cancels together"""
+        """Send up to 256 changes of jobs together"""
         return cast("GatheredResults", self._send(
             "POST", "/job/{db}/{collection}/gather",
             {"db": db, "collection": collection},

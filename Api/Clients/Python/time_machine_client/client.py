@@ -76,7 +76,7 @@ class TimeMachine:
         :param traceparent: Returns the current W3C trace, which the job's webhook continues.
         :param tracestate: Returns the W3C state of that trace.
         :param tls: The settings for https addresses.
-        :param gather: Whether concurrent calls of schedule and cancel share requests.
+        :param gather: Whether concurrent changes of jobs share requests.
         :param proxy: An HTTP proxy for all requests, such as http://user:password@proxy:3128.
         :param trust_env: Whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY choose the proxy. Loopback addresses get none.
         :param token_provider: Returns an access token of the cluster's issuer. It is used only without `api_key`, on
@@ -96,6 +96,7 @@ class TimeMachine:
         self._retries = retries
         self._authorization = authorization
         self._gathered = Api(partial(retries.send, may_gather=gather))
+        self._sets = Api(partial(retries.send, may_gather=gather, is_set=True))
 
     def schedule(
         self,
@@ -125,16 +126,15 @@ class TimeMachine:
 
     def replace(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> JobChange:
         """Creates a job, or replaces one that was not sent yet or is finished. Fails with E005 after an attempt."""
-        return self._put(self.api, collection, _job_of(meta, route, id, options))
+        return self._put(self._gathered, collection, _job_of(meta, route, id, options))
 
     def set(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> SetOutcome:
         """Creates the job, or replaces it unless an attempt is running."""
         job, version, try_count = _job_of(meta, route, id, options), None, 0
-        api = Api(partial(self._retries.send, is_set=True))
         while True:
             try_count += 1
             try:
-                change = self._put(api, collection, job, if_match=version)
+                change = self._put(self._sets, collection, job, if_match=version)
                 if change.get("earlier_attempts"):
                     return "replaced_after_attempt"
                 return "created" if change["created"] else "replaced"
@@ -152,7 +152,7 @@ class TimeMachine:
         """Creates the job, or replaces it in any state. An attempt with this content or a newer one follows, but not
         during another attempt of the id. It is due at most `wait_max` after the first call that is still unsent."""
         job = _job_of(meta, route, id, options)
-        return self._put(self.api, collection, job, debounce=True, wait_max_ms=_optional_ms_of(wait_max))
+        return self._put(self._gathered, collection, job, debounce=True, wait_max_ms=_optional_ms_of(wait_max))
 
     def throttle(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> JobChange:
         """Works like debounce, but further calls do not postpone the job. So it runs once in each period `after`."""
@@ -184,23 +184,23 @@ class TimeMachine:
         lane: LaneArgument | None = None,
     ) -> JobChange:
         """Changes the trigger time of a job."""
-        return self.api.move_job(self.database, collection, full_id_of(id, lane), _time_of(after, at))
+        return self._gathered.move_job(self.database, collection, full_id_of(id, lane), _time_of(after, at))
 
     def run(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a waiting job due now."""
-        return self.api.run_job(self.database, collection, full_id_of(id, lane))
+        return self._gathered.run_job(self.database, collection, full_id_of(id, lane))
 
     def give_up(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive."""
-        return self.api.give_up_job(self.database, collection, full_id_of(id, lane))
+        return self._gathered.give_up_job(self.database, collection, full_id_of(id, lane))
 
     def redrive(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a dead or unknown job again."""
-        return self.api.redrive_job(self.database, collection, full_id_of(id, lane))
+        return self._gathered.redrive_job(self.database, collection, full_id_of(id, lane))
 
     def replay(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a delivered job again, as a new version. Fails with E007 unless its route or database has kept it."""
-        return self.api.replay_job(self.database, collection, full_id_of(id, lane))
+        return self._gathered.replay_job(self.database, collection, full_id_of(id, lane))
 
     def cancel_all(self, tag: str, value: str, collection: str | None = None, timeout: float = math.inf) -> Operation:
         """Cancels the unfinished jobs that have a tag, by default in all collections, and waits until that is done.

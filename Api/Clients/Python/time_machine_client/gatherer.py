@@ -9,7 +9,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
 from http.client import HTTPResponse
 from typing import Any
-from urllib.parse import unquote
+from urllib.parse import parse_qsl, unquote
 
 from .connections import Connections
 from .errors import TimeMachineError
@@ -43,7 +43,7 @@ class _Turn:
 
 
 class Gatherer:
-    """Combines the first tries of creates and cancels of several threads. A call is sent at once, unless a request for
+    """Combines the first tries of changes of jobs by several threads. A call is sent at once, unless a request for
     its collection is under way to its node. It then joins the next request."""
 
     def __init__(self, urls: Sequence[str], connections: Connections) -> None:
@@ -51,6 +51,8 @@ class Gatherer:
         self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
         self._paused_until = [-math.inf] * len(urls)
+        # An address that has refused a gathering with actions may still accept creates and cancels.
+        self._actions_paused_until = [-math.inf] * len(urls)
 
     @property
     def _lock(self) -> threading.Lock:
@@ -59,7 +61,8 @@ class Gatherer:
 
     def send(self, node: int, request: Request) -> dict[str, Any]:
         text = _json_of(request)
-        if len(text) > CALL_BYTES_MAX or time.monotonic() < self._paused_until[node]:
+        has_condition = "If-Match" in request.headers or "If-None-Match" in request.headers
+        if has_condition or len(text) > CALL_BYTES_MAX or self._is_paused(node, text):
             return self._try(node, request)
 
         # A forked process must not wait for the threads of its parent.
@@ -75,6 +78,10 @@ class Gatherer:
                 result.cancel()  # A call that was interrupted while it waited is not sent.
             else:
                 self._end(own)
+
+    def _is_paused(self, node: int, call: bytes) -> bool:
+        now = time.monotonic()
+        return now < self._paused_until[node] or (_has_action(call) and now < self._actions_paused_until[node])
 
     def _join(self, node: int, turn: _Turn, request: Request, text: bytes) -> Result | None:
         if not turn.takes_calls or len(turn.calls) == CALLS_MAX or turn.size + len(text) + 1 >= BYTES_MAX:
@@ -108,7 +115,9 @@ class Gatherer:
         finally:
             # An older node, or a proxy, does not support the operation.
             if waiting and is_refused:
-                self._paused_until[node] = time.monotonic() + PAUSE_SECONDS
+                has_actions = any(_has_action(text) for text, _ in calls)
+                paused_until = self._actions_paused_until if has_actions else self._paused_until
+                paused_until[node] = time.monotonic() + PAUSE_SECONDS
             self._end(turn)
             for result in waiting.values():
                 _fail(result, error)
@@ -124,16 +133,31 @@ class Gatherer:
 
 
 def _gather_path_of(request: Request) -> str:
-    return (request.target.rpartition("/")[0] if request.method == "DELETE" else request.target) + "/gather"
+    return "/".join([*request.target.split("/")[:4], "gather"])
 
 
 def _json_of(request: Request) -> bytes:
-    fields = json.dumps({FIELDS[name]: value for name, value in request.headers.items() if name in FIELDS})
-    if request.body:
-        call = b'{"create":' + request.body
-    else:
-        call = b'{"cancel":' + json.dumps(unquote(request.target.rpartition("/")[2])).encode()
-    return call + b"," + fields[1:].encode()
+    """Derives the call from the method and the path, so a new operation needs no code here."""
+    path, _, query = request.target.partition("?")
+    names = [unquote(segment) for segment in path.split("/")[4:]]
+    fields: dict[str, Any] = {}
+    if request.method == "DELETE":
+        fields["cancel"] = names[0]
+    elif names:
+        fields["action"] = "put" if request.method == "PUT" else names[1]
+        fields["id"] = names[0]
+        # Each query parameter is a flag or an integer, so its text is valid JSON.
+        fields.update((name, json.loads(value)) for name, value in parse_qsl(query))
+    fields.update((FIELDS[name], value) for name, value in request.headers.items() if name in FIELDS)
+    text = json.dumps(fields).encode()
+    if not request.body:
+        return text
+    return text[:-1] + (b',"body":' if names else b',"create":') + request.body + b"}"
+
+
+def _has_action(call: bytes) -> bool:
+    """Returns whether a call is neither a create nor a cancel. Older nodes gather only those two."""
+    return call.startswith(b'{"action"')
 
 
 def _request_of(first: Request, calls: list[bytes]) -> Request:

@@ -130,8 +130,7 @@ export class TimeMachine {
   /** Cancels a job, and returns whether that was in time. */
   async cancel(collection: string, id: JobId): Promise<CancelOutcome> {
     try {
-      const { params } = this.#job(collection, id);
-      return (await this.api.DELETE('/job/{db}/{collection}/{id}', { params, mayGather: true })).data!.outcome;
+      return (await this.api.DELETE('/job/{db}/{collection}/{id}', this.#job(collection, id))).data!.outcome;
     } catch (error) {
       if (!(error instanceof TimeMachineError) || (error.code !== 'E002' && error.code !== 'E006')) throw error;
       const state = error.details.state as 'delivered' | 'cancelled' | 'expired';
@@ -303,7 +302,8 @@ export class TimeMachine {
 
   #put(collection: string, job: NewJob & { id: string }, options = {}, query = {}): Promise<JobChange> {
     const body = specOf(job);
-    const request = { params: { ...this.#job(collection, body.id!).params, query }, ...options, body };
+    const target = this.#job(collection, body.id!);
+    const request = { ...target, params: { ...target.params, query }, ...options, body };
     return dataOf(this.api.PUT('/job/{db}/{collection}/{id}', request));
   }
 
@@ -320,6 +320,6 @@ export class TimeMachine {
   }
 
   #job(collection: string, id: JobId) {
-    return { params: { path: { db: this.#db, collection, id: fullIdOf(id) } } };
+    return { params: { path: { db: this.#db, collection, id: fullIdOf(id) } }, mayGather: true };
   }
 }

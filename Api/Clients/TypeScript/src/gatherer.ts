@@ -1,4 +1,5 @@
 import { TimeMachineError } from './errors.js';
+import type { GatheredCall } from './gathered-call.js';
 import { parseExact, stringifyExact } from './json.js';
 import { errorOf, tryOnce, type Outcome, type Try } from './tries.js';
 
@@ -18,41 +19,44 @@ type End = (outcome: Outcome | undefined) => void;
 
 /** The calls that wait for a request that is under way. */
 interface Lane {
-  calls: { json: string; end: End; alone: Try }[];
+  calls: (GatheredCall & { end: End; alone: Try })[];
   bytes: number;
   timer?: ReturnType<typeof setTimeout>;
 }
 
 /**
- * Combines the first tries of concurrent creates and cancels. A call is sent at once, unless a request for its
+ * Combines the first tries of concurrent changes of jobs. A call is sent at once, unless a request for its
  * collection is under way to its node. It then joins the next request.
  */
 export class Gatherer {
   readonly #lanes = new Map<string, Lane>();
   readonly #pausedUntil: number[];
+  /** An address that has refused a gathering with actions may still accept creates and cancels. */
+  readonly #actionsPausedUntil: number[];
 
-  constructor(nodeCount: number) {
-    this.#pausedUntil = new Array<number>(nodeCount).fill(0);
+  constructor(private readonly urls: string[]) {
+    this.#pausedUntil = urls.map(() => 0);
+    this.#actionsPausedUntil = urls.map(() => 0);
   }
 
-  async send(node: number, alone: Try): Promise<Outcome> {
-    const json = jsonOf(alone);
-    const bytes = encoder.encode(json).length + 1;
-    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return tryOnce(alone);
+  async send(node: number, alone: Try, call: GatheredCall): Promise<Outcome> {
+    const bytes = encoder.encode(call.json).length + 1;
+    const pausedUntil = Math.max(this.#pausedUntil[node], call.hasAction ? this.#actionsPausedUntil[node] : 0);
+    if (bytes > callBytesMax || performance.now() < pausedUntil) return tryOnce(alone);
 
-    const url = gatherPathOf(alone.url, alone.init);
+    const url = this.urls[node] + call.path;
     const lane = this.#lanes.get(url);
     if (!lane) return this.#hold(node, url, tryOnce(alone));
     if (lane.calls.length === callsMax || lane.bytes + bytes >= bytesMax) {
       this.#release(node, url, lane);
-      return this.send(node, alone);
+      return this.send(node, alone, call);
     }
 
     lane.bytes += bytes;
     lane.timer ??= setTimeout(() => {
       this.#release(node, url, lane);
     }, patienceMs);
-    const outcome = await new Promise<Outcome | undefined>((end) => lane.calls.push({ json, end, alone }));
+    const outcome = await new Promise<Outcome | undefined>((end) => lane.calls.push({ ...call, end, alone }));
     return outcome ?? tryOnce(alone);
   }
 
@@ -73,17 +77,18 @@ export class Gatherer {
   }
 
   async #sendAll(node: number, url: string, { calls }: Lane): Promise<void> {
-    const { alone } = calls[0];
+    const { alone, path } = calls[0];
     const open = new Map(calls.map((call, index) => [index, call.end]));
     const body = `[${calls.map((call) => call.json).join()}]`;
-    const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init), body };
+    const init = { ...alone.init, method: 'POST', headers: sharedHeadersOf(alone.init, path), body };
     const readBody = (response: Response) => readResults({ ...alone, url }, response, open);
     const outcome = await tryOnce({ ...alone, url, init, signal: undefined, readBody });
     if (open.size === 0) return;
 
     const failure = outcome instanceof TimeMachineError ? outcome : undefined;
+    const pausedUntil = calls.some((call) => call.hasAction) ? this.#actionsPausedUntil : this.#pausedUntil;
     // An older node, or a proxy, does not support the operation.
-    if (!failure?.isTransient) this.#pausedUntil[node] = performance.now() + pauseMs;
+    if (!failure?.isTransient) pausedUntil[node] = performance.now() + pauseMs;
     for (const end of open.values()) {
       // Each call needs its own error, because its retries change it.
       const error = new TimeMachineError(failure?.message ?? `${url} sent no result.`, { cause: failure?.cause });
@@ -93,30 +98,11 @@ export class Gatherer {
   }
 }
 
-/** Replaces the id in the path of a cancel, or extends the path of a create. */
-function gatherPathOf(path: string, { method }: RequestInit): string {
-  return `${method === 'DELETE' ? path.slice(0, path.lastIndexOf('/')) : path}/gather`;
-}
-
-function jsonOf({ url, init }: Try): string {
-  const header = (name: string) => (init.headers as Headers).get(name) ?? undefined;
-  const fields = JSON.stringify({
-    idempotency_key: header('idempotency-key'),
-    traceparent: header('traceparent'),
-    tracestate: header('tracestate'),
-  });
-  const call = init.method === 'DELETE'
-    ? `"cancel":${JSON.stringify(decodeURIComponent(url.slice(url.lastIndexOf('/') + 1)))}`
-    : `"create":${init.body as string}`;
-  return `{${call},${fields.slice(1)}`;
-}
-
-function sharedHeadersOf(init: RequestInit): Headers {
+function sharedHeadersOf(init: RequestInit, path: string): Headers {
   const headers = new Headers(init.headers);
   for (const name of ['idempotency-key', 'traceparent', 'tracestate']) headers.delete(name);
   headers.set('content-type', 'application/json');
-  const path = headers.get('time-machine-path');
-  if (path) headers.set('time-machine-path', gatherPathOf(path, init));
+  if (headers.has('time-machine-path')) headers.set('time-machine-path', path);
   return headers;
 }
 

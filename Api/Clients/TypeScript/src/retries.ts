@@ -1,4 +1,5 @@
 import { TimeMachineError } from './errors.js';
+import { callOf } from './gathered-call.js';
 import { Gatherer } from './gatherer.js';
 import { responseMarks } from './marks.js';
 import { defaultHeadersOf, fetchOf, urlsOf } from './network.js';
@@ -30,7 +31,7 @@ export interface Options {
   tracestate?: () => string | undefined;
   /** Whether reads return an integer beyond Number.MAX_SAFE_INTEGER as a bigint, or round it. Default: false. */
   bigints?: boolean;
-  /** Whether concurrent calls of schedule and cancel share requests. Default: true, unless `fetch` is set. */
+  /** Whether concurrent changes of jobs share requests. Default: true, unless `fetch` is set. */
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */
   fetch?: typeof fetch;
@@ -71,7 +72,7 @@ export class Retries {
     this.#fetch = fetchOf(options);
     this.#warnings = new Warnings(options.onWarning);
     this.#node = Math.floor(Math.random() * this.#urls.length);
-    if (options.gather ?? !options.fetch) this.#gatherer = new Gatherer(this.#urls.length);
+    if (options.gather ?? !options.fetch) this.#gatherer = new Gatherer(this.#urls);
   }
 
   /** Sends a request. `template` is its path in the OpenAPI document. Returns only successful responses. */
@@ -113,7 +114,7 @@ export class Retries {
 
   async #repeat(request: Request, template: string, init: RequestInit, rules: Rules): Promise<Response> {
     const isChange = request.method !== 'GET';
-    const { pathname, search } = new URL(request.url);
+    const target = new URL(request.url);
     const timeoutMs = (this.options.tryTimeoutMs ?? 10_000) + (isChange ? extraMsOf(template, init) : 0);
     const notBefore = this.#urls.map(() => 0);
     const retryForMs = this.options.retryForMs ?? 30_000;
@@ -126,9 +127,8 @@ export class Retries {
     const shared = { init, timeoutMs, marks, warnings, signal, fetch: this.#fetch, tokens: this.tokens };
     for (let failureCount = 0, node = this.#node; ; failureCount++) {
       const sentAt = performance.now();
-      const alone = { ...shared, url: this.#urls[node] + pathname + search };
-      const gatherer = rules.mayGather && failureCount === 0 ? this.#gatherer : undefined;
-      const error = await (failureCount > 0 ? this.#tryAgain(node, alone, safeUntil) : gatherer?.send(node, alone) ?? tryOnce(alone));
+      const alone = { ...shared, url: this.#urls[node] + target.pathname + target.search };
+      const error = await (failureCount > 0 ? this.#tryAgain(node, alone, safeUntil) : this.#tryFirst(node, alone, target, rules));
       if (error instanceof Response) {
         this.#node = node;
         return error;
@@ -154,6 +154,12 @@ export class Retries {
       await pause(notBefore[node] - performance.now(), request.signal);
       if (performance.now() > safeUntil) throw error;
     }
+  }
+
+  #tryFirst(node: number, alone: Try, target: URL, { mayGather }: Rules): Promise<Outcome> {
+    if (!this.#gatherer || !mayGather || alone.init.method === 'GET') return tryOnce(alone);
+    const call = callOf(target, alone.init);
+    return call ? this.#gatherer.send(node, alone, call) : tryOnce(alone);
   }
 
   async #tryAgain(node: number, request: Try & { signal: AbortSignal }, safeUntil: number): Promise<Outcome> {

@@ -62,7 +62,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Send up to 256 creates and cancels together
+         * Send up to 256 changes of jobs together
          * @description The client libraries combine concurrent calls with this operation. Each call has its own idempotency key and trace, and gets the response that it would get alone. You can repeat it alone, or in another gathering. The header `Idempotency-Key` covers the calls that have no key.
          *
          *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls.
@@ -2259,12 +2259,30 @@ export interface components {
              */
             routes_omitted: number;
         };
-        /** @description One call of a gathering. Set either `create` or `cancel`. */
+        /** @description One call of a gathering. Set one of `create`, `cancel` and `action`. */
         GatheredCall: {
             /** @description The job to create. */
             create?: components["schemas"]["JobSpec"] | null;
             /** @description The id of the job to cancel. 1 to 256 code points, no control characters, not one or two dots alone. */
             cancel?: string | null;
+            /**
+             * @description Another change of the job `id`: `put`, or the last segment of the operation's path.
+             * @enum {string|null}
+             */
+            action?: "put" | "move" | "run" | "redrive" | "replay" | "give-up" | null;
+            /** @description With `action`: the id of the job. 1 to 256 code points, no control characters, not one or two dots alone. */
+            id?: string | null;
+            /** @description The `JobSpec` of a `put`, or the `JobMove` of a `move`. */
+            body?: unknown;
+            /** @description With `put`: its query parameter of this name. */
+            if_waiting?: boolean | null;
+            /** @description With `put`: its query parameter of this name. */
+            debounce?: boolean | null;
+            /**
+             * Format: int64
+             * @description With `put`: its query parameter of this name.
+             */
+            wait_max_ms?: number | null;
             /** @description The `Idempotency-Key` of this call. Default: one made of that header and the call's position. */
             idempotency_key?: string | null;
             /** @description The W3C trace of this call. */

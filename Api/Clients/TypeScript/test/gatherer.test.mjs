@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { callOf } from '../dist/gathered-call.js';
 import { TimeMachine } from '../dist/index.js';
+import { responseMarks } from '../dist/marks.js';
 
 const jobOf = (id, meta = 1) => ({ id, route: 'hook', delay_ms: 0, meta });
 const lineOf = (call, index) => `${JSON.stringify({ index, status: 201, body: { id: call.create.id } })},\n`;
@@ -18,7 +20,7 @@ function scheduleAll(jobs, respond, options = {}) {
       return respond(body);
     }
     seen.keys.push(init.headers.get('idempotency-key'));
-    return created(body.id);
+    return created(body?.id);
   };
   const limits = { tryTimeoutMs: 300_000, retryForMs: 300_000 };
   const client = new TimeMachine({ urls: 'http://a', fetch, gather: true, ...limits, ...options });
@@ -69,4 +71,38 @@ test('a slow call holds up neither its neighbour nor later calls', async () => {
   assert.equal((await client.schedule('c', jobOf('d'))).id, 'd');
   await body.abort(new Error('The connection broke.'));
   assert.equal(await ids[1], 'b');
+});
+
+const changes = (calls) => new Response(calls.map((_, index) => lineOf({ create: { id: 'x' } }, index)).join(''));
+
+test('each operation that changes one job is gathered', async () => {
+  const actions = Object.keys(responseMarks).flatMap((key) => /^POST \/job\/.*{id}\/(.+)/.exec(key)?.[1] ?? []);
+  const methodOf = (action) => action.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
+  const { client, gatherings } = scheduleAll([jobOf('first')], changes);
+  await Promise.all([
+    client.debounce('c', jobOf('a/?'), 5),
+    client.set('c', jobOf('a/?')),
+    client.replace('c', jobOf('a/?')),
+    // A call without a body overtakes the others. So this one is sent alone, and they wait for it.
+    client.cancel('c', 'a'),
+    ...actions.map((action) => client[methodOf(action)]('c', 'a/?', { delay_ms: 1 })),
+  ]);
+  const calls = gatherings.flat().filter((call) => call.id === 'a/?');
+  assert.deepEqual(calls.map((call) => call.action).sort(), ['put', 'put', 'put', ...actions].sort());
+  assert.deepEqual(calls.find((call) => call.action === 'move').body, { delay_ms: 1 });
+  assert.equal(calls.find((call) => call.debounce === true).wait_max_ms, 5);
+});
+
+test('a node that refuses actions gets them alone, and creates together', async (t) => {
+  t.mock.method(performance, 'now', () => 0);
+  const older = (calls) => (calls.some((call) => call.action) ? new Response('', { status: 400 }) : succeeds(calls));
+  const { client, gatherings } = scheduleAll([jobOf('first')], older, { retryForMs: 0 });
+  await client.replace('c', jobOf('a'));
+  await Promise.all(three.flatMap((job) => [client.schedule('d', job), client.replace('d', job)]));
+  assert.deepEqual(gatherings.map((calls) => calls.map((call) => call.action)), [['put'], [undefined, undefined]]);
+});
+
+test('a change with a condition is sent alone', () => {
+  const init = { method: 'PUT', body: '{}', headers: new Headers({ 'if-match': '"1"' }) };
+  assert.equal(callOf(new URL('http://a/job/db/c/a'), init), undefined);
 });

@@ -21,7 +21,7 @@ internal static class RequestFields
     private static readonly Dictionary<string, string> Excused = new()
     {
         ["putJob delay_ms"] = "it is stored as trigger_time",
-        ["gatherCalls"] = "it wraps the body of createJob, with the headers of that call",
+        ["gatherCalls"] = "it wraps the bodies of other operations, with the headers of those calls",
         ["previewSchedule"] = "it stores nothing",
         ["testRoute"] = "it stores nothing",
         ["backfillSchedule"] = "it selects times, whose jobs have the fields of the schedule",

@@ -1,0 +1,14 @@
+namespace TimeMachine.Grains.Interfaces;
+
+/// <summary>Carries every change of one job. A node offers it as a service, so that code in its process avoids the cost
+/// of a grain call.</summary>
+public interface IJobChanges
+{
+    /// <summary>Has the effect and the reply of the call's method of <see cref="IJobsGrain"/>.</summary>
+    public Task<JobReply> ChangeAsync(CollectionName name, JobCall change);
+
+    /// <summary>Starts several calls together. Each has the effect and the reply that it would have alone.</summary>
+    /// <returns>One task for each call, in order.</returns>
+    public IReadOnlyList<Task<JobReply>> BeginEach(CollectionName name, IReadOnlyList<JobCall> calls) =>
+        [.. calls.Select(async call => await ChangeAsync(name, call))];
+}
