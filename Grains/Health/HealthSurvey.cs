@@ -1,3 +1,4 @@
+using System.Net;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Grains.Cluster;
 
@@ -51,13 +52,21 @@ internal sealed class HealthSurvey(
             health = ClusterHealth.Of(intended, await survey.ReportsAsync(plan), justBefore: reports);
         }
 
-        return health.With(WarningsOf(plan).Where(static warning => warning.Message.Length > 0));
+        // A code is the label of a metric, so each may appear only once.
+        return health.With(WarningsOf(plan).Where(static warning => warning.Message.Length > 0)
+            .ExceptBy(health.Problems.Select(static problem => problem.Code), static warning => warning.Code));
     }
+
+    private IEnumerable<(string Name, IPAddress Address)> ListRunning() =>
+        from member in local.Membership.CurrentSnapshot.Members.Values
+        where member.Status == SiloStatus.Active
+        select (member.Name, member.SiloAddress.Endpoint.Address);
 
     /// <summary>Returns the problems that the reports do not show. The message is empty if all is well.</summary>
     private HealthProblem[] WarningsOf(ClusterPlan plan) =>
     [
         new("sql", sql.Warning),
+        new("zones", SharedMachines.WarningFor(plan, ListRunning())),
         new("first_start", PlanChange.FirstStartWaitOf(plan, options.Node, local.Level) is { Length: > 0 } wait
             ? $"No job is accepted, because {wait}."
             : ""),

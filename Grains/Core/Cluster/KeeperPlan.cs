@@ -19,6 +19,9 @@ public sealed record KeeperPlan(ShardMap Target, int ReplicaTarget, IReadOnlyLis
     /// <summary>How long a node must be silent until its replicas are rebuilt on other nodes, in ms.</summary>
     public long HealAfterMs { get; init; } = 600_000;
 
+    /// <summary>Lists the nodes that should have replicas.</summary>
+    public NodeId[] ListMembers() => [.. Nodes.Where(static node => node.IsIn).Select(static node => node.Node)];
+
     /// <summary>Collects the zones of the nodes.</summary>
     public NodeZones ReadZones() => new(Nodes.Where(static node => node.Zone is not null)
         .ToDictionary(static node => node.Node, static node => node.Zone!));

@@ -111,6 +111,16 @@ public sealed class StopCheckTests
         Assert.Equal([false, true, true], checks.Select(check => check.MayStop));
     }
 
+    [Fact]
+    public void All_nodes_of_a_machine_may_be_drained_together_but_none_of_another_machine()
+    {
+        _cluster = new(9);
+        _cluster.NameZones("aaabbbccc");
+
+        Assert.True(Check(3, leaving: [1, 2]).MayStop);
+        Assert.False(Check(4, leaving: [1, 2, 3]).MayStop);
+    }
+
     private StopCheck Check(int node, params int[] leaving) => StopCheck.Of(
         new NodeId(node), _cluster.Plan, _cluster.Reports, leaving.Select(other => new NodeId(other)).ToHashSet());
 }

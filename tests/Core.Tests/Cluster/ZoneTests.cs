@@ -1,4 +1,5 @@
 using CsCheck;
+using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Core.Tests.Cluster;
@@ -83,6 +84,52 @@ public sealed class ZoneTests
 
         cluster.ShouldBeAsPlanned();
         Assert.Equal(systemVoters, cluster.ReplicasOf(GroupId.System).Count(member => member.IsVoter));
+    }
+
+    [Fact]
+    public void No_machine_keeps_two_replicas_of_a_vnode_after_nodes_join_and_leave()
+    {
+        const string Layout = "aaabbbcccddd";
+        int[][] stages = [[.. Enumerable.Range(1, 12)], [4, 5, 6, 7, 8, 9, 10, 11], [5, 9, 12], [1, 2, 5, 8]];
+        var cluster = new FakeCluster(vnodeCount: 32, nodeCount: 3) { Zones = ZonesOf(Layout) };
+        cluster.Settle();
+
+        foreach (var nodes in stages)
+        {
+            cluster.SetNodes(nodes);
+            cluster.Settle();
+
+            Assert.All(cluster.Groups.Skip(1), group => Assert.Equal(1, LargestShareOf(cluster.ReplicasOf(group))));
+            AssertNoMajority([.. cluster.ReplicasOf(GroupId.System).Where(member => member.IsVoter)]);
+
+            // The cluster was formed on one machine, so only the later stages can be checked at each step.
+            cluster.Stepped = AssertNoMajority;
+        }
+
+        static void AssertNoMajority(List<ReplicaStatus> voters) =>
+            Assert.InRange(LargestShareOf(voters), 1, voters.Count / 2);
+
+        static int LargestShareOf(IEnumerable<ReplicaStatus> members) =>
+            members.CountBy(member => Layout[member.Node.Value - 1]).Max(machine => machine.Value);
+    }
+
+    [Theory]
+    [InlineData("aabbcc", 0, false)]
+    [InlineData("aabbcc", 1, false)]
+    [InlineData("abcabc", 1, true)]
+    [InlineData("aaabbb", 1, true)]
+    public void The_first_start_lasts_while_a_zone_has_a_majority_that_the_plan_will_end(
+        string layout, int group, bool isOver)
+    {
+        var cluster = new ReportedCluster(layout.Length);
+        cluster.NameZones(layout);
+        cluster.SetVoters(new GroupId(group), [1, 2, 3]);
+        var reports = new ClusterReports(cluster.Reports.All.Select(report => report with { LevelMax = new(2) }));
+        var admitted = new AdmittedNodes(FeatureLevel.First, new Dictionary<NodeId, AdmittedNode>());
+
+        var level = FirstStart.LevelOf(cluster.Plan with { ExpectedNodes = layout.Length }, admitted, reports);
+
+        Assert.Equal(isOver, level is not null);
     }
 
     private static NodeId[] NodesOf(string layout) => [.. layout.Select((_, index) => new NodeId(index + 1))];

@@ -71,8 +71,7 @@ public sealed record ClusterHealth
     private static HealthProblem[] FindZoneProblem(KeeperPlan plan, IEnumerable<ReplicaReport> leaders)
     {
         var zones = plan.ReadZones();
-        NodeId[] nodes = [.. plan.Nodes.Where(static node => node.IsIn).Select(static node => node.Node)];
-        var warning = zones.WarningFor(nodes, plan.Target.Replicas);
+        var warning = zones.WarningFor(plan.ListMembers(), plan.Target.Replicas);
         if (warning.Length == 0 && leaders.Where(DependsOnOneZone).ToList() is { Count: > 0 } exposed)
         {
             warning = "Replicas are not at their planned places, so the loss of one zone may stop "

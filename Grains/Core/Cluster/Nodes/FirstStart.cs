@@ -38,9 +38,25 @@ public static class FirstStart
         var planned = plan.Nodes.Where(static node => node.IsIn).Select(node => reports.Of(node.Node)).ToList();
         var isOver = plan.ExpectedNodes > 1
             ? planned.Count >= plan.ExpectedNodes && !planned.Contains(null) && HasAllCopies(plan.Target, reports)
+                && IsSpread(plan, reports)
             : admitted.Nodes.Count == 0;
         var level = planned.Min(static report => report?.LevelMax);
         return isOver && level > FeatureLevel.First ? level : null;
+    }
+
+    /// <summary>The nodes of one zone may have started first, and so have all voters of a group.</summary>
+    private static bool IsSpread(KeeperPlan plan, ClusterReports reports)
+    {
+        var zones = plan.ReadZones();
+        var canSpread = zones.WarningFor(plan.ListMembers(), plan.Target.Replicas).Length == 0;
+        return !canSpread || !reports.Leaders.Any(leader => HasMajorityInZone(leader.Report));
+
+        bool HasMajorityInZone(ReplicaReport group)
+        {
+            NodeId[] voters =
+                [.. group.Members.Where(static member => member.IsVoter).Select(static member => member.Node)];
+            return zones.HasLarger(voters, voters.Length / 2);
+        }
     }
 
     private static bool HasAllCopies(ShardMap target, ClusterReports reports)
