@@ -67,8 +67,7 @@ public static class PlanChange
     }
 
     /// <summary>Removes a node from the cluster. Refused for the last node, and if the vnodes would have fewer
-    /// replicas: reduce their number with <see cref="Configure"/> first. Also refused if a zone would get more replicas
-    /// of a vnode.</summary>
+    /// replicas: reduce their number with <see cref="Configure"/> first.</summary>
     public static ClusterPlan Remove(ClusterPlan plan, string node, out ErrorReply? error)
     {
         error = null;
@@ -95,13 +94,6 @@ public static class PlanChange
                 ErrorCodes.PlanConflict,
                 $"Without '{node}' {left} node(s) are left for {have} replicas of each vnode. Let another node join "
                 + $"first, or set the number of replicas to {left}.");
-        }
-        else if (!plan.ToContent().ReadZones().KeepsSpread(NodesIn(plan), NodesIn(next), have))
-        {
-            error = new ErrorReply(
-                ErrorCodes.PlanConflict,
-                $"Without '{node}', one zone would hold a majority of a vnode's replicas. First let another node join, "
-                + "in the zone of this node or in a new one.");
         }
 
         return error is null ? next : plan;

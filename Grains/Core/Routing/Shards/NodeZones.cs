@@ -35,14 +35,6 @@ public sealed class NodeZones(IReadOnlyDictionary<NodeId, string> names)
         return share;
     }
 
-    /// <summary>Returns whether the remaining nodes can hold a group's copies, with no more of them in one zone than
-    /// the planned nodes allow. There must be a remaining node for each copy.</summary>
-    public bool KeepsSpread(IReadOnlyCollection<NodeId> planned, IReadOnlyCollection<NodeId> remaining, int copies)
-    {
-        var share = ShareMax(planned, copies);
-        return ShareMax(remaining, copies) <= share || !HasLarger(remaining, share);
-    }
-
     /// <summary>Returns why the loss of one zone may stop vnodes; empty if it cannot, or if no node has a zone.
     /// </summary>
     public string WarningFor(IReadOnlyCollection<NodeId> nodes, int replicas)
