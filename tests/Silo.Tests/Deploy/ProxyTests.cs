@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using TimeMachine.Chaos.Tests;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Documents;
@@ -104,6 +105,31 @@ public sealed class ProxyTests(TutorialNode node) : IClassFixture<TutorialNode>,
             using var response = await _http.SendAsync(request, Token);
             return response.StatusCode;
         }
+    }
+
+    [Fact]
+    public async Task A_token_of_the_greatest_length_reaches_the_node()
+    {
+        _http.DefaultRequestHeaders.Authorization = new("Bearer", "eyJ.e30.".PadRight(16 * 1024, 'a'));
+
+        using var direct = await _http.GetAsync(new Uri(node.Url, "whoami"), Token);
+        using var proxied = await _http.GetAsync(new Uri(_url, "whoami"), Token);
+
+        Assert.Equal(direct.StatusCode, proxied.StatusCode);
+        Assert.Equal(direct.Content.Headers.ContentType, proxied.Content.Headers.ContentType);
+    }
+
+    [Fact]
+    public async Task Names_of_the_greatest_length_reach_the_node()
+    {
+        var name = string.Concat(Enumerable.Repeat("%F0%9F%98%80", 256));
+        using var route = JsonContent.Create(new { type = "pull" });
+        using var job = JsonContent.Create(new { route = "work", delay_ms = 86_400_000 });
+        using var prepared = await _http.PutAsync(new Uri(_url, $"route/{name}/work"), route, Token);
+
+        using var created = await _http.PutAsync(new Uri(_url, $"job/{name}/{name}/{name}"), job, Token);
+
+        Assert.Equal(HttpStatusCode.Created, created.StatusCode);
     }
 
     [Theory]
