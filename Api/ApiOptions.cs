@@ -38,6 +38,9 @@ public sealed class ApiOptions
     /// <summary>The issuer whose tokens are accepted beside keys. Default: none.</summary>
     public SignInOptions SignIn { get; } = new();
 
+    /// <summary>Up to 8 further issuers, each with a name. People sign in only at <see cref="SignIn"/>.</summary>
+    public IList<SignInOptions> Issuers { get; } = [];
+
     /// <summary>The console's links to traces and logs. Default: none.</summary>
     public LinkOptions Links { get; } = new();
 
@@ -93,6 +96,8 @@ public sealed class ApiOptions
 
     internal long BodiesBytesMax => (long)BodiesMibMax * BytesPerMib;
 
+    internal IEnumerable<SignInOptions> EnabledIssuers => SignIn.IsEnabled ? Issuers.Prepend(SignIn) : Issuers;
+
     /// <summary>Checks the settings for the listen addresses, such as <c>http://127.0.0.1:8001</c>.</summary>
     /// <returns>A message that names the bad setting, or null. It never contains a key or a hash.</returns>
     public string? FindProblem(IEnumerable<string> addresses)
@@ -137,15 +142,7 @@ public sealed class ApiOptions
                 + "without spaces. 'openssl rand -hex 32' prints such a key.";
     }
 
-    private string? FindSignInProblem()
-    {
-        if (SignIn.IsEnabled && AllowAnonymous)
-        {
-            return $"{Section}:{nameof(AllowAnonymous)} allows everything without a sign-in. Remove it or the issuer.";
-        }
-
-        return SignIn.FindProblem() is { } problem ? $"{Section}:{nameof(SignIn)}:{problem}" : null;
-    }
+    private string? FindSignInProblem() => SignInRules.FindProblem(this) is { } problem ? $"{Section}:{problem}" : null;
 
     private string? FindLinkProblem() =>
         Links.FindProblem() is { } problem ? $"{Section}:{nameof(Links)}:{problem}" : null;

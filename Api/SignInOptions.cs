@@ -1,18 +1,21 @@
-using Microsoft.AspNetCore.WebUtilities;
-
 namespace TimeMachine.Api;
 
 /// <summary>Settings for the tokens of an OpenID Connect issuer.</summary>
 public sealed class SignInOptions
 {
-    private const int GrantsMax = 1_000;
+    /// <summary>Tells issuers apart: a caller is <c>oidc-NAME:SUBJECT</c>, or <c>oidc:SUBJECT</c> without a name.
+    /// Up to 32 lower-case letters, digits and hyphens.</summary>
+    public string Name { get; set; } = "";
 
     /// <summary>The issuer's address, with HTTPS unless it is on loopback. Default: none, so tokens are refused.
     /// </summary>
     public string Issuer { get; set; } = "";
 
-    /// <summary>The value that a token must have in its claim <c>aud</c>.</summary>
+    /// <summary>The value that a token must have in its <see cref="AudienceClaim"/>.</summary>
     public string Audience { get; set; } = "";
+
+    /// <summary>The claim that holds the audience, written like <see cref="GrantOptions.Claim"/>.</summary>
+    public string AudienceClaim { get; set; } = "aud";
 
     /// <summary>The scopes that claims give: 1 to 1,000 entries. A token has those of all entries that match.</summary>
     public IList<GrantOptions> Grants { get; } = [];
@@ -29,73 +32,38 @@ public sealed class SignInOptions
     /// <summary>Further parameters of their authorization request, written as a query: <c>audience=jobs</c>.</summary>
     public string RequestParameters { get; set; } = "";
 
+    /// <summary>Further parameters of the console's sign-out, written as a query.</summary>
+    public string SignOutParameters { get; set; } = "";
+
+    /// <summary>The port of 127.0.0.1 to which the browser returns in <c>tm login</c>. Default: 0, a free one.
+    /// </summary>
+    public int LoginPort { get; set; }
+
+    /// <summary>Where this process reads the discovery document. Default: below <see cref="Issuer"/>, and nowhere if
+    /// the settings name the keys.</summary>
+    public string DocumentUrl { get; set; } = "";
+
+    /// <summary>Where this process reads the public keys. Default: the document's <c>jwks_uri</c>.</summary>
+    public string KeysUrl { get; set; } = "";
+
+    /// <summary>A file with the public keys, as a JSON Web Key Set of up to 1 MiB. It may change.</summary>
+    public string KeysFile { get; set; } = "";
+
+    /// <summary>A file with the bearer token that reads the document and the keys. It may change.</summary>
+    public string TokenFile { get; set; } = "";
+
     /// <summary>The PEM file with the authorities of the issuer's certificate. Default: those of the system.</summary>
     public string AuthorityFile { get; set; } = "";
 
     internal bool IsEnabled => Issuer.Length > 0;
 
+    internal bool NamesKeys => KeysUrl.Length > 0 || KeysFile.Length > 0;
+
     /// <summary>Returns whether others on the network can neither read nor change the traffic to an address.</summary>
     internal static bool IsProtected(string? address) => Uri.TryCreate(address, UriKind.Absolute, out var uri)
         && (uri.Scheme == Uri.UriSchemeHttps || (uri.Scheme == Uri.UriSchemeHttp && uri.IsLoopback));
 
-    internal string? FindProblem()
-    {
-        if (!IsEnabled)
-        {
-            var isUsed = Audience.Length > 0 || ClientId.Length > 0 || Grants.Count > 0;
-            return isUsed ? "Issuer is empty, but other settings of its section are given." : null;
-        }
+    internal bool IsIssuer(string? name) => name?.TrimEnd('/') == Issuer.TrimEnd('/');
 
-        if (!IsProtected(Issuer) || Issuer.Any(static letter => letter is '?' or '#' or '@' or <= ' '))
-        {
-            return "Issuer must be an address like https://login.example/company. HTTP is allowed only on loopback.";
-        }
-
-        if (Issuer.Contains("/.well-known/", StringComparison.Ordinal))
-        {
-            return "Issuer must end before /.well-known/.";
-        }
-
-        if (string.IsNullOrWhiteSpace(Audience))
-        {
-            return "Audience is empty. Without it, the tokens of any other application would be accepted.";
-        }
-
-        if (Audience != Audience.Trim())
-        {
-            return "Audience begins or ends with a space.";
-        }
-
-        return AuthorityFile.Length > 0 && !File.Exists(AuthorityFile)
-            ? $"AuthorityFile '{AuthorityFile}' is no file."
-            : FindRequestProblem() ?? FindGrantProblem();
-    }
-
-    private string? FindRequestProblem()
-    {
-        foreach (var (name, values) in QueryHelpers.ParseQuery(RequestParameters))
-        {
-            if (values.Count > 1 || name is "scope" or "client_id" or "redirect_uri" or "response_type" or "state")
-            {
-                return $"RequestParameters would give the request the parameter {name} twice.";
-            }
-        }
-
-        return string.IsNullOrWhiteSpace(RequestScope) ? "RequestScope is empty. It needs at least openid." : null;
-    }
-
-    private string? FindGrantProblem()
-    {
-        foreach (var (index, grant) in Grants.Index())
-        {
-            if (grant.FindProblem() is { } problem)
-            {
-                return $"Grants:{index}:{problem}";
-            }
-        }
-
-        return Grants.Count is 0 or > GrantsMax
-            ? $"Grants must have 1 to {GrantsMax} entries, each with Claim, Value and Scopes."
-            : null;
-    }
+    internal bool IsAudience(string name) => name == Audience || name == Audience + "/" || name + "/" == Audience;
 }

@@ -141,8 +141,8 @@ public static partial class TimeMachineApi
         var unmatched = services.GetRequiredService<UnmatchedRequests>();
         RequestDelegate errorPage = http => ErrorPage.WriteAsync(http, unmatched.RefuseAsync);
         endpoints.MapMethods(ErrorPage.PathPrefix + "{code}", [HttpMethods.Get, HttpMethods.Head], errorPage);
-        var issuer = services.GetRequiredService<IssuerWatch>();
-        RequestDelegate console = http => ConsoleFiles.WriteAsync(http, issuer.Addresses, unmatched.RefuseAsync);
+        var issuers = services.GetRequiredService<IssuerSet>();
+        RequestDelegate console = http => ConsoleFiles.WriteAsync(http, issuers.Addresses, unmatched.RefuseAsync);
         endpoints.MapMethods(ConsoleFiles.Pattern, [HttpMethods.Get, HttpMethods.Head], console);
         endpoints.Map("/{**path}", unmatched.RefuseAsync).WithMetadata(unmatched);
         return api;
@@ -155,12 +155,12 @@ public static partial class TimeMachineApi
     {
         services.TryAddSingleton<IKeySource, ClusterKeys>();
         services.TryAddSingleton<KeyRing>();
-        services.TryAddSingleton<IssuerWatch>();
+        services.TryAddSingleton<IssuerSet>();
         services.TryAddSingleton<TokenCheck>();
         services.TryAddSingleton<Credentials>();
-        if (options.SignIn.IsEnabled)
+        if (options.EnabledIssuers.Any())
         {
-            services.AddHostedService(static provider => provider.GetRequiredService<IssuerWatch>());
+            services.AddHostedService(static provider => provider.GetRequiredService<IssuerSet>());
         }
     }
 }

@@ -11,8 +11,11 @@ internal sealed record Caller(string Name, ImmutableArray<KeyScope> Scopes)
     /// <summary>Whether the cluster generated and stores the key. Such a key cannot be guessed.</summary>
     public bool IsStored { get; private init; }
 
-    /// <summary>Whether it has shown a token of the issuer instead of a key.</summary>
+    /// <summary>Whether it has shown a token of an issuer instead of a key.</summary>
     public bool IsToken { get; init; }
+
+    /// <summary>Whether the token says that its issuer has left out the groups.</summary>
+    public bool HasOmittedGroups { get; init; }
 
     /// <summary>When the key or token expires, in ms since 1970; null for never.</summary>
     public long? ExpiresAtMs { get; init; }
@@ -35,9 +38,13 @@ internal sealed record Caller(string Name, ImmutableArray<KeyScope> Scopes)
         [.. texts.Select(text => KeyScope.TryParse(text, out var scope) ? scope : default)];
 
     /// <summary>Returns the error for a scope that it lacks.</summary>
-    public ErrorReply RefusalFor(KeyScope scope) => IsToken
-        ? scope.ToRefusal() with { Message = $"No claim of the token gives the scope {scope}." }
-        : scope.ToRefusal();
+    public ErrorReply RefusalFor(KeyScope scope)
+    {
+        var cause = HasOmittedGroups ? " The issuer has left out its groups. Grant by roles instead." : "";
+        return IsToken
+            ? scope.ToRefusal() with { Message = $"No claim of the token gives the scope {scope}.{cause}" }
+            : scope.ToRefusal();
+    }
 
     public bool Allows(KeyScope scope)
     {

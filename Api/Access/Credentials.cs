@@ -4,12 +4,12 @@ using TimeMachine.Api.Access.Tokens;
 namespace TimeMachine.Api.Access;
 
 /// <summary>Finds the caller of a request by its API key or its token.</summary>
-internal sealed class Credentials(ApiOptions options, KeyRing keys, TokenCheck tokens)
+internal sealed class Credentials(IssuerSet issuers, KeyRing keys, TokenCheck tokens)
 {
     public async ValueTask<KeyMatch> FindAsync(HttpRequest request)
     {
         var header = request.Headers.Authorization;
-        if (options.SignIn.IsEnabled && TokenOf(header) is { } token)
+        if (!issuers.All.IsEmpty && TokenOf(header) is { } token)
         {
             return await tokens.FindAsync(token);
         }

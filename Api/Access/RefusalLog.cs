@@ -15,7 +15,8 @@ internal sealed partial class RefusalLog(TimeProvider clock, ILogger<RefusalLog>
     {
         if (_limits[reason].TryTake(out var unlogged))
         {
-            var text = match.Refusal is { } refusal ? $"{reason} ({refusal.Message})" : $"{reason}";
+            var omission = match.Caller is { HasOmittedGroups: true } ? "The issuer has left out the groups." : null;
+            var text = (match.Refusal?.Message ?? omission) is { } cause ? $"{reason} ({cause})" : $"{reason}";
             LogRefused(operation, address, text, match.Caller?.Name ?? "-", unlogged);
         }
     }

@@ -3,18 +3,23 @@ using System.Text;
 
 namespace TimeMachine.Api.Access.Tokens;
 
-/// <summary>Turns the claims of a verified token into a caller.</summary>
+/// <summary>Reads the claims of a token by the settings of one issuer.</summary>
 internal sealed class ClaimMap(SignInOptions options)
 {
-    private const string NamePrefix = "oidc:";
-
     /// <summary>A longer name is cut.</summary>
     private const int NameCodePointsMax = 128;
+
+    /// <summary>The name comes before the first colon, so that no subject can imitate another issuer.</summary>
+    private readonly string _prefix = options.Name.Length == 0 ? "oidc:" : $"oidc-{options.Name}:";
 
     private readonly (GrantOptions Grant, ImmutableArray<KeyScope> Scopes)[] _grants =
         [.. options.Grants.Select(static grant => (grant, Caller.ScopesOf(grant.Scopes)))];
 
-    /// <summary>Returns null if the token names no subject.</summary>
+    public bool HasIssuer(JsonElement claims) => options.IsIssuer(TextOf(Find(claims, "iss")));
+
+    public bool HasAudience(JsonElement claims) => ValuesOf(claims, options.AudienceClaim).Any(options.IsAudience);
+
+    /// <summary>Returns the caller of a verified token; null if it names no subject.</summary>
     public Caller? CallerOf(JsonElement claims)
     {
         string[] nameClaims = [options.NameClaim, "sub", "client_id"];
@@ -26,9 +31,11 @@ internal sealed class ClaimMap(SignInOptions options)
 
         var scopes = _grants.Where(entry => ValuesOf(claims, entry.Grant.Claim).Contains(entry.Grant.Value))
             .SelectMany(static entry => entry.Scopes).Distinct();
-        return new Caller(NamePrefix + Printable(name), [.. scopes])
+        return new Caller(_prefix + Printable(name), [.. scopes])
         {
             IsToken = true,
+            HasOmittedGroups = ValuesOf(claims, "_claim_names.groups").Any()
+                || Find(claims, "hasgroups").ValueKind == JsonValueKind.True,
             ExpiresAtMs = TimeMsOf(claims, "exp"),
         };
     }
@@ -54,8 +61,8 @@ internal sealed class ClaimMap(SignInOptions options)
         _ => null,
     };
 
-    /// <summary>The whole name is tried first, because some issuers use web addresses as names.</summary>
-    private static JsonElement Find(JsonElement parent, string path)
+    /// <summary>A dot separates two names, or is part of one, as in <c>kubernetes.io.namespace</c>.</summary>
+    private static JsonElement Find(JsonElement parent, ReadOnlySpan<char> path)
     {
         if (parent.ValueKind != JsonValueKind.Object)
         {
@@ -67,7 +74,15 @@ internal sealed class ClaimMap(SignInOptions options)
             return found;
         }
 
-        return path.Split('.', 2) is [var first, var rest] ? Find(Find(parent, first), rest) : default;
+        for (var i = 0; i < path.Length && found.ValueKind == JsonValueKind.Undefined; i++)
+        {
+            if (path[i] == '.' && parent.TryGetProperty(path[..i], out var child))
+            {
+                found = Find(child, path[(i + 1)..]);
+            }
+        }
+
+        return found;
     }
 
     private static string Printable(string name) => string.Concat(name.EnumerateRunes().Take(NameCodePointsMax)

@@ -16,7 +16,7 @@ internal sealed class IssuerDocument
     private readonly JsonWebTokenHandler _handler = new();
     private readonly TokenValidationParameters _rules;
 
-    private IssuerDocument(OpenIdConnectConfiguration description, IList<SecurityKey> keys, string audience)
+    private IssuerDocument(OpenIdConnectConfiguration description, IList<SecurityKey> keys)
     {
         Issuer = description.Issuer;
         string?[] endpoints = [description.TokenEndpoint, description.RevocationEndpoint];
@@ -24,9 +24,15 @@ internal sealed class IssuerDocument
         _rules = new TokenValidationParameters
         {
             ValidIssuer = Issuer,
-            ValidAudience = audience,
             ValidAlgorithms = Algorithms,
-            IssuerSigningKeys = keys,
+
+            // By default, the library tries all keys for a token whose key id is unknown.
+            IssuerSigningKeyResolver = (_, _, id, _) => keys.Where(key => MayHaveId(key, id)),
+            TryAllIssuerSigningKeys = false,
+
+#pragma warning disable CA5404 // TokenCheck chooses the issuer by the audience, which may be in another claim than aud.
+            ValidateAudience = false,
+#pragma warning restore CA5404
 
             // TokenCheck compares the times at each request, also for tokens that it remembers.
             LifetimeValidator = static (_, expires, _, _) => expires is not null,
@@ -44,29 +50,24 @@ internal sealed class IssuerDocument
     /// <summary>The tokens that these keys have verified. A withdrawn key takes its tokens with it.</summary>
     public VerifiedTokens Verified { get; } = new();
 
-    /// <exception cref="InvalidDataException">The description does not fit the settings.</exception>
-    public static async Task<IssuerDocument> ReadAsync(SignInOptions options, HttpClient http, CancellationToken stop)
+    /// <exception cref="InvalidDataException">A source cannot be read, or does not fit the settings.</exception>
+    public static async Task<IssuerDocument> ReadAsync(SignInOptions options, CancellationToken stop)
     {
-        var issuer = options.Issuer.TrimEnd('/');
-        var json = await http.GetStringAsync(new Uri(issuer + "/.well-known/openid-configuration"), stop);
-        var description = new OpenIdConnectConfiguration(json);
-        if (description.Issuer?.TrimEnd('/') != issuer)
+        var source = new IssuerSource(options);
+        var description = await source.ReadDocumentAsync(stop) is { } json
+            ? new OpenIdConnectConfiguration(json)
+            : new OpenIdConnectConfiguration { Issuer = options.Issuer };
+        if (!options.IsIssuer(description.Issuer))
         {
-            throw new InvalidDataException($"It calls itself '{description.Issuer}'. The setting must be the same.");
+            throw new InvalidDataException(
+                $"It calls itself '{description.Issuer}'. Issuer must be the same. "
+                + "For an inner address, set DocumentUrl.");
         }
 
-        if (!SignInOptions.IsProtected(description.JwksUri))
-        {
-            throw new InvalidDataException("Its jwks_uri is not an HTTPS address.");
-        }
-
-        var keys = new JsonWebKeySet(await http.GetStringAsync(new Uri(description.JwksUri), stop)).GetSigningKeys();
-        return keys.Count > 0
-            ? new IssuerDocument(description, keys, options.Audience)
-            : throw new InvalidDataException("It publishes no RSA or ECDSA key for signatures.");
+        return new IssuerDocument(description, KeysOf(await source.ReadKeysAsync(description.JwksUri, stop)));
     }
 
-    /// <summary>Checks the signature, the issuer and the audience of a token. Returns null if they are right.</summary>
+    /// <summary>Checks the signature and the issuer of a token. Returns null if they are right.</summary>
     /// <remarks>The state machine of an await could not be loaded without the library.</remarks>
     public Task<ErrorReply?> VerifyAsync(string token) => _handler.ValidateTokenAsync(token, _rules).ContinueWith(
         done => done.Result.IsValid ? null : RefusalOf(done.Result.Exception, token),
@@ -74,9 +75,27 @@ internal sealed class IssuerDocument
         TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
+    private static bool MayHaveId(SecurityKey key, string? id) =>
+        string.IsNullOrEmpty(id) || string.IsNullOrEmpty(key.KeyId) || key.KeyId == id;
+
+    private static IList<SecurityKey> KeysOf(string json)
+    {
+        const string Expected = """Expected is a JSON Web Key Set: {"keys":[{"kty":"RSA","use":"sig",...}]}.""";
+        try
+        {
+            return new JsonWebKeySet(json).GetSigningKeys() is { Count: > 0 } keys
+                ? keys
+                : throw new InvalidDataException($"There is no RSA or ECDSA key for signatures. {Expected}");
+        }
+        catch (ArgumentException)
+        {
+            // The library's message repeats the text, which may be a private key that was named by mistake.
+            throw new InvalidDataException($"The text is not strict JSON, or has another form. {Expected}");
+        }
+    }
+
     private ErrorReply RefusalOf(Exception error, string token) => error switch
     {
-        SecurityTokenInvalidAudienceException => TokenRefusals.OtherAudience(_rules.ValidAudience),
         SecurityTokenInvalidIssuerException => TokenRefusals.OtherIssuer(Issuer),
         SecurityTokenInvalidLifetimeException => TokenRefusals.NoExpiry,
         SecurityTokenValidationException => RefusalOfSignature(_handler.ReadJsonWebToken(token)),

@@ -1,16 +1,11 @@
-using System.Security.Cryptography.X509Certificates;
-
 namespace TimeMachine.Api.Access.Tokens;
 
-/// <summary>Reads the issuer's keys at intervals and on demand. The last keys stay in use while it is down.</summary>
+/// <summary>Reads one issuer's keys at intervals and on demand. The last keys stay in use while it is down.</summary>
 /// <remarks>The library's ConfigurationManager reads in the background only, so it would refuse the first tokens of a
 /// new key.</remarks>
-internal sealed partial class IssuerWatch(ApiOptions options, TimeProvider clock, ILogger<IssuerWatch> log)
-    : BackgroundService
+internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider clock, ILogger<IssuerWatch> log)
 {
-    private const int ResponseBytesMax = 1 << 20;
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan ReadTimeMax = TimeSpan.FromSeconds(5);
 
     /// <summary>The least time between two readings, so that clients cannot make a node flood the issuer.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
@@ -18,13 +13,18 @@ internal sealed partial class IssuerWatch(ApiOptions options, TimeProvider clock
     private volatile Reading _next = new();
     private volatile IssuerDocument? _document;
     private volatile bool _isDown;
+    private string? _loggedCause;
+    private long _loggedAt;
 
     /// <summary>The last successful reading; null before the first.</summary>
     public IssuerDocument? Document => _document;
 
-    /// <summary>The issuer's addresses that the console calls; none if people cannot sign in.</summary>
-    public IEnumerable<string> Addresses =>
-        options.SignIn.ClientId.Length == 0 ? [] : [options.SignIn.Issuer, .. _document?.Endpoints ?? []];
+    public SignInOptions Options => options;
+
+    public ClaimMap Claims { get; } = new(options);
+
+    /// <summary>The issuer's name as its tokens spell it.</summary>
+    public string Issuer => _document?.Issuer ?? options.Issuer;
 
     /// <summary>Waits for a reading that begins after this call.</summary>
     /// <returns>Null if it fails, and at once if the last one has failed.</returns>
@@ -35,7 +35,7 @@ internal sealed partial class IssuerWatch(ApiOptions options, TimeProvider clock
         return _isDown ? null : await next.Done.Task.WaitAsync(CancellationToken.None);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         while (!stoppingToken.IsCancellationRequested)
         {
@@ -54,46 +54,35 @@ internal sealed partial class IssuerWatch(ApiOptions options, TimeProvider clock
     {
         try
         {
-            using var http = CreateClient(options.SignIn);
             var isNews = _isDown || _document is null;
-            _document = await IssuerDocument.ReadAsync(options.SignIn, http, stop);
+            _document = await IssuerDocument.ReadAsync(options, stop);
             _isDown = false;
-            LogRead(isNews ? LogLevel.Information : LogLevel.Debug, options.SignIn.Issuer);
+            _loggedCause = null;
+            LogRead(isNews ? LogLevel.Information : LogLevel.Debug, options.Issuer);
             return _document;
         }
         // Whatever the issuer sends, the process must go on serving API keys.
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             _isDown = true;
-            var level = stop.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning;
             var cause = error is OperationCanceledException ? error : error.GetBaseException();
-            LogUnread(level, options.SignIn.Issuer, cause.Message);
+            var isNews = !stop.IsCancellationRequested && TakeWarning(cause.Message);
+            LogUnread(isNews ? LogLevel.Warning : LogLevel.Debug, options.Issuer, cause.Message);
             return null;
         }
     }
 
-    /// <summary>Each reading has a new client, which follows a changed address or file of authorities.</summary>
-    private static HttpClient CreateClient(SignInOptions signIn)
+    /// <summary>All issuers share one limit of log lines, so the repeats of one would hide another's cause.</summary>
+    private bool TakeWarning(string cause)
     {
-        var handler = new SocketsHttpHandler
+        if (cause == _loggedCause && clock.GetElapsedTime(_loggedAt) < Interval)
         {
-            UseProxy = !new Uri(signIn.Issuer).IsLoopback,
-            ActivityHeadersPropagator = null,
-        };
-        if (signIn.AuthorityFile.Length > 0)
-        {
-            var policy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            policy.CustomTrustStore.ImportFromPemFile(signIn.AuthorityFile);
-            handler.SslOptions.CertificateChainPolicy = policy;
+            return false;
         }
 
-        var http = new HttpClient(handler) { Timeout = ReadTimeMax, MaxResponseContentBufferSize = ResponseBytesMax };
-        http.DefaultRequestHeaders.UserAgent.ParseAdd("time-machine-db");
-        return http;
+        _loggedCause = cause;
+        _loggedAt = clock.GetTimestamp();
+        return true;
     }
 
     [LoggerMessage(Message = "The keys of the issuer {Issuer} were read")]

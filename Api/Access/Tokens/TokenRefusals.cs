@@ -27,9 +27,13 @@ internal static class TokenRefusals
 
     public static ErrorReply TooLong(int charsMax) => Because($"is longer than {charsMax} characters");
 
-    public static ErrorReply OtherAudience(string audience) => Because($"is for another audience than {audience}");
+    public static ErrorReply OtherAudience(IEnumerable<SignInOptions> accepted) =>
+        Because($"is for another audience than {string.Join(" or ", accepted.Select(AudienceOf))}");
 
-    public static ErrorReply OtherIssuer(string issuer) => Because($"is from another issuer than {issuer}");
+    public static ErrorReply OtherIssuer(params IEnumerable<string> accepted) =>
+        Because($"is from another issuer than {string.Join(" or ", accepted.Distinct())}");
+
+    private static string AudienceOf(SignInOptions entry) => $"{entry.Audience} (claim {entry.AudienceClaim})";
 
     private static ErrorReply Because(string reason) => new(ErrorCodes.Unauthorized, $"The token {reason}.");
 }

@@ -15,7 +15,7 @@ internal sealed class VerifiedTokens
     private readonly ConcurrentDictionary<(UInt128 Low, UInt128 High), Caller> _callers = new();
     private int _bytes;
 
-    public Caller? Find(string token) => _callers.GetValueOrDefault(HashOf(token));
+    public Caller? Find((UInt128 Low, UInt128 High) hash) => _callers.GetValueOrDefault(hash);
 
     public void Add(string token, Caller caller)
     {
@@ -28,6 +28,6 @@ internal sealed class VerifiedTokens
         _callers[HashOf(token)] = caller;
     }
 
-    private static (UInt128 Low, UInt128 High) HashOf(string token) =>
+    public static (UInt128 Low, UInt128 High) HashOf(string token) =>
         KeyRing.KeyOf(SHA256.HashData(MemoryMarshal.AsBytes(token.AsSpan())));
 }

@@ -42,7 +42,7 @@ internal readonly struct OperationResponse(BulkOperation operation)
     /// <summary>Why it has skipped jobs that you probably meant. Usually absent.</summary>
     public string? Warning => operation.Warning;
 
-    /// <summary>The name of the key that has started it, or <c>oidc:</c> and the name of a token's subject. Absent if
+    /// <summary>The name of the key or token that has started it, as <c>GET /whoami</c> shows it. Absent if
     /// it is not known.</summary>
     /// <example>checkout</example>
     public string? StartedBy => operation.StartedBy;

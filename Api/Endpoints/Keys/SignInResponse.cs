@@ -1,6 +1,6 @@
 namespace TimeMachine.Api.Endpoints.Keys;
 
-/// <summary>The issuer of tokens.</summary>
+/// <summary>The issuers of tokens. All fields but <c>accepted</c> describe the first one.</summary>
 /// <param name="Enabled">Whether tokens are accepted. If not, the other fields are absent.</param>
 internal sealed record SignInResponse(bool Enabled)
 {
@@ -22,4 +22,14 @@ internal sealed record SignInResponse(bool Enabled)
 
     /// <summary>Further parameters of the authorization request.</summary>
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }
+
+    /// <summary>Further parameters of the request that ends the session at the issuer.</summary>
+    public IReadOnlyDictionary<string, string>? SignOutParameters { get; init; }
+
+    /// <summary>The port of 127.0.0.1 to which the issuer lets a browser return. Absent for any port.</summary>
+    /// <example>8400</example>
+    public int? LoginPort { get; init; }
+
+    /// <summary>All issuers and audiences whose tokens are accepted.</summary>
+    public IReadOnlyList<AcceptedIssuerResponse>? Accepted { get; init; }
 }

@@ -36,7 +36,8 @@ https:
 # They are stored in an annotation of the pods, so pass secret ones through env.
 settings: {}
 env: []
-# More files for the nodes, such as the one in Api.SignIn.AuthorityFile. Both lists have the form of Kubernetes.
+# More files for the nodes, such as an issuer's AuthorityFile, KeysFile or TokenFile. Both lists have the form of
+# Kubernetes. docs/issuers.md has the values with which pods use the tokens of their service accounts.
 extraVolumes: []
 extraVolumeMounts: []
 # The limit of /tmp in each pod, where 'tm --output csv' collects its rows. Kubernetes evicts a pod that exceeds it.

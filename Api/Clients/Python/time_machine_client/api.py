@@ -3,6 +3,16 @@ from collections.abc import Callable
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, cast
 
 
+class AcceptedIssuer(TypedDict):
+    """An issuer whose tokens are accepted."""
+    issuer: 'str'
+    """The value of the claim `iss`."""
+    audience: 'str'
+    """The audience that its tokens must have."""
+    audience_claim: 'str'
+    """The claim that holds the audience."""
+
+
 class Activity(TypedDict):
     """The attempts of a database in the last hour."""
     now: 'int'
@@ -144,7 +154,7 @@ class Caller(TypedDict):
     """The key of the request."""
     name: 'str'
     """The name of the key. `anonymous` for a request without a key, if the settings allow such requests. For a
-    token, `oidc:` and the name of its subject."""
+    token, `oidc:SUBJECT`, or `oidc-NAME:SUBJECT` if its issuer has a name in the settings."""
     scopes: 'list[str]'
     """What the key allows."""
     expires_at: NotRequired['int | None']
@@ -1167,8 +1177,7 @@ class Operation(TypedDict):
     warning: NotRequired['str | None']
     """Why it has skipped jobs that you probably meant. Usually absent."""
     started_by: NotRequired['str | None']
-    """The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not
-    known."""
+    """The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known."""
     created_at: 'int'
     """When it was requested, in milliseconds since 1970."""
     finished_at: NotRequired['int | None']
@@ -1202,8 +1211,7 @@ class OperationChange(TypedDict):
     warning: NotRequired['str | None']
     """Why it has skipped jobs that you probably meant. Usually absent."""
     started_by: NotRequired['str | None']
-    """The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not
-    known."""
+    """The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known."""
     created_at: NotRequired['int']
     """When it was requested, in milliseconds since 1970."""
     finished_at: NotRequired['int | None']
@@ -2208,7 +2216,7 @@ class Settlement(TypedDict):
 
 
 class SignIn(TypedDict):
-    """The issuer of tokens."""
+    """The issuers of tokens. All fields but `accepted` describe the first one."""
     enabled: 'bool'
     """Whether tokens are accepted. If not, the other fields are absent."""
     issuer: NotRequired['str | None']
@@ -2221,6 +2229,12 @@ class SignIn(TypedDict):
     """The OAuth scope to ask for."""
     parameters: NotRequired['dict[str, Any] | None']
     """Further parameters of the authorization request."""
+    sign_out_parameters: NotRequired['dict[str, Any] | None']
+    """Further parameters of the request that ends the session at the issuer."""
+    login_port: NotRequired['int | None']
+    """The port of 127.0.0.1 to which the issuer lets a browser return. Absent for any port."""
+    accepted: NotRequired['list[AcceptedIssuer] | None']
+    """All issuers and audiences whose tokens are accepted."""
 
 
 class StateCounts(TypedDict):
@@ -3772,7 +3786,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /key/{id}": ["created_at", "expires_at", "name", "scopes", "source"],
     "DELETE /key/{id}": ["id"],
     "GET /whoami": ["expires_at", "name", "scopes"],
-    "GET /sign-in": ["audience", "client_id", "enabled", "issuer", "parameters", "scope"],
+    "GET /sign-in": ["accepted", "audience", "client_id", "enabled", "issuer", "login_port", "parameters", "scope", "sign_out_parameters"],
     "GET /cluster": ["feature_level", "feature_level_held_by", "nodes", "replica_target", "replicas", "system_leader", "vnode_count", "vnodes"],
     "GET /cluster/nodes": ["nodes"],
     "POST /cluster/configure": ["status"],

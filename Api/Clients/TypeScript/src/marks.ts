@@ -67,7 +67,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /key/{id}": ["created_at","expires_at","name","scopes","source"],
   "DELETE /key/{id}": ["id"],
   "GET /whoami": ["expires_at","name","scopes"],
-  "GET /sign-in": ["audience","client_id","enabled","issuer","parameters","scope"],
+  "GET /sign-in": ["accepted","audience","client_id","enabled","issuer","login_port","parameters","scope","sign_out_parameters"],
   "GET /cluster": ["feature_level","feature_level_held_by","nodes","replica_target","replicas","system_leader","vnode_count","vnodes"],
   "GET /cluster/nodes": ["nodes"],
   "POST /cluster/configure": ["status"],

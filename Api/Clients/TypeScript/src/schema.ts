@@ -1047,7 +1047,7 @@ export interface paths {
         };
         /**
          * Where can I get a token?
-         * @description Names the OpenID Connect issuer whose access tokens can be sent instead of a key.
+         * @description Names the OpenID Connect issuers whose access tokens can be sent instead of a key.
          */
         get: operations["getSignIn"];
         put?: never;
@@ -1407,6 +1407,24 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description An issuer whose tokens are accepted. */
+        AcceptedIssuer: {
+            /**
+             * @description The value of the claim `iss`.
+             * @example https://login.example/company
+             */
+            issuer: string;
+            /**
+             * @description The audience that its tokens must have.
+             * @example time-machine
+             */
+            audience: string;
+            /**
+             * @description The claim that holds the audience.
+             * @example aud
+             */
+            audience_claim: string;
+        };
         /** @description The attempts of a database in the last hour. */
         Activity: {
             /**
@@ -1618,7 +1636,7 @@ export interface components {
         /** @description The key of the request. */
         Caller: {
             /**
-             * @description The name of the key. `anonymous` for a request without a key, if the settings allow such requests. For a token, `oidc:` and the name of its subject.
+             * @description The name of the key. `anonymous` for a request without a key, if the settings allow such requests. For a token, `oidc:SUBJECT`, or `oidc-NAME:SUBJECT` if its issuer has a name in the settings.
              * @example checkout
              */
             name: string;
@@ -3316,7 +3334,7 @@ export interface components {
             /** @description Why it has skipped jobs that you probably meant. Usually absent. */
             warning?: string | null;
             /**
-             * @description The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not known.
+             * @description The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known.
              * @example checkout
              */
             started_by?: string | null;
@@ -3383,7 +3401,7 @@ export interface components {
             /** @description Why it has skipped jobs that you probably meant. Usually absent. */
             warning?: string | null;
             /**
-             * @description The name of the key that has started it, or `oidc:` and the name of a token's subject. Absent if it is not known.
+             * @description The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known.
              * @example checkout
              */
             started_by?: string | null;
@@ -4980,7 +4998,7 @@ export interface components {
             /** @description The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. Send it only if the pull has returned `accepts_trace_ids`. */
             trace_id?: string | null;
         };
-        /** @description The issuer of tokens. */
+        /** @description The issuers of tokens. All fields but `accepted` describe the first one. */
         SignIn: {
             /** @description Whether tokens are accepted. If not, the other fields are absent. */
             enabled: boolean;
@@ -5008,6 +5026,18 @@ export interface components {
             parameters?: {
                 [key: string]: string;
             } | null;
+            /** @description Further parameters of the request that ends the session at the issuer. */
+            sign_out_parameters?: {
+                [key: string]: string;
+            } | null;
+            /**
+             * Format: int64
+             * @description The port of 127.0.0.1 to which the issuer lets a browser return. Absent for any port.
+             * @example 8400
+             */
+            login_port?: number | null;
+            /** @description All issuers and audiences whose tokens are accepted. */
+            accepted?: components["schemas"]["AcceptedIssuer"][] | null;
         };
         /** @description The number of jobs in each state. Finished jobs count until their retention ends. */
         StateCounts: {

@@ -33,9 +33,10 @@ public sealed class IssuerTests
         await using var issuer = await TestIssuer.StartAsync(Repository.Root);
         var clock = new FakeTimeProvider();
         var poll = new Poll();
-        using var watch = new IssuerWatch(SignInHost.OptionsFor(issuer.Url), clock, NullLogger<IssuerWatch>.Instance);
+        using var set = new IssuerSet(SignInHost.OptionsFor(issuer.Url), clock, NullLogger<IssuerWatch>.Instance);
+        var watch = Assert.Single(set.All);
 
-        await watch.StartAsync(TestContext.Current.CancellationToken);
+        await set.StartAsync(TestContext.Current.CancellationToken);
 
         for (var first = watch.Document; first is null || watch.Document == first; first ??= watch.Document)
         {
@@ -85,7 +86,9 @@ public sealed class IssuerTests
 
         await WaitForLogAsync(host.Api, $"It calls itself '{host.Issuer.Url}'");
 
-        Assert.Equal(503, await StatusOfAsync(host.Api, await host.SignAsync()));
+        var asInSettings = await host.SignAsync($$"""{"iss":"{{host.Issuer.Url.ToUpperInvariant()}}"}""");
+        Assert.Equal(503, await StatusOfAsync(host.Api, asInSettings));
+        Assert.Equal(401, await StatusOfAsync(host.Api, await host.SignAsync()));
     }
 
     [Theory]
