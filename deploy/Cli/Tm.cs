@@ -87,6 +87,7 @@ internal static class Tm
         catch (TimeMachineException failure)
         {
             session.Note(failure.Message);
+            await TokenReport.ExplainAsync(failure, session);
             session.Note(Hints.For(failure, session));
             return ExitStatus.Of(failure.Error);
         }

@@ -63,6 +63,12 @@ internal sealed class TestIssuer(Process process, string url) : IAsyncDisposable
 
     public Task SetTokenSecondsAsync(int tokenSeconds) => ControlAsync("set", new { tokenSeconds });
 
+    /// <summary>Overrides <c>audience</c> or <c>accessTokenFormat</c> of all new tokens.</summary>
+    public Task SetApiAsync(string json) => ControlAsync("set", new { api = JsonNode.Parse(json) });
+
+    /// <summary>Refuses all requests for tokens with an OAuth error or with "no body", unless it is null.</summary>
+    public Task SetTokenErrorAsync(string? tokenError) => ControlAsync("set", new { tokenError });
+
     /// <summary>Returns the number of requests to a path, such as <c>/token</c>.</summary>
     public async Task<int> CountAsync(string path) => (int)await ControlAsync("count", new { path });
 

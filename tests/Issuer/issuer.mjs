@@ -32,11 +32,17 @@ export async function startIssuer({ consoleUrl, pem } = {}) {
     counts[pathname] = (counts[pathname] ?? 0) + 1;
     if (pathname in controls) return response.end(JSON.stringify(await controls[pathname](await json(request))));
     if (settings.isDown) return response.writeHead(502).end("<h1>Bad Gateway</h1>");
+    if (settings.tokenError && pathname === "/token") return refuse(response, settings.tokenError);
     if (!pathname.startsWith("/interaction/")) return provider.callback()(request, response);
     return interact(provider, request, response, searchParams.get("account"))
       .catch((error) => response.writeHead(400).end(String(error)));
   });
   return { url, settings, counts, stop: () => server.close().closeAllConnections() };
+}
+
+function refuse(response, error) {
+  response.writeHead(400, { "Content-Type": "application/json", "Access-Control-Allow-Origin": "*" });
+  response.end(error === "no body" ? "" : JSON.stringify({ error }));
 }
 
 async function createKey() {

@@ -18,7 +18,9 @@ import { Empty, Failure, Note } from "./parts/basics";
 import { NoDatabase, useDatabases } from "./parts/Databases";
 import { Dialogs } from "./parts/Dialog";
 import { Footer, Header, sections } from "./parts/Header";
+import { TokenFacts } from "./parts/TokenFacts";
 import { Warnings } from "./parts/Warnings";
+import { accountClaims, hasAccount } from "./state/account";
 import { address, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
 import { caller, hasScope, may } from "./state/session";
@@ -76,7 +78,14 @@ function Page({ page, params, listError }: { page: string; params: Params; listE
   if (!Content) return <Empty>There is no such page.</Empty>;
   if (!isOfCluster && !db) return <NoDatabase error={listError} />;
   if (isOfCluster ? !hasScope("cluster:read") : !may("read", db)) {
-    return <Note tone="warn">This page needs a key with the scope {isOfCluster ? "cluster:read" : `read:${db}`}.</Note>;
+    return <MissingScope scope={isOfCluster ? "cluster:read" : `read:${db}`} />;
   }
   return <Content db={db} params={params} />;
 }
+
+const MissingScope = ({ scope }: { scope: string }) => (
+  <>
+    <Note tone="warn">This page needs {hasAccount() ? "an account" : "a key"} with the scope {scope}.</Note>
+    {hasAccount() && <TokenFacts claims={accountClaims()} />}
+  </>
+);

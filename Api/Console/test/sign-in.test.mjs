@@ -23,7 +23,8 @@ before(async () => {
   issuer = await startIssuer({ consoleUrl: home });
   stops.push(issuer.stop);
   const Grants = [{ Claim: "groups", Value: "operators", Scopes: ["read:shop", "write:shop"] }];
-  const SignIn = { Issuer: issuer.url, Audience: "time-machine", ClientId: "people", Grants };
+  const SignOutParameters = `client_id=people&logout_uri=${home}`;
+  const SignIn = { Issuer: issuer.url, Audience: "time-machine", ClientId: "people", SignOutParameters, Grants };
   const node = startNode(port, { AdminKey: key, SignIn });
   stops.push(node.stop);
   await node.ready;
@@ -48,6 +49,9 @@ visit("An operator follows a link, signs in, cancels jobs and signs out", async 
   await page.getByRole("main").getByText("oidc:operator").waitFor();
 
   await button(page, "Sign out").click();
+  await button(page, "Yes, sign me out").waitFor();
+  assert.deepEqual(new URL(page.url()).searchParams.getAll("client_id"), ["people"]);
+  assert.equal(new URL(page.url()).searchParams.get("logout_uri"), home);
   await button(page, "Yes, sign me out").click();
   await companyButton(page).waitFor();
   assert.doesNotMatch(await page.evaluate(() => JSON.stringify([sessionStorage, localStorage])), /token|eyJ/);
@@ -56,17 +60,17 @@ visit("An operator follows a link, signs in, cancels jobs and signs out", async 
   await page.getByLabel("Account").waitFor();
 });
 
-visit("A token is renewed when it is old, and when a node refuses it", async (page) => {
+visit("A token is renewed three times: when it is old, and when a node refuses it", async (page) => {
   await signInAs(page, "operator");
   await page.getByText("Account: oidc:operator").waitFor();
   const count = issuer.counts["/token"];
 
-  for (const change of [{ expires_at: 1 }, { access_token: "ey.not.valid" }]) {
+  for (const change of [{ expires_at: 1 }, { access_token: "ey.not.valid" }, { expires_at: 1 }]) {
     await changeTokens(page, change);
     await page.getByText("Account: oidc:operator").waitFor();
   }
 
-  assert.equal(issuer.counts["/token"], count + 2);
+  assert.equal(issuer.counts["/token"], count + 3);
 });
 
 visit("A token that cannot be renewed leads to the sign-in page", async (page) => {
@@ -76,6 +80,67 @@ visit("A token that cannot be renewed leads to the sign-in page", async (page) =
   await changeTokens(page, { access_token: "ey.not.valid", refresh_token: "revoked" });
 
   await page.getByRole("alert").getByText("The token is not").waitFor();
+});
+
+for (const error of ["interaction_required", "no body"]) {
+  visit(`A renewal that is refused with ${error} asks for a new sign-in`, async (page) => {
+    await signInAs(page, "operator");
+    await page.getByText("Account: oidc:operator").waitFor();
+    issuer.settings.tokenError = error;
+
+    await changeTokens(page, { access_token: "ey.not.valid" });
+
+    await page.getByRole("alert").getByText("Sign in again").waitFor();
+  });
+}
+
+visit("Consent is requested only in a second trip, and its denial keeps the first token", async (page) => {
+  const urls = [];
+  page.on("request", (request) => urls.push(new URL(request.url())));
+
+  await signInAs(page, "cautious");
+
+  await page.getByText("You are signed in as oidc:cautious").waitFor();
+  const trips = urls.filter((url) => url.pathname === "/auth").map((url) => url.searchParams);
+  assert.deepEqual(trips.map((query) => query.get("prompt")), [null, "consent"]);
+  assert.notEqual(trips[0].get("nonce"), trips[1].get("nonce"));
+  assert.equal(page.url(), `${home}#/jobs?db=shop&collection=orders`);
+});
+
+visit("A refused token is described as text, beside the accepted issuers", async (page) => {
+  issuer.settings.api = { audience: "<b>Büro</b>" };
+
+  await signInAs(page, "reader");
+
+  await page.getByRole("alert").getByText("another audience").waitFor();
+  assert.match(await details(page).innerText(), /accepts.*"time-machine".*token has.*"<b>Büro<\/b>".*"readers"/s);
+  assert.doesNotMatch(await page.content(), /eyJhbGci|operators/);
+  assert.deepEqual(await findingsOf(page, "refusal"), []);
+  await page.screenshot({ path: join(root, "artifacts/console/refusal.png"), fullPage: true });
+});
+
+visit("An opaque token is named", async (page) => {
+  issuer.settings.api = { accessTokenFormat: "opaque" };
+
+  await signInAs(page, "operator");
+
+  await page.getByRole("alert").getByText("is opaque").waitFor();
+  await details(page).getByText(issuer.url).waitFor();
+});
+
+visit("Omitted groups are named", async (page) => {
+  await signInAs(page, "crowded");
+
+  await details(page).getByText("has left out the groups").waitFor();
+});
+
+visit("A page that needs another scope shows the claims", async (page) => {
+  await signInAs(page, "operator");
+  await page.getByText("Account: oidc:operator").waitFor();
+
+  await page.goto(`${home}#/cluster`);
+
+  await details(page).getByText('["operators"]').waitFor();
 });
 
 visit("A session outlasts an outage of the issuer", async (page) => {
@@ -125,6 +190,7 @@ visit("A key works while the issuer is down", async (page) => {
 /** Runs a test in a fresh profile, and fails it if the page has had an error or has called a third address. */
 function visit(name, run) {
   test(name, async (context) => {
+    Object.assign(issuer.settings, { api: {}, tokenError: null });
     const page = await browser.newPage();
     const problems = [];
     const origins = [new URL(home).origin, issuer.url];
@@ -137,6 +203,8 @@ function visit(name, run) {
     assert.deepEqual(problems, []);
   });
 }
+
+const details = (page) => page.getByRole("region", { name: "Details of the refusal" });
 
 const companyButton = (page) => button(page, "Sign in with your company account");
 

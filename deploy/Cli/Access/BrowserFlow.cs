@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Security.Cryptography;
 using Duende.IdentityModel;
 using Duende.IdentityModel.Client;
 using Duende.IdentityModel.OidcClient;
@@ -9,33 +10,74 @@ using TimeMachine.Cli.Local;
 namespace TimeMachine.Cli.Access;
 
 /// <summary>The code flow with PKCE. The browser returns to a port on loopback (RFC 8252).</summary>
-internal sealed class BrowserFlow(Session session, SignInOffer offer, DiscoveryDocumentResponse discovery)
+internal sealed class BrowserFlow(
+    Session session, SignInOffer offer, DiscoveryDocumentResponse discovery, IssuerEndpoints endpoints)
 {
     private const string RedirectPath = "/signed-in";
+    private const int NonceChars = 32;
 
-    private readonly TaskCompletionSource<IQueryCollection> _returned =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile BrowserVisit? _visit;
 
-    private volatile string? _state;
+    /// <summary>OpenID Connect Core 11 lets an issuer ignore offline_access without prompt=consent. That is not sent at
+    /// first, because Entra ID then stops each person who may not give consent.</summary>
+    private bool MayAskForConsent =>
+        Lacks(OidcConstants.AuthorizeRequest.Prompt, OidcConstants.StandardScopes.OfflineAccess);
 
-    public async Task<TokenResponse> RunAsync(IssuerEndpoints endpoints, int port, CancellationToken token)
+    public async Task<TokenResponse> RunAsync(int port, CancellationToken token)
     {
         await using var listener = await Recipient.StartAsync(port, HandleAsync);
-        var request = await PrepareAsync(new Uri(new Uri(listener.Url), RedirectPath), token);
-        _state = request.State;
-        session.Note($"Sign in with a browser on this machine, or run 'tm login --device':\n\n  {request.StartUrl}\n");
-        OpenBrowser(request.StartUrl);
+        var redirect = new Uri(new Uri(listener.Url), RedirectPath);
+        var first = await PrepareAsync(redirect, prompt: null, token);
+        var url = first.Request.StartUrl;
+        session.Note($"Sign in with a browser on this machine, or run 'tm login --device':\n\n  {url}\n");
+        OpenBrowser(url);
+        try
+        {
+            var tokens = await RedeemAsync(first, token);
+            return tokens.RefreshToken is null && MayAskForConsent
+                ? await AskForConsentAsync(first, redirect, token) ?? tokens
+                : tokens;
+        }
+        finally
+        {
+            await _visit!.EndAsync(nextUrl: null);
+        }
+    }
+
+    /// <summary>Returns whether the settings request a scope without a parameter that belongs to it.</summary>
+    private bool Lacks(string parameter, string scope) =>
+        (offer.Scope ?? "").Split(' ').Contains(scope) && offer.Parameters?.ContainsKey(parameter) != true;
+
+    /// <summary>Sends the waiting browser back to the issuer. Returns null if that gives no tokens.</summary>
+    private async Task<TokenResponse?> AskForConsentAsync(BrowserVisit first, Uri redirect, CancellationToken token)
+    {
+        var second = await PrepareAsync(redirect, OidcConstants.PromptModes.Consent, token);
+        session.Note("To stay signed in, give your consent in the browser if the issuer asks for it.");
+        await first.EndAsync(second.Request.StartUrl);
+        try
+        {
+            return await RedeemAsync(second, token);
+        }
+        catch (SignInException failure)
+        {
+            session.Note($"{failure.Message} tm keeps the first token.");
+            return null;
+        }
+    }
+
+    private async Task<TokenResponse> RedeemAsync(BrowserVisit visit, CancellationToken token)
+    {
         var grant = new Parameters
         {
-            { OidcConstants.TokenRequest.Code, CodeOf(await _returned.Task.WaitAsync(token)) },
-            { OidcConstants.TokenRequest.CodeVerifier, request.CodeVerifier },
-            { OidcConstants.TokenRequest.RedirectUri, request.RedirectUri },
+            { OidcConstants.TokenRequest.Code, CodeOf(await visit.WaitAsync(token)) },
+            { OidcConstants.TokenRequest.CodeVerifier, visit.Request.CodeVerifier },
+            { OidcConstants.TokenRequest.RedirectUri, visit.Request.RedirectUri },
         };
         return await session.Credentials.Issuer.RequestTokensAsync(
             endpoints, OidcConstants.GrantTypes.AuthorizationCode, grant, token);
     }
 
-    private Task<AuthorizeState> PrepareAsync(Uri redirect, CancellationToken token)
+    private async Task<BrowserVisit> PrepareAsync(Uri redirect, string? prompt, CancellationToken token)
     {
         var client = new OidcClient(new OidcClientOptions
         {
@@ -51,7 +93,20 @@ internal sealed class BrowserFlow(Session session, SignInOffer offer, DiscoveryD
                     ?? throw new SignInException("The issuer has no authorization endpoint. Try 'tm login --device'."),
             },
         });
-        return client.PrepareLoginAsync(new Parameters(offer.Parameters ?? []), token);
+        var parameters = new Parameters(offer.Parameters ?? []);
+        if (Lacks(OidcConstants.AuthorizeRequest.Nonce, OidcConstants.StandardScopes.OpenId))
+        {
+            // Glewlwyd demands a nonce. It returns only in the ID token, which tm does not use.
+            parameters.Add(OidcConstants.AuthorizeRequest.Nonce, RandomNumberGenerator.GetHexString(NonceChars));
+        }
+
+        if (prompt is not null)
+        {
+            parameters.Add(OidcConstants.AuthorizeRequest.Prompt, prompt);
+        }
+
+        _visit = new BrowserVisit(await client.PrepareLoginAsync(parameters, token));
+        return _visit;
     }
 
     /// <summary>Any web page can reach the port. A request without the state must not end the sign-in.</summary>
@@ -59,16 +114,15 @@ internal sealed class BrowserFlow(Session session, SignInOffer offer, DiscoveryD
     {
         http.Response.ContentType = "text/plain; charset=utf-8";
         http.Response.Headers.CacheControl = "no-store";
-        if (http.Request.Path != RedirectPath || _state is not { } state || http.Request.Query["state"] != state)
+        if (http.Request.Path != RedirectPath || _visit is not { } visit
+            || http.Request.Query["state"] != visit.Request.State)
         {
             http.Response.StatusCode = StatusCodes.Status400BadRequest;
             await http.Response.WriteAsync("This request does not belong to the running 'tm login'.\n");
             return;
         }
 
-        await http.Response.WriteAsync("You can close this page. tm shows the result in the terminal.\n");
-        await http.Response.CompleteAsync();
-        _returned.TrySetResult(http.Request.Query);
+        await visit.RespondAsync(http);
     }
 
     private string CodeOf(IQueryCollection response)

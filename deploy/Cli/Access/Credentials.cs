@@ -18,6 +18,9 @@ internal sealed class Credentials(Session session) : IDisposable
 
     public SignInFile SignIns => field ??= new SignInFile(session.Profiles);
 
+    /// <summary>The token that a provider has supplied last.</summary>
+    public string? LastToken { get; private set; }
+
     /// <summary>Returns the provider for one client; null if the run has a key, or no token for these addresses.
     /// </summary>
     public Func<CancellationToken, Task<string>>? ProviderFor(IReadOnlyList<string> urls)
@@ -29,12 +32,12 @@ internal sealed class Credentials(Session session) : IDisposable
 
         if (session.Target.TokenFile is { } path)
         {
-            return token => TokenFile.ReadAsync(path, token);
+            return async token => LastToken = await TokenFile.ReadAsync(path, token);
         }
 
         // A client asks again only if its token is old or was refused, so it must then get another one.
         string? last = null;
-        return SignIns.Find(urls) is null ? null : async token => last = await NextAsync(urls, last, token);
+        return SignIns.Find(urls) is null ? null : async token => LastToken = last = await NextAsync(urls, last, token);
     }
 
     /// <summary>Fails at once for a wrong token file or a sign-in that has ended. A client would keep trying.</summary>
@@ -104,9 +107,14 @@ internal sealed class Credentials(Session session) : IDisposable
             });
             return tokens.AccessToken!;
         }
-        catch (SignInException failure) when (failure.Code == OidcConstants.TokenErrors.InvalidGrant)
+        catch (SignInException failure) when (!failure.IsTransient)
         {
-            SignIns.Save(signIn with { RefreshToken = null });
+            // Entra ID ends a session with interaction_required. Only invalid_grant proves that the token is useless.
+            if (failure.Code == OidcConstants.TokenErrors.InvalidGrant)
+            {
+                SignIns.Save(signIn with { RefreshToken = null });
+            }
+
             throw new SignInException($"{failure.Message} {ended}");
         }
         finally

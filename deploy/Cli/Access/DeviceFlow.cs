@@ -1,3 +1,6 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
 using Duende.IdentityModel;
 using Duende.IdentityModel.Client;
 
@@ -8,12 +11,14 @@ internal sealed class DeviceFlow(Session session, SignInOffer offer, DiscoveryDo
 {
     private const int PauseSecondsMax = 60;
     private const int SlowDownSeconds = 5;
+    private const int VerifierBytes = 32;
 
     public async Task<TokenResponse> RunAsync(IssuerEndpoints endpoints, CancellationToken token)
     {
         var url = discovery.DeviceAuthorizationEndpoint
             ?? throw new SignInException("The issuer does not offer the device flow. Leave out --device.");
-        var device = await session.Credentials.Issuer.AuthorizeDeviceAsync(url, offer, token);
+        var (challenge, grant) = CreateProof();
+        var device = await session.Credentials.Issuer.AuthorizeDeviceAsync(url, offer, challenge, token);
         var page = device.VerificationUriComplete ?? device.VerificationUri;
         if (page is null || device.DeviceCode is null)
         {
@@ -21,8 +26,27 @@ internal sealed class DeviceFlow(Session session, SignInOffer offer, DiscoveryDo
         }
 
         session.Note($"Open this address on any device, and confirm the code {device.UserCode}:\n\n  {page}\n");
-        var grant = new Parameters { { OidcConstants.TokenRequest.DeviceCode, device.DeviceCode } };
+        grant.Add(OidcConstants.TokenRequest.DeviceCode, device.DeviceCode);
         return await PollAsync(endpoints, grant, device.Interval, token);
+    }
+
+    /// <summary>RFC 8628 has no PKCE, but Keycloak demands it in each flow of a client that requires it.</summary>
+    private (Parameters Challenge, Parameters Proof) CreateProof()
+    {
+        const string Method = OidcConstants.CodeChallengeMethods.Sha256;
+        if (!discovery.CodeChallengeMethodsSupported.Contains(Method))
+        {
+            return ([], []);
+        }
+
+        var verifier = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(VerifierBytes));
+        var hash = SHA256.HashData(Encoding.ASCII.GetBytes(verifier));
+        var challenge = new Parameters
+        {
+            { OidcConstants.AuthorizeRequest.CodeChallenge, Base64Url.EncodeToString(hash) },
+            { OidcConstants.AuthorizeRequest.CodeChallengeMethod, Method },
+        };
+        return (challenge, new Parameters { { OidcConstants.TokenRequest.CodeVerifier, verifier } });
     }
 
     private async Task<TokenResponse> PollAsync(

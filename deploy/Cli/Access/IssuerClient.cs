@@ -26,11 +26,12 @@ internal sealed class IssuerClient(HttpMessageHandler network) : IDisposable
     }
 
     public async Task<DeviceAuthorizationResponse> AuthorizeDeviceAsync(
-        string url, SignInOffer offer, CancellationToken token)
+        string url, SignInOffer offer, Parameters challenge, CancellationToken token)
     {
         using var request = RequestOf<DeviceAuthorizationRequest>(url, offer.ClientId!);
         request.Scope = offer.Scope;
         request.Parameters.AddRange(offer.Parameters ?? []);
+        request.Parameters.AddRange(challenge);
         return await SendAsync(request, () => _http.RequestDeviceAuthorizationAsync(request, token));
     }
 
@@ -86,12 +87,13 @@ internal sealed class IssuerClient(HttpMessageHandler network) : IDisposable
         var reason = code is null
             ? CauseOf(response)
             : $"{response.TryGet("error_description")} ({code})".TrimStart();
+
+        // An issuer refuses with an OAuth error, or like Glewlwyd with an empty 400. Anything else may be a proxy's.
+        var isRefusal = code is not null || response is { HttpStatusCode: HttpStatusCode.BadRequest, Raw: null or "" };
         return new SignInException($"A request to the issuer at {url} has failed: {reason.TrimEnd('.')}.")
         {
             Code = code,
-
-            // Only an OAuth error is the issuer's own refusal. Anything else may be the page of a proxy.
-            IsTransient = code is null
+            IsTransient = !isRefusal
                 || response.HttpStatusCode is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError,
         };
     }

@@ -22,18 +22,18 @@ internal sealed class LoginCommand(Session session)
         Description = "Shows a code to confirm on another device. Use it on a machine without a browser",
     };
 
-    private readonly Option<int> _port =
-        Values.Count("--port", "The port of 127.0.0.1 to which the browser returns; 0 for a free one", 0, 0, 65_535);
-
-    public Command Create()
+    private readonly Option<int?> _port = new("--port")
     {
-        _port.HelpName = "port";
-        return session.Command("login", Description, [_device, _port], RunAsync);
-    }
+        Description = "The port of 127.0.0.1 to which the browser returns; 0 for a free one. Default: the cluster's",
+        HelpName = "port",
+        CustomParser = Values.Parser(static text => (int?)Values.NumberOf(text, 0, 65_535)),
+    };
+
+    public Command Create() => session.Command("login", Description, [_device, _port], RunAsync);
 
     private async Task<int> RunAsync()
     {
-        if (session.Get(_device) && session.Get(_port) != 0)
+        if (session.Get(_device) && session.Get(_port) > 0)
         {
             throw new FormatException("--device uses no port. Leave out --port.");
         }
@@ -49,7 +49,7 @@ internal sealed class LoginCommand(Session session)
         var tokens = await AuthorizeAsync(offer, discovery, endpoints);
         var signIn = new SignIn(
             session.Target.Urls, endpoints, tokens.AccessToken!, SignIn.ExpiryOf(tokens), tokens.RefreshToken);
-        var identity = await IdentifyAsync(signIn);
+        var identity = await IdentifyAsync(signIn, offer);
         using (await session.Credentials.SignIns.LockAsync(session.Token))
         {
             var replaced = session.Credentials.SignIns.Save(signIn);
@@ -59,7 +59,7 @@ internal sealed class LoginCommand(Session session)
             }
         }
 
-        Show(signIn, identity);
+        Show(signIn, identity, offer);
         return ExitStatus.Done;
     }
 
@@ -67,8 +67,7 @@ internal sealed class LoginCommand(Session session)
     {
         try
         {
-            var response = await ClientWith(key: "").SendAsync(new(HttpMethod.Get, "/sign-in"), session.Token);
-            return response.Read(CliJson.Default.SignInOffer) switch
+            return await SignInOffer.ReadAsync(session) switch
             {
                 { Enabled: false } => throw new SignInException($"The cluster's settings name no issuer. {UseKey}"),
                 { ClientId: null } => throw new SignInException(
@@ -87,11 +86,12 @@ internal sealed class LoginCommand(Session session)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
         limit.CancelAfter(WaitMax);
+        var port = session.Get(_port) ?? offer.LoginPort;
         try
         {
             return session.Get(_device)
                 ? await new DeviceFlow(session, offer, discovery).RunAsync(endpoints, limit.Token)
-                : await new BrowserFlow(session, offer, discovery).RunAsync(endpoints, session.Get(_port), limit.Token);
+                : await new BrowserFlow(session, offer, discovery, endpoints).RunAsync(port, limit.Token);
         }
         catch (OperationCanceledException) when (!session.Token.IsCancellationRequested)
         {
@@ -99,32 +99,45 @@ internal sealed class LoginCommand(Session session)
         }
     }
 
-    private async Task<JsonElement> IdentifyAsync(SignIn signIn)
+    private async Task<JsonElement> IdentifyAsync(SignIn signIn, SignInOffer offer)
     {
+        // A node would take an opaque token for a wrong key.
+        if (!TokenReport.IsJwt(signIn.AccessToken))
+        {
+            throw new SignInException($"The issuer's token is not saved. {ReportOf(signIn, offer)}");
+        }
+
         try
         {
-            return await session.SendAsync(new(HttpMethod.Get, "/whoami"), ClientWith(signIn.AccessToken));
+            var client = session.Connect(session.Target.Urls, session.RetryFor, signIn.AccessToken);
+            return await session.SendAsync(new(HttpMethod.Get, "/whoami"), client);
         }
         catch (TimeMachineException failure) when (failure.Code == "E024")
         {
-            throw new SignInException($"The cluster refuses the issuer's token, so it is not saved. {failure.Message}");
+            throw new SignInException(
+                $"The cluster refuses the issuer's token, so it is not saved. {failure.Message}\n"
+                + ReportOf(signIn, offer));
         }
     }
 
-    private TimeMachineClient ClientWith(string key) => session.Connect(session.Target.Urls, session.RetryFor, key);
+    private static string ReportOf(SignIn signIn, SignInOffer offer) =>
+        $"{TokenReport.Describe(signIn.AccessToken)}\n{TokenReport.Describe(offer)}";
 
-    private void Show(SignIn signIn, JsonElement identity)
+    private void Show(SignIn signIn, JsonElement identity, SignInOffer offer)
     {
         session.Note($"You are signed in to {signIn}.");
         session.Output.WriteObject(identity);
         if (identity.GetProperty("scopes").GetArrayLength() == 0)
         {
             session.Note("Your account has no scope, so it may do nothing. Ask the cluster's operator for access.");
+            session.Note(ReportOf(signIn, offer));
         }
 
         if (signIn.RefreshToken is null)
         {
-            session.Note("The issuer has given no refresh token, so you must sign in again when this token expires.");
+            session.Note("The issuer has given no refresh token, so you must sign in again when this token expires. "
+                + "The issuer must allow refresh tokens for the client. Most also need offline_access in "
+                + "Api:SignIn:RequestScope, and some prompt=consent in RequestParameters.");
         }
 
         if ((session.Target.Key ?? session.Target.TokenFile) is not null)

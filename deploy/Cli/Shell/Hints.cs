@@ -16,6 +16,7 @@ internal static class Hints
         } => "The address accepts connections. Check its port, its scheme and its certificate.",
         { Status: null } => "Start a cluster with 'tm dev', or choose another one with --url or --profile.",
         { Code: "E024" } when session.Target is { Key: null, TokenFile: { } path } => $"The token is from {path}.",
+        { Code: "E024" } when session.Credentials.LastToken is not null => "To sign in again, run 'tm login'.",
         { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'. "
             + "If the cluster uses OpenID Connect, give no key, and run 'tm login'.",
         { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option

@@ -1,3 +1,4 @@
+using TimeMachine.Chaos.Tests;
 using TimeMachine.Client;
 using TimeMachine.Core.Primitives;
 using TimeMachine.Silo.Tests.Hosting;
@@ -16,6 +17,8 @@ public sealed class IssuerNode : IAsyncDisposable
 
     public Uri Url => new(_place.Url);
 
+    public int LoginPort { get; } = FreePorts.First();
+
     /// <summary>An operator's token that outlasts the tests.</summary>
     public string LongToken { get; private set; } = "";
 
@@ -26,9 +29,12 @@ public sealed class IssuerNode : IAsyncDisposable
     {
         _issuer ??= await TestIssuer.StartAsync(Repository.Root);
         await _issuer.SetDownAsync(isDown: false);
+        await _issuer.SetApiAsync("{}");
+        await _issuer.SetTokenErrorAsync(null);
         await _issuer.SetTokenSecondsAsync(LongTokenSeconds);
         LongToken = await _issuer.GetServiceTokenAsync();
-        _node ??= new RunningNode(_place, ["--Api:AllowAnonymous=false", .. _issuer.NodeArguments]);
+        _node ??= new RunningNode(
+            _place, ["--Api:AllowAnonymous=false", $"--Api:SignIn:LoginPort={LoginPort}", .. _issuer.NodeArguments]);
         await _node.WaitUntilReadyAsync();
         await WaitForAsync("/metrics", $"timemachine_feature_level {FeatureLevel.Newest.Value}\n");
     }

@@ -43,10 +43,83 @@ public sealed class LoginTests(IssuerNode node) : IClassFixture<IssuerNode>, IAs
     [Theory]
     [InlineData("refused", 1, "This account is locked. (access_denied)")]
     [InlineData("guest", 0, "has no scope")]
+    [InlineData("crowded", 0, "has left out the groups")]
+    [InlineData("cautious", 0, "prompt=consent in RequestParameters")]
     public async Task A_person_without_access_learns_why(string account, int status, string reason)
     {
         Assert.Contains(reason, await SignInAsync("login", account, status), StringComparison.Ordinal);
         Assert.Equal(status == 0, File.Exists(Store));
+    }
+
+    [Theory]
+    [InlineData("login --port 0")]
+    [InlineData("login --device")]
+    public async Task A_sign_in_lasts_across_three_renewals(string command)
+    {
+        await SignInAsync(command);
+        var before = await node.Issuer.CountAsync("/token");
+
+        for (var i = 0; i < 3; i++)
+        {
+            WriteExpired(ReadStore());
+            await ExpectAsync(WhoAmI, 0, "oidc:operator");
+        }
+
+        Assert.Equal(before + 3, await node.Issuer.CountAsync("/token"));
+    }
+
+    [Fact]
+    public async Task The_first_request_names_the_port_of_the_cluster_and_forces_no_consent()
+    {
+        var output = Uri.UnescapeDataString(await SignInAsync());
+
+        Assert.Contains($"=http://127.0.0.1:{node.LoginPort}/signed-in", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("prompt=", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"audience":"other"}""", "  aud: \"other\"")]
+    [InlineData("""{"accessTokenFormat":"opaque"}""", "is opaque")]
+    public async Task An_unfit_token_is_described_beside_the_accepted_issuers(string api, string part)
+    {
+        await node.Issuer.SetApiAsync(api);
+        var token = await node.Issuer.GetServiceTokenAsync();
+        WriteToken(token, Encoding.ASCII);
+
+        var ofLogin = await SignInAsync(status: 1);
+        var ofFile = (await _tm.RunAsync($"{WhoAmI} --token-file ~/token")).Errors;
+
+        Assert.False(File.Exists(Store));
+        Assert.DoesNotContain(token.Split('.')[^1], ofFile, StringComparison.Ordinal);
+        foreach (var output in (string[])[ofLogin, ofFile])
+        {
+            Assert.Contains(part, output, StringComparison.Ordinal);
+            Assert.Contains($"iss: \"{node.Issuer.Url}\" with aud: \"time-machine\"", output, StringComparison.Ordinal);
+            Assert.DoesNotContain("readers", output, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_missing_scope_shows_the_claims_as_text_and_hides_a_token_among_them()
+    {
+        var claims = new JsonObject { ["sub"] = "Büro\u001b[2J", ["exp"] = 4e9, ["upstream"] = node.LongToken };
+
+        var token = await node.Issuer.SignAsync(claims);
+
+        await ExpectAsync($"route list shop --key {token}", 1, "  sub: \"Büro\\u001B[2J\"");
+    }
+
+    [Theory]
+    [InlineData("interaction_required")]
+    [InlineData("no body")]
+    public async Task A_refused_renewal_asks_for_a_new_sign_in(string error)
+    {
+        await SignInAsync();
+        WriteExpired(ReadStore());
+
+        await node.Issuer.SetTokenErrorAsync(error);
+
+        await ExpectAsync(WhoAmI, 1, "has ended. Run 'tm login'.");
     }
 
     [Fact]

@@ -3,7 +3,9 @@ import { ApiError, ok, okIfSupported, rest } from "../api/client";
 import type { Caller } from "../api/types";
 import { Failure } from "../parts/basics";
 import { Check, Field, open, valuesOf } from "../parts/Dialog";
-import { connectIssuer, goToIssuer, hasAccount, offersAccounts } from "../state/account";
+import { TokenFacts } from "../parts/TokenFacts";
+import { accountClaims, connectIssuer, goToIssuer, hasAccount, offersAccounts } from "../state/account";
+import { claimsOf, refusedClaims } from "../state/claims";
 import { apiKey, caller, saveKey, signInError, signOut, tryKey } from "../state/session";
 import { useStore } from "../state/store";
 
@@ -26,9 +28,11 @@ async function resume() {
 
 function admit(found: Caller) {
   if (hasAccount() && found.scopes.length === 0) {
+    refusedClaims.set(accountClaims());
     throw new Error(`You are signed in as ${found.name}, but no entry of Api:SignIn:Grants gives you a scope.`);
   }
   setError(undefined);
+  refusedClaims.set(undefined);
   caller.set(found);
 }
 
@@ -44,6 +48,7 @@ const KeyHint = () => (
 export function SignIn() {
   const isAsking = useStore(caller) === undefined;
   const error = useStore(signInError);
+  const claims = useStore(refusedClaims);
 
   useEffect(() => {
     open(null);
@@ -62,6 +67,7 @@ export function SignIn() {
       admit(found);
     } catch (failure) {
       setError(failure as Error);
+      refusedClaims.set(claimsOf(text) ?? undefined);
     }
   };
   return isAsking ? <p class="empty loading">Loading…</p> : (
@@ -78,8 +84,13 @@ export function SignIn() {
           autofocus={!offersAccounts()}
           hint={offersAccounts() ? "You need a key only without an account." : <KeyHint />} />
         <Check name="remember">Remember the key on this device</Check>
-        {error && <Failure error={error} />}
+        {error && (
+          <Failure error={error}>
+            {claims !== undefined && isRefusal(error) && " Sign in again, or show the details below to the operator."}
+          </Failure>
+        )}
         {offersAccounts() ? <button>Use the key</button> : <button class="primary">Sign in</button>}
+        {error && claims !== undefined && <TokenFacts claims={claims} />}
       </form>
     </main>
   );

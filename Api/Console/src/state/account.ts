@@ -2,10 +2,17 @@
 import { ErrorResponse, OidcClient, type SigninResponse, WebStorageStateStore } from "oidc-client-ts";
 import type { Issuer } from "../api/types";
 import { replace } from "./address";
+import { acceptedIssuers, type Claims, claimsOf, refusedClaims } from "./claims";
 import { itemName } from "./storage";
 
 type Tokens =
   Pick<SigninResponse, "scope" | "access_token" | "refresh_token" | "id_token" | "expires_at" | "profile">;
+
+/** The state of a trip to the issuer: the page to return to, and whether the trip only asks for consent. */
+interface Trip {
+  hash: string;
+  isForConsent: boolean;
+}
 
 const tokensItem = itemName("tokens");
 const home = new URL(".", location.href).href;
@@ -14,6 +21,7 @@ const renewAheadSeconds = 5;
 const passingErrors = ["server_error", "temporarily_unavailable"];
 
 let client: OidcClient | undefined;
+let signOutParameters: Record<string, string> = {};
 let tokens: Tokens | null = null;
 let renewal: Promise<void> | undefined;
 
@@ -23,8 +31,13 @@ export const mayRenew = () => tokens?.refresh_token !== undefined;
 
 export const offersAccounts = () => client !== undefined;
 
+export const accountClaims = (): Claims | null => claimsOf(tokens?.access_token ?? "");
+
 /** Restores the tokens of this tab, or completes a sign-in if the issuer has just sent the browser back. */
-export async function connectIssuer({ issuer, client_id, scope, parameters }: Issuer) {
+export async function connectIssuer(offer: Issuer) {
+  const { issuer, client_id, scope, parameters } = offer;
+  acceptedIssuers.set(offer.accepted ?? []);
+  signOutParameters = offer.sign_out_parameters ?? {};
   if (!issuer || !client_id || !scope) return;
   client = new OidcClient({
     authority: issuer,
@@ -38,22 +51,60 @@ export async function connectIssuer({ issuer, client_id, scope, parameters }: Is
     stateStore: new WebStorageStateStore({ store: sessionStorage }),
   });
   tokens = JSON.parse(sessionStorage.getItem(tokensItem) ?? "null") as Tokens | null;
-  if (!new URLSearchParams(location.search).has("state")) return;
+  if (new URLSearchParams(location.search).has("state")) await completeSignIn();
+}
 
+async function completeSignIn(): Promise<void> {
   // The code must not stay in the browser's history.
   const returned = location.href;
   replace(home);
-  const response = await client.processSigninResponse(returned).catch(explain("The sign-in has failed"));
-  if (!response.access_token.includes(".")) {
-    throw new Error("The issuer's access token is not a JWT. Ask it for the audience: see Api:SignIn:RequestScope.");
+  let response: SigninResponse;
+  try {
+    response = await client!.processSigninResponse(returned);
+  } catch (failure) {
+    // Without the consent, the first token lasts until it expires.
+    const trip = failure instanceof ErrorResponse ? (failure.state as Trip | undefined) : undefined;
+    return trip?.isForConsent ? replace(home + trip.hash) : explain("The sign-in has failed")(failure as Error);
   }
+  if (!claimsOf(response.access_token)) {
+    refusedClaims.set(null);
+    throw new Error("The access token is opaque or encrypted, but a node needs a signed JWT. Most issuers give one "
+      + "only for a registered audience: see Api:SignIn:RequestScope and RequestParameters.");
+  }
+  const { hash, isForConsent } = response.userState as Trip;
   keep(response);
-  replace(home + (response.userState as string));
+  replace(home + hash);
+  if (!response.refresh_token && !isForConsent) await askForConsent(hash);
+}
+
+/**
+ * OpenID Connect Core 11 lets an issuer ignore offline_access without prompt=consent. That is not sent at first,
+ * because Entra ID then stops each person who may not give consent.
+ */
+async function askForConsent(hash: string): Promise<void> {
+  if (!lacks("prompt", "offline_access")) return;
+  const state: Trip = { hash, isForConsent: true };
+  const request = await client!.createSigninRequest({ state, nonce: createNonce(), prompt: "consent" });
+
+  // This never ends, so that the console does not appear while the browser leaves.
+  await new Promise(() => location.replace(request.url));
+}
+
+/** The code flow needs no nonce, but Glewlwyd demands one. */
+function createNonce(): string | undefined {
+  return lacks("nonce", "openid") ? crypto.randomUUID() : undefined;
+}
+
+/** Returns whether the settings request a scope without a parameter that belongs to it. */
+function lacks(parameter: string, scope: string): boolean {
+  const { settings } = client!;
+  return settings.scope.split(" ").includes(scope) && !(parameter in settings.extraQueryParams);
 }
 
 export async function goToIssuer() {
   if (!isSecureContext) throw new Error("This sign-in needs HTTPS. Open the console with an https address.");
-  const request = await client!.createSigninRequest({ state: location.hash })
+  const state: Trip = { hash: location.hash, isForConsent: false };
+  const request = await client!.createSigninRequest({ state, nonce: createNonce() })
     .catch(explain("The issuer cannot be reached. An API key still works"));
   location.assign(request.url);
 }
@@ -87,7 +138,8 @@ export async function leaveIssuer() {
     }
   } finally {
     if (offered.end_session_endpoint) {
-      const request = await client!.createSignoutRequest({ id_token_hint: id_token, extraQueryParams: {} });
+      const { client_id, ...extraQueryParams } = signOutParameters;
+      const request = await client!.createSignoutRequest({ id_token_hint: id_token, client_id, extraQueryParams });
       location.assign(request.url);
     }
   }
@@ -104,11 +156,15 @@ async function renew(old: Tokens, refresh_token: string) {
     if (tokens === old) keep(response);
   } catch (failure) {
     // The old token is sent until a node refuses it. Only a refusal by the issuer ends the session then.
-    const isRefused = failure instanceof ErrorResponse && !passingErrors.includes(failure.error ?? "");
-    if (isRefused && tokens === old) keep({ ...old, refresh_token: undefined });
+    if (isRefusal(failure as Error) && tokens === old) keep({ ...old, refresh_token: undefined });
     console.warn("The token could not be renewed.", failure);
   }
 }
+
+/** Glewlwyd refuses with status 400 and no body, which the library reports only in its message. */
+const isRefusal = (failure: Error): boolean => (failure instanceof ErrorResponse
+  ? !passingErrors.includes(failure.error ?? "")
+  : failure.message.endsWith("(400): {}"));
 
 function keep({ scope, access_token, refresh_token, id_token, expires_at, profile }: Tokens) {
   tokens = { scope, access_token, refresh_token, id_token, expires_at, profile };

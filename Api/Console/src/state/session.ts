@@ -1,5 +1,6 @@
 import type { Caller } from "../api/types";
 import { forgetTokens, hasAccount, isCurrentToken, leaveIssuer } from "./account";
+import { claimsOf, refusedClaims } from "./claims";
 import { itemName } from "./storage";
 import { Store } from "./store";
 
@@ -29,6 +30,7 @@ export function saveKey(isRemembered: boolean) {
 export function refuseKey(refused: string) {
   if (isCurrentToken(refused)) {
     signInError.set(new Error("Your sign-in has ended. Sign in again."));
+    refusedClaims.set(claimsOf(refused));
     forgetTokens();
     forgetKey();
   } else if (refused === key && !hasAccount()) {
@@ -38,6 +40,7 @@ export function refuseKey(refused: string) {
 
 export function signOut() {
   signInError.set(undefined);
+  refusedClaims.set(undefined);
   if (hasAccount()) leaveIssuer().catch((failure: Error) => signInError.set(failure));
   forgetTokens();
   forgetKey();
