@@ -87,7 +87,7 @@ internal sealed class NodeMetrics
         Counter("store_reads_total", "Reads of the job stores' files, without merges.", _ => host.Stores.ReadCount);
         Counter("store_blocking_reads_total", "Reads of the job stores' files for which the node's thread waited.",
             _ => host.Stores.BlockingReadCount);
-        memory.Observe(MemoryPart.Cache, () => host.Stores.Blocks.Bytes);
+        memory.Observe(MemoryPart.Cache, () => host.Stores.CacheBytes);
         memory.Observe(MemoryPart.Indexes, () => host.Stores.Indexes.Bytes);
         memory.Observe(MemoryPart.Snapshots, () => host.Stores.SnapshotBytes);
         memory.Observe(MemoryPart.Memtables, () => _figures.Memory.MemtableBytes);

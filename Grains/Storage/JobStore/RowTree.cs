@@ -50,7 +50,7 @@ public sealed class RowTree : IRowStore, IDisposable
         _tree = tree;
         _levels = levels;
         _compactions = new Compactions(levels, shared);
-        _disk = new TreeCache(this, levels);
+        _disk = new TreeCache(this, levels, shared);
     }
 
     public long FreshBytes { get; private set; }

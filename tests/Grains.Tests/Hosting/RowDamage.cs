@@ -26,6 +26,7 @@ internal static class RowDamage
 
         AwaitRunningReads(cluster, node);
         cluster[node].Machine.Stores.Blocks.ReleaseIdle(nowSeconds: int.MaxValue, idleSeconds: 0);
+        cluster[node].Machine.Stores.Rows.Clear();
     }
 
     public static void Flip(string path, long offset)

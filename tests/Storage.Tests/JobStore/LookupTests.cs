@@ -43,7 +43,8 @@ public sealed class LookupTests : IDisposable
     public void Reads_are_right_with_any_size_of_rows_blocks_and_cache(int blockKib, int slotCount)
     {
         _options.BlockKib = blockKib;
-        Restart(new StoreLimits { CacheBytesMax = slotCount * 4_096 });
+        var limits = new StoreLimits { CacheBytesMax = (slotCount * 4_096 * 16 / 15) + 1 };
+        Restart(limits);
 
         for (var round = 0; round < 11; round++)
         {
@@ -60,6 +61,7 @@ public sealed class LookupTests : IDisposable
         }
 
         Assert.Equal(slotCount * 4_096, _shared.Blocks.Bytes);
+        Assert.InRange(_shared.CacheBytes, _shared.Blocks.Bytes + 1, limits.CacheBytesMax);
     }
 
     [Fact]

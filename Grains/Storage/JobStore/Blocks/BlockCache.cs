@@ -26,7 +26,7 @@ public sealed class BlockCache : IDisposable
     public BlockCache(long bytesMax)
     {
         _slotsMax = (int)Math.Max(1, bytesMax / SlotBytes);
-        _memory = new NativeBuffer(_slotsMax);
+        _memory = new NativeBuffer((long)_slotsMax * SlotBytes);
     }
 
     /// <summary>The size of the slots in use.</summary>
@@ -87,7 +87,7 @@ public sealed class BlockCache : IDisposable
             }
 
             _slots[slot] = new Slot(key, _nowSeconds, credit);
-            _memory[slot].Slice(offset, into.Length).CopyTo(into);
+            BytesOf(slot).Slice(offset, into.Length).CopyTo(into);
             GC.KeepAlive(_memory);
             return true;
         }
@@ -104,11 +104,13 @@ public sealed class BlockCache : IDisposable
             }
 
             var slot = TakeSlot();
-            bytes.CopyTo(_memory[slot]);
+            bytes.CopyTo(BytesOf(slot));
             _slots[slot] = new Slot(key, _nowSeconds, Credit: 1);
             _slotOf.Add(key, slot);
         }
     }
+
+    private Span<byte> BytesOf(int slot) => _memory.Slice((long)slot * SlotBytes, SlotBytes);
 
     private int TakeSlot()
     {
@@ -142,27 +144,4 @@ public sealed class BlockCache : IDisposable
     internal readonly record struct SlotKey(long File, long Offset);
 
     private record struct Slot(SlotKey Key, int ReadAt, byte Credit);
-
-    private sealed class NativeBuffer : SafeHandle
-    {
-        public NativeBuffer(int slotCount)
-            : base(0, ownsHandle: true) => SetHandle(Marshal.AllocHGlobal((nint)slotCount * SlotBytes));
-
-        public override bool IsInvalid => handle == 0;
-
-        public unsafe Span<byte> this[int slot]
-        {
-            get
-            {
-                ObjectDisposedException.ThrowIf(IsClosed, this);
-                return new Span<byte>((byte*)handle + ((long)slot * SlotBytes), SlotBytes);
-            }
-        }
-
-        protected override bool ReleaseHandle()
-        {
-            Marshal.FreeHGlobal(handle);
-            return true;
-        }
-    }
 }

@@ -5,7 +5,12 @@ namespace TimeMachine.Storage.JobStore;
 internal sealed class CachedFile(BlockFile file, StoreResources shared, byte credit) : IDisposable
 {
     private const int SlotBytes = BlockCache.SlotBytes;
-    private readonly long _number = shared.NextFileNumber();
+
+    /// <summary>Names the file in the caches. No other file of this node ever gets it.</summary>
+    public long Number { get; } = shared.NextFileNumber();
+
+    /// <summary>How often the disk was read. Concurrent reads may count as one.</summary>
+    public long ReadCount { get; private set; }
 
     public BlockFile Blocks => file;
 
@@ -23,7 +28,7 @@ internal sealed class CachedFile(BlockFile file, StoreResources shared, byte cre
             var inSlot = (int)(offset % file.BlockBytes % SlotBytes);
             var count = (int)Math.Min(end - offset, RestOfSlot(offset));
             var part = into[..Math.Min(count, into.Length)];
-            if (!shared.Blocks.TryCopy(new(_number, offset - inSlot), inSlot, part, credit))
+            if (!shared.Blocks.TryCopy(new(Number, offset - inSlot), inSlot, part, credit))
             {
                 return TryLoad(offset, (int)(end - offset) + aheadBytes, into, access);
             }
@@ -44,6 +49,7 @@ internal sealed class CachedFile(BlockFile file, StoreResources shared, byte cre
             return false;
         }
 
+        ReadCount++;
         shared.CountRead(access);
         using var blocks = new PooledBytes();
         var begin = file.ReadBlocks(offset, length, blocks);
@@ -51,7 +57,7 @@ internal sealed class CachedFile(BlockFile file, StoreResources shared, byte cre
         for (var at = 0; at < blocks.Length;)
         {
             var count = Math.Min(blocks.Length - at, RestOfSlot(begin + at));
-            shared.Blocks.Add(new(_number, begin + at), blocks.Span.Slice(at, count));
+            shared.Blocks.Add(new(Number, begin + at), blocks.Span.Slice(at, count));
             at += count;
         }
 

@@ -12,6 +12,9 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     /// <summary>Above this many segments, a checkpoint fails if the disk is too full for a compaction.</summary>
     private const int FullDiskSegmentsMax = 16;
 
+    /// <summary>From this count, a long compaction no longer leaves time for lookups.</summary>
+    private const int UrgentSegments = 16;
+
     private const int BehindSegments = 32;
 
     /// <summary>At this count, checkpoints wait for the long compaction, or run it themselves.</summary>
@@ -21,6 +24,7 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     private PurgeFilter _erasedFloors;
     private bool _isMostlyGarbage;
     private bool _isDiskFull;
+    private bool _isUrgent;
     private volatile bool _isQueued;
     private volatile bool _isErasing;
     private Exception? _failure;
@@ -45,29 +49,13 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     public void OnCheckpoint(PurgeFilter floors, bool isMostlyGarbage)
     {
         _floors = floors;
-        if (levels.Turns.IsPaused)
+        if (!levels.Turns.IsPaused)
         {
-            return;
+            _isMostlyGarbage = isMostlyGarbage;
+            CompactOrQueue();
         }
 
-        _isMostlyGarbage = isMostlyGarbage;
-        var shortBytes = shared.Limits.ShortMergeBytesMax;
-        var isShort = Count(shortBytes) == Count(long.MaxValue);
-        var hasTooMany = levels.Segments.Length > (_isDiskFull ? FullDiskSegmentsMax : SegmentsMax);
-        if (isShort || hasTooMany || shared.RunLongMerge is not { } runLater)
-        {
-            Compact(long.MaxValue);
-            _isMostlyGarbage = false;
-        }
-        else if (_isQueued)
-        {
-            Compact(shortBytes);
-        }
-        else
-        {
-            _isQueued = true;
-            runLater(() => levels.Turns.Run(CompactLong, interrupts: false));
-        }
+        SetUrgent(_isQueued && (isMostlyGarbage || _isDiskFull || levels.Segments.Length >= UrgentSegments));
     }
 
     /// <summary>Merges all segments into one. <paramref name="closeTop"/> must flush with the floors that it gets.
@@ -100,16 +88,37 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
         }
     }
 
-    private void CompactLong()
+    private void CompactOrQueue()
     {
-        if (levels.Turns.IsClosed)
-        {
-            return;
-        }
-
-        try
+        var shortBytes = shared.Limits.ShortMergeBytesMax;
+        var isShort = Count(shortBytes) == Count(long.MaxValue);
+        var hasTooMany = levels.Segments.Length > (_isDiskFull ? FullDiskSegmentsMax : SegmentsMax);
+        if (isShort || hasTooMany || shared.RunLongMerge is not { } runLater)
         {
             Compact(long.MaxValue);
+            _isMostlyGarbage = false;
+        }
+        else if (_isQueued)
+        {
+            Compact(shortBytes);
+        }
+        else
+        {
+            _isQueued = true;
+            var pace = new MergePace(shared);
+            runLater(() => levels.Turns.Run(() => CompactLong(pace), interrupts: false));
+        }
+    }
+
+    private void CompactLong(MergePace pace)
+    {
+        levels.Turns.Pace = pace;
+        try
+        {
+            if (!levels.Turns.IsClosed)
+            {
+                Compact(long.MaxValue);
+            }
         }
         catch (Exception error) when (error
             is StorageFullException or DiskUnavailableException or StoreDamagedException or OperationCanceledException)
@@ -117,7 +126,18 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
             _failure = error;
         }
 
+        levels.Turns.Pace = null;
         _isQueued = false;
+        SetUrgent(isUrgent: false);
+    }
+
+    private void SetUrgent(bool isUrgent)
+    {
+        if (isUrgent != _isUrgent)
+        {
+            _isUrgent = isUrgent;
+            shared.CountUrgentMerges(isUrgent ? 1 : -1);
+        }
     }
 
     private int Count(long bytesMax) => levels.Plan.Count(_isMostlyGarbage, bytesMax);

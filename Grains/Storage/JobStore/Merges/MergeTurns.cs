@@ -20,6 +20,9 @@ internal sealed class MergeTurns
     /// <summary>Changes with each turn and each merged row; null between turns. Any thread may ask.</summary>
     public int? Progress => _isTaken ? _stepCount : null;
 
+    /// <summary>The pace of the running long compaction. It does not apply to a checkpoint during a pause.</summary>
+    public MergePace? Pace { get; set; }
+
     /// <summary>Called when work begins to wait for its turn. For tests.</summary>
     public Action? OnWait { get; set; }
 
@@ -79,6 +82,11 @@ internal sealed class MergeTurns
         if (_isClosed)
         {
             throw new OperationCanceledException();
+        }
+
+        if (!IsPaused && !IsInterrupted)
+        {
+            Pace?.OnRow();
         }
 
         if (!IsInterrupted || !_mayPause)

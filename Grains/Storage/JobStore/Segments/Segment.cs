@@ -19,6 +19,13 @@ internal sealed class Segment(ResidentIndexes resident)
     /// <summary>The filter is replaced by a smaller one if memory is short.</summary>
     public required KeyFilter Keys { get; set; }
 
+    /// <summary>The position of the run in which a search has last found its key. It is only a hint.</summary>
+    public long LastFoundRun { get; set; } = -1;
+
+    /// <summary>The gap at the start of the last scan of due jobs. A leader scans often, and most segments have
+    /// nothing that is due soon.</summary>
+    public KeyGap? DueGap { get; set; }
+
     /// <summary>The size of an index that is in memory because the disk had no room for it.</summary>
     public long UnsavedIndexBytes { get; init; }
 

@@ -22,7 +22,6 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
 
     // Positions in the segment's data.
     private long _firstAt;
-    private long _runAt;
     private long _runEnd;
 
     private int _keyInRun;
@@ -37,6 +36,9 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
     /// <summary>The size of the row's checksum and value; 0 for a tombstone.</summary>
     public int StoredBytes { get; private set; }
 
+    /// <summary>The position of the present run in the segment's data.</summary>
+    public long RunAt { get; private set; }
+
     /// <summary>Moves to the row with a key. It reads at most one leaf and one run.</summary>
     public bool Find(ReadOnlySpan<byte> key)
     {
@@ -47,15 +49,18 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
     /// <summary>Moves to the first row at or after a key.</summary>
     public bool Seek(ReadOnlySpan<byte> key) => SeekRun(key) && (SeekInRun(key) || Next());
 
-    public bool Next()
+    public bool Next() => NextInRun() || ((_nextRun < _leaf.Length || ReadLeaf(_leafNumber + 1)) && ReadRun());
+
+    /// <summary>Moves to the next row, unless that begins another run.</summary>
+    public bool NextInRun()
     {
-        if (_nextSizes < _nextRun)
+        if (_nextSizes == _nextRun)
         {
-            ReadSizes();
-            return true;
+            return false;
         }
 
-        return (_nextRun < _leaf.Length || ReadLeaf(_leafNumber + 1)) && ReadRun();
+        ReadSizes();
+        return true;
     }
 
     /// <summary>Copies the row's checksum and value. With an empty span, it only brings them into the cache.</summary>
@@ -68,7 +73,7 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
             return;
         }
 
-        HasMissed = !segment.Data.TryRead(_runAt + inRun, StoredBytes, into, access);
+        HasMissed = !segment.Data.TryRead(RunAt + inRun, StoredBytes, into, access);
     }
 
     public void Dispose()
@@ -104,12 +109,10 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
     {
         while (Key.SequenceCompareTo(key) < 0)
         {
-            if (_nextSizes == _nextRun)
+            if (!NextInRun())
             {
                 return false;
             }
-
-            ReadSizes();
         }
 
         return true;
@@ -144,14 +147,14 @@ internal sealed class SegmentCursor(Segment segment, DiskAccess access) : IDispo
         var sizesBytes = entry.Bytes().Length;
         _nextRun += entry.Position;
         _nextSizes = _nextRun - sizesBytes;
-        _runAt = _runEnd;
+        RunAt = _runEnd;
         _runEnd += runBytes;
         ReadSizes();
         _keyInRun = 0;
 
         var length = runBytes > segment.Data.Blocks.BlockBytes ? _keyBytes : runBytes;
-        var aheadBytes = _isLookup ? runBytes - length : (int)Math.Min(_runAt - _firstAt, AheadBytesMax);
-        HasMissed = !segment.Data.TryRead(_runAt, length, _run.Resize(length), access, aheadBytes);
+        var aheadBytes = _isLookup ? runBytes - length : (int)Math.Min(RunAt - _firstAt, AheadBytesMax);
+        HasMissed = !segment.Data.TryRead(RunAt, length, _run.Resize(length), access, aheadBytes);
         return !HasMissed;
     }
 

@@ -1,3 +1,5 @@
+using TimeMachine.Core.Jobs;
+
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>Reads a range of several segments in key order. A row hides those of older segments with its key.</summary>
@@ -71,10 +73,24 @@ internal sealed class SegmentScan(Segment[] segments, KeyRange range, DiskAccess
     {
         foreach (var segment in segments)
         {
-            var cursor = new SegmentCursor(segment, access);
-            _cursors.Add(cursor);
-            RemoveIfEnded(cursor, cursor.Seek(range.From));
+            if (segment.DueGap is not { } gap || !gap.Covers(range))
+            {
+                Seek(segment);
+            }
         }
+    }
+
+    private void Seek(Segment segment)
+    {
+        var cursor = new SegmentCursor(segment, access);
+        _cursors.Add(cursor);
+        var hasRow = cursor.Seek(range.From);
+        if (range.From is [RowSpace.Due, ..] && !cursor.HasMissed)
+        {
+            segment.DueGap = new KeyGap([.. range.From], hasRow ? cursor.Key.ToArray() : null);
+        }
+
+        RemoveIfEnded(cursor, hasRow);
     }
 
     /// <summary>Moves past a row, and past its older versions.</summary>

@@ -5,10 +5,12 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Looks a tree's rows up in its segments: only in the cache, in the background, or waiting for the disk.
 /// </summary>
 /// <remarks>A merge or the end of the tree may close a segment during a read. The read then begins again.</remarks>
-internal sealed class TreeCache(RowTree tree, DiskLevels levels) : IRowCache
+internal sealed class TreeCache(RowTree tree, DiskLevels levels, StoreResources shared) : IRowCache
 {
     /// <summary>A load returns values up to this size, which is enough for a pointer to another row.</summary>
     private const int LoadedBytesMax = 1_024;
+
+    private readonly SegmentLookup _lookup = new(shared);
 
     public bool Has(ReadOnlySpan<byte> key, out bool exists)
     {
@@ -40,20 +42,12 @@ internal sealed class TreeCache(RowTree tree, DiskLevels levels) : IRowCache
         return Find(key, DiskAccess.Blocking, int.MaxValue)!.Value.Stored;
     }
 
-    private static Found? Take(SegmentCursor cursor, int copiedBytesMax)
-    {
-        var isCopied = cursor.StoredBytes <= copiedBytesMax;
-        var stored = isCopied ? GC.AllocateUninitializedArray<byte>(cursor.StoredBytes) : [];
-        cursor.ReadStored(stored);
-        return cursor.HasMissed ? null : new Found(cursor.StoredBytes > 0, stored);
-    }
-
-    private Found? Peek(ReadOnlySpan<byte> key, int copiedBytesMax) => tree.FindInMemory(key) is { } stored
-        ? new Found(!stored.IsEmpty, stored)
+    private FoundRow? Peek(ReadOnlySpan<byte> key, int copiedBytesMax) => tree.FindInMemory(key) is { } stored
+        ? new FoundRow(stored.Length, stored)
         : Find(key, DiskAccess.None, copiedBytesMax);
 
-    /// <returns>Null if the disk is needed, and may not be read.</returns>
-    private Found? Find(ReadOnlySpan<byte> key, DiskAccess access, int copiedBytesMax)
+    /// <returns>Null if the row must be fetched.</returns>
+    private FoundRow? Find(ReadOnlySpan<byte> key, DiskAccess access, int copiedBytesMax)
     {
         var segments = levels.Segments;
         var hash = KeyFilter.HashOf(key);
@@ -66,19 +60,14 @@ internal sealed class TreeCache(RowTree tree, DiskLevels levels) : IRowCache
                     continue;
                 }
 
-                using var cursor = new SegmentCursor(segment, access);
-                if (cursor.Find(key))
+                var found = _lookup.Find(segment, key, hash, access, copiedBytesMax);
+                if (found is not { IsAbsent: true })
                 {
-                    return Take(cursor, copiedBytesMax);
-                }
-
-                if (cursor.HasMissed)
-                {
-                    return null;
+                    return found;
                 }
             }
 
-            return new Found(Exists: false, default);
+            return FoundRow.Absent;
         }
         catch (Exception) when (segments != levels.Segments)
         {
@@ -98,11 +87,5 @@ internal sealed class TreeCache(RowTree tree, DiskLevels levels) : IRowCache
         {
             return VisitPage(range, rowsMax, access);
         }
-    }
-
-    private readonly record struct Found(bool Exists, Memory<byte> Stored)
-    {
-        /// <summary>The row's own checksum is not verified, because this value only decides what is fetched.</summary>
-        public ReadOnlyMemory<byte> Value => Stored[Math.Min(RowTree.CrcBytes, Stored.Length)..];
     }
 }

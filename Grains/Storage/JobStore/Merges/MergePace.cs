@@ -1,0 +1,61 @@
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>Slows one long compaction down while the node looks up many rows, which need the same cores and disk.
+/// Create it when the compaction is queued.</summary>
+internal sealed class MergePace(StoreResources shared)
+{
+    /// <summary>New ids cause few searches, so a node that is only being filled merges at full speed.</summary>
+    private const int BusySearchesPerSecond = 2_000;
+
+    /// <summary>A busy node's compaction rests this many times as long as it works.</summary>
+    private const int RestFactor = 15;
+
+    private const int RowsPerClockReading = 64;
+    private static readonly TimeSpan StepMin = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>A checkpoint or the closing of the tree may have to wait for one rest.</summary>
+    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>An older compaction does not rest. This also limits the delay of the work queued behind it.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(5);
+
+    private readonly long _queuedAt = shared.Time.GetTimestamp();
+    private long _stepBegunAt = shared.Time.GetTimestamp();
+    private long _countedAt = shared.Time.GetTimestamp();
+    private long _searchCount = shared.SearchCount;
+    private long _rowCount;
+
+    /// <summary>Called between two rows.</summary>
+    public void OnRow()
+    {
+        if (++_rowCount % RowsPerClockReading != 0)
+        {
+            return;
+        }
+
+        var worked = shared.Time.GetElapsedTime(_stepBegunAt);
+        if (worked < StepMin)
+        {
+            return;
+        }
+
+        var isBusy = TakeSearchesPerSecond() >= BusySearchesPerSecond;
+        if (isBusy && !shared.HasUrgentMerge && shared.Time.GetElapsedTime(_queuedAt) < AgeMax)
+        {
+            var rest = RestFactor * worked;
+            shared.Rest(rest < RestMax ? rest : RestMax);
+        }
+
+        _stepBegunAt = shared.Time.GetTimestamp();
+    }
+
+    /// <summary>The period includes the last rest, because a step may have had the only free core.</summary>
+    private double TakeSearchesPerSecond()
+    {
+        var count = shared.SearchCount - _searchCount;
+        var period = shared.Time.GetElapsedTime(_countedAt);
+        _searchCount += count;
+        _countedAt = shared.Time.GetTimestamp();
+        return count / period.TotalSeconds;
+    }
+}

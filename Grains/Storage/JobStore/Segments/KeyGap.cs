@@ -1,0 +1,10 @@
+namespace TimeMachine.Storage.JobStore;
+
+/// <summary>A segment has no row and no tombstone from one key to just before another.</summary>
+/// <param name="from">The first key of the gap.</param>
+/// <param name="nextRow">The key of the segment's next row; null if it has none.</param>
+internal sealed class KeyGap(byte[] from, byte[]? nextRow)
+{
+    public bool Covers(KeyRange range) =>
+        range.From.AsSpan().SequenceCompareTo(from) >= 0 && (nextRow is null || !range.EndsAfter(nextRow));
+}
