@@ -36,7 +36,8 @@ public sealed partial class NodeCore
     {
         Engine = engine;
         _node = new NodeContext(options, engine, incarnation, seed, _duties);
-        _applier = new Applier(_node, _duties);
+        var followerFetches = new FollowerFetches(engine);
+        _applier = new Applier(_node, _duties, followerFetches);
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
         _triggers = new Triggers(_node);
         _systemLeader = new SystemLeader(_node);
@@ -75,6 +76,7 @@ public sealed partial class NodeCore
             new BulkOperations(_node),
             _quotas,
             _comparisons,
+            followerFetches,
             Fitness,
             _handovers);
     }

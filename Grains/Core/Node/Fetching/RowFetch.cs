@@ -9,7 +9,7 @@ public enum FetchPriority
     /// <summary>A client's call about one job or schedule.</summary>
     Call,
 
-    /// <summary>Lists, searches, backups, bulk operations and snapshots.</summary>
+    /// <summary>Lists, searches, backups, bulk operations, snapshots, and the entries of followers.</summary>
     Bulk,
 }
 

@@ -7,7 +7,7 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Applies committed entries, and passes their results to the duties and the waiters.</summary>
-internal sealed class Applier(NodeContext node, DutyList duties)
+internal sealed class Applier(NodeContext node, DutyList duties, FollowerFetches followers)
 {
     private readonly ApplyOutput _applied = new();
 
@@ -88,7 +88,7 @@ internal sealed class Applier(NodeContext node, DutyList duties)
 
     /// <summary>Begins a fetch if an entry would read the disk.</summary>
     /// <returns>The entry's commands, if they were decoded.</returns>
-    private static IReadOnlyList<JobCommand>? Probe(
+    private IReadOnlyList<JobCommand>? Probe(
         GroupReplica replica, RaftCore core, in Entry entry, LogIndex last, NodeOutput output)
     {
         if (replica.Machine is not JobStateMachine jobs || replica.Store.Cache is null)
@@ -116,7 +116,11 @@ internal sealed class Applier(NodeContext node, DutyList duties)
 
         if (replica.ApplyRows.End(jobs.Probe, replica.Group) is { } fetch)
         {
-            output.Fetches.Add(fetch);
+            if (!followers.TryHold(replica, core, fetch))
+            {
+                output.Fetches.Add(fetch);
+            }
+
             output.IndexedCount += commands is [BuildIndex, ..] ? BuildIndex.RowsMax : 0;
         }
 

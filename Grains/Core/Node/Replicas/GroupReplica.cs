@@ -51,6 +51,9 @@ public sealed class GroupReplica(
 
     internal RowWait ApplyRows { get; } = new(FetchPriority.Due);
 
+    /// <summary>The commit index when <see cref="FollowerFetches"/> last held a fetch of this replica.</summary>
+    internal LogIndex HeldThrough { get; set; }
+
     internal RowWait CheckpointRows { get; } = new(FetchPriority.Due);
 
     /// <summary>The next committed entries, if they had left memory and were read from the log again.</summary>

@@ -15,6 +15,8 @@ internal sealed class ProposedEntries
     private readonly List<ProposedEntry> _waiting = [];
     private readonly Stack<List<Waiter>> _spare = new();
 
+    public bool IsEmpty => _waiting.Count == 0;
+
     /// <summary>Records an accepted proposal. The waiters are copied.</summary>
     public void Add(LogIndex index, Term term, params ReadOnlySpan<Waiter> waiters) =>
         _waiting.Add(new ProposedEntry(index, term, Copy(waiters)));

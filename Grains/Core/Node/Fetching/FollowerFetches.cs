@@ -1,0 +1,101 @@
+using TimeMachine.Core.Engine;
+using TimeMachine.Core.Raft;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Begins the fetches of a node's followers together, because no client waits for their entries. The fetches
+/// then share the wake-ups of threads, and each serves several entries.</summary>
+/// <remarks>An entry waits for at most two rounds: behind an earlier entry, and for its own rows.</remarks>
+internal sealed class FollowerFetches(MultiRaft engine) : Duty
+{
+    /// <summary>The time between two rounds. After a longer pause, a fetch begins at once.</summary>
+    public const int RoundMs = 50;
+
+    /// <summary>A follower with more committed entries to apply has a good batch, and does not wait.</summary>
+    public const int EntriesMax = 16;
+
+    /// <summary>A round begins early once this many entries wait in all. A node with 1,000 would count as catching up,
+    /// and get no leaders.</summary>
+    public const int RoundEntriesMax = 256;
+
+    private readonly Dictionary<GroupId, (GroupReplica Replica, RowFetch Fetch)> _held = [];
+    private readonly List<RowFetch> _urgent = [];
+    private MonoMs _nextRound;
+    private long _entryCount;
+
+    public override bool HasWork(MonoMs now) => _urgent.Count > 0 || _entryCount >= RoundEntriesMax;
+
+    public override MonoMs NextDeadline(MonoMs now) => _held.Count > 0 ? _nextRound : MonoMs.Never;
+
+    /// <summary>Holds the fetch for a replica's next entry.</summary>
+    /// <returns>False if it must begin now.</returns>
+    public bool TryHold(GroupReplica replica, RaftCore core, RowFetch fetch)
+    {
+        if (replica.Point.Index < replica.HeldThrough || !MayWait(replica, core))
+        {
+            return false;
+        }
+
+        replica.HeldThrough = core.CommitIndex;
+        _entryCount += core.CommitIndex - replica.Point.Index;
+        _held.Add(replica.Group, (replica, fetch));
+        return true;
+    }
+
+    public override void Advance(MonoMs now, NodeOutput output)
+    {
+        output.Fetches.AddRange(_urgent);
+        _urgent.Clear();
+        if (now < NextDeadline(now) && _entryCount < RoundEntriesMax)
+        {
+            return;
+        }
+
+        // The reads of leaders must not queue behind a whole round.
+        foreach (var (_, fetch) in _held.Values)
+        {
+            output.Fetches.Add(fetch with { Priority = FetchPriority.Bulk });
+        }
+
+        _held.Clear();
+        _entryCount = 0;
+        _nextRound = now + RoundMs;
+    }
+
+    public override void OnEngineAdvanced(EngineOutput output, MonoMs now)
+    {
+        foreach (var range in output.Applies)
+        {
+            _entryCount += _held.ContainsKey(range.Group) ? range.Last - range.First + 1 : 0;
+            ReleaseIfUrgent(range.Group);
+        }
+
+        foreach (var change in output.RoleChanges)
+        {
+            ReleaseIfUrgent(change.Group);
+        }
+    }
+
+    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) => Release(replica.Group);
+
+    /// <summary>A former leader may still have calls to answer.</summary>
+    private static bool MayWait(GroupReplica replica, RaftCore? core) =>
+        core is { Role: RaftRole.Follower } && core.CommitIndex - replica.Point.Index <= EntriesMax
+        && replica.Proposed.IsEmpty && replica.Reads.Count == 0;
+
+    private void ReleaseIfUrgent(GroupId group)
+    {
+        if (_held.TryGetValue(group, out var held) && !MayWait(held.Replica, engine.Find(group)))
+        {
+            Release(group);
+        }
+    }
+
+    private void Release(GroupId group)
+    {
+        if (_held.Remove(group, out var held))
+        {
+            _urgent.Add(held.Fetch);
+        }
+    }
+}
