@@ -1,10 +1,11 @@
 using TimeMachine.Core.Node;
+using TimeMachine.Storage;
 
 namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Runs reads of the disk, many at once and the urgent ones first.</summary>
 /// <remarks>A read from the system's cache takes less time than waking a thread. So one thread does the reads of a
-/// turn while reads are quick, and each read gets its own thread while they are slow. One group gets at
+/// turn while reads are quick. While they are slow, each thread wakes another before it reads. One group gets at
 /// most three quarters of the threads, because all reads of one of its files may hang.</remarks>
 internal sealed class FetchThreads : IDisposable
 {
@@ -16,16 +17,19 @@ internal sealed class FetchThreads : IDisposable
     /// <summary>A slow read raises the score by this much, and a quick one lowers it by 1.</summary>
     private const int SlowScore = 4;
 
-    private static readonly TimeSpan QuickMax = TimeSpan.FromMicroseconds(150);
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly Queue<Read>[] _queues = [.. Enum.GetValues<FetchPriority>().Select(_ => new Queue<Read>())];
     private readonly Dictionary<GroupId, Share> _shares = [];
+
+    /// <summary>The thread that slept last is woken first, because its stack and buffers are still cached.</summary>
+    private readonly Stack<Sleeper> _sleepers = new();
+
     private readonly int _groupThreadsMax;
     private readonly BackgroundThreads _threads;
     private volatile int _waitingCount;
-    private int _score;
+    private volatile int _score;
     private long _takenCount;
-    private bool _isEnding;
+    private volatile bool _isEnding;
 
     /// <summary>Starts the threads. If a read throws, its thread calls <paramref name="fail"/> and ends.</summary>
     public FetchThreads(int count, Action<Exception> fail)
@@ -37,6 +41,9 @@ internal sealed class FetchThreads : IDisposable
             _threads.Run(RunAll);
         }
     }
+
+    /// <summary>A longer read counts as slow.</summary>
+    public TimeSpan QuickMax { get; init; } = TimeSpan.FromMicroseconds(150);
 
     /// <summary>Queues a read. It may not begin before the next <see cref="Wake"/>.</summary>
     public void Add(FetchPriority priority, Action read, GroupId? group = null)
@@ -56,26 +63,32 @@ internal sealed class FetchThreads : IDisposable
             return;
         }
 
-        lock (_gate)
-        {
-            var count = _score > 2 * SlowScore ? _waitingCount : 1 + (_waitingCount / QuickReadsPerThread);
-            for (count = Math.Min(count, _threads.Count); count > 0; count--)
-            {
-                Monitor.Pulse(_gate);
-            }
-        }
+        WakeThreads(1 + (_waitingCount / QuickReadsPerThread));
     }
 
     /// <summary>Waits for the running reads, and drops the others.</summary>
     public void Dispose()
     {
+        _isEnding = true;
+        WakeThreads(_threads.Count);
+        _threads.Dispose();
+    }
+
+    private void WakeThreads(int count)
+    {
+        // A thread is woken outside the lock, because it needs that lock at once.
+        for (; count > 0 && TakeSleeper() is { } sleeper; count--)
+        {
+            sleeper.Wake();
+        }
+    }
+
+    private Sleeper? TakeSleeper()
+    {
         lock (_gate)
         {
-            _isEnding = true;
-            Monitor.PulseAll(_gate);
+            return _sleepers.TryPop(out var sleeper) ? sleeper : null;
         }
-
-        _threads.Dispose();
     }
 
     private Share ShareOf(GroupId group)
@@ -91,29 +104,62 @@ internal sealed class FetchThreads : IDisposable
 
     private void RunAll()
     {
-        var wasSlow = false;
-        Share? ended = null;
-        while (Take(ended, wasSlow) is { } read)
+        var sleeper = new Sleeper();
+        while (!_isEnding)
         {
+            RunWaiting();
+            if (TryAddSleeper(sleeper))
+            {
+                sleeper.Sleep();
+            }
+        }
+    }
+
+    private bool TryAddSleeper(Sleeper sleeper)
+    {
+        lock (_gate)
+        {
+            if (_waitingCount > 0 || _isEnding)
+            {
+                return false;
+            }
+
+            _sleepers.Push(sleeper);
+            return true;
+        }
+    }
+
+    private void RunWaiting()
+    {
+        var scoreChange = 0;
+        Share? ended = null;
+        while (Take(ended, scoreChange) is { } read)
+        {
+            // Reads also seem slow while the cores are busy. This chain then ends early, because the queue is empty.
+            if (_score > 2 * SlowScore)
+            {
+                Wake();
+            }
+
             var begun = TimeProvider.System.GetTimestamp();
             read.Run();
-            wasSlow = TimeProvider.System.GetElapsedTime(begun) > QuickMax;
+            scoreChange = TimeProvider.System.GetElapsedTime(begun) > QuickMax ? SlowScore : -1;
             ended = read.Share;
         }
     }
 
-    private Read? Take(Share? ended, bool wasSlow)
+    private Read? Take(Share? ended, int scoreChange)
     {
         lock (_gate)
         {
-            _score = Math.Clamp(_score + (wasSlow ? SlowScore : -1), 0, 4 * SlowScore);
+            _score = Math.Clamp(_score + scoreChange, 0, 4 * SlowScore);
             if (!_isEnding && ended is not null && ended.Deferred.TryDequeue(out var deferred))
             {
                 return deferred;
             }
 
             ended?.ThreadCount -= 1;
-            while (WaitForRead() is { } read)
+            while (Dequeue() is { } read)
             {
                 if (read.Share is not { } share || share.ThreadCount < _groupThreadsMax)
                 {
@@ -129,14 +175,9 @@ internal sealed class FetchThreads : IDisposable
     }
 
     /// <summary>The caller holds the lock.</summary>
-    private Read? WaitForRead()
+    private Read? Dequeue()
     {
-        while (_waitingCount == 0 && !_isEnding)
-        {
-            Monitor.Wait(_gate);
-        }
-
-        if (_isEnding)
+        if (_waitingCount == 0 || _isEnding)
         {
             return null;
         }
@@ -149,6 +190,31 @@ internal sealed class FetchThreads : IDisposable
     }
 
     private readonly record struct Read(Action Run, Share? Share);
+
+    private sealed class Sleeper
+    {
+        private readonly WakeSignal _signal = new();
+        private volatile bool _isWoken;
+
+        /// <summary>Returns once for each <see cref="Wake"/>, which may have come first.</summary>
+        public void Sleep()
+        {
+            _signal.Reset();
+            while (!_isWoken)
+            {
+                _signal.Wait(TimeSpan.FromDays(1));
+                _signal.Reset();
+            }
+
+            _isWoken = false;
+        }
+
+        public void Wake()
+        {
+            _isWoken = true;
+            _signal.Set();
+        }
+    }
 
     private sealed class Share
     {

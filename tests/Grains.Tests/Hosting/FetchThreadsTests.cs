@@ -32,6 +32,38 @@ public sealed class FetchThreadsTests
     }
 
     [Fact]
+    public async Task While_reads_are_slow_each_gets_a_thread_without_another_turn()
+    {
+        const int ThreadCount = 4;
+        using var running = new CountdownEvent(ThreadCount);
+        var met = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var threads = new FetchThreads(ThreadCount, met.SetException) { QuickMax = TimeSpan.MinValue };
+        var cancellation = TestContext.Current.CancellationToken;
+        for (var i = 0; i < 20; i++)
+        {
+            var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            threads.Add(FetchPriority.Due, ended.SetResult);
+            threads.Wake();
+            await ended.Task;
+        }
+
+        for (var i = 0; i < ThreadCount; i++)
+        {
+            threads.Add(FetchPriority.Due, Meet);
+        }
+
+        threads.Wake();
+
+        Assert.True(await met.Task);
+
+        void Meet()
+        {
+            running.Signal();
+            met.TrySetResult(running.Wait(TimeSpan.FromMinutes(1), cancellation));
+        }
+    }
+
+    [Fact]
     public async Task The_hanging_reads_of_one_group_leave_a_thread_for_the_others()
     {
         const int ThreadCount = 4;
