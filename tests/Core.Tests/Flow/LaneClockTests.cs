@@ -249,6 +249,24 @@ public sealed class LaneClockTests
         Assert.Equal(_vnode.Now + waitMs, _vnode.Get(B)!.Due);
     }
 
+    [Theory]
+    [InlineData(10_000)]
+    [InlineData(-HourMs)]
+    public void A_debounced_version_inherits_the_corrected_backoff(long delayMs)
+    {
+        var entry = _vnode.EntryOf(A);
+        _vnode.Apply(entry);
+        _vnode.Now += HourMs;
+        _vnode.Run(A, OutcomeKind.Retry);
+        _vnode.Apply(_vnode.DebounceOf("ahead", delayMs) with { Key = entry.Key, Content = entry.Content });
+        _vnode.Now -= HourMs;
+        _vnode.Sweep();
+
+        _vnode.Apply(_vnode.DebounceOf("corrected") with { Key = entry.Key, Content = entry.Content });
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
     [Fact]
     public void A_step_back_moves_no_trigger_time()
     {

@@ -22,6 +22,12 @@ internal sealed class LanePlaces(ApplyContext vnode)
             return old.IsParked && KeepsOrder ? Parked(lane, next) : AfterGap(lane, job, next, old.IsParked);
         }
 
+        if (next.HasInheritedFailure && old is { IsInLane: true, IsParked: false })
+        {
+            next = next with { ArmedAt = lane.Holders[lane.IndexOfHolder(job)].ArmedAt };
+        }
+
+        next = Corrected(next);
         var terms = lane.TermsWith(next);
 
         // A new version can take over the place of an old one that was never sent.
@@ -91,9 +97,13 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var hasOwnWait = !KeepsOrder || row.Due > UnixMs.Max(vnode.Time, lane.GapEnd);
         var due = hasOwnWait ? row.Due : row.TriggerTime;
         var armedAt = row.ArmedAt == default ? vnode.ArmedAt : row.ArmedAt;
-        var hasBackoff = KeepsOrder && due > row.TriggerTime;
+        var hasBackoff = KeepsOrder && (due > row.TriggerTime || row.HasInheritedFailure);
         return row with { IsParked = true, InBacklog = false, Due = due, ArmedAt = hasBackoff ? armedAt : default };
     }
+
+    /// <summary>The sweep after a step back may not have reached a job's backoff yet.</summary>
+    private JobRow Corrected(JobRow row) =>
+        vnode.IsTakenBack(row.ArmedAt) && !vnode.IsTakenBack(row.TriggerTime) ? row.RearmedAt(vnode.Time) : row;
 
     private bool TryPromote(LaneRow lane)
     {
@@ -110,12 +120,8 @@ internal sealed class LanePlaces(ApplyContext vnode)
             return false;
         }
 
-        // The sweep after a step back may not have reached the job yet.
-        var isStale = vnode.IsTakenBack(row.ArmedAt) && !vnode.IsTakenBack(row.TriggerTime);
-        var corrected = isStale ? row.RearmedAt(vnode.Time) : row;
-
         // The job joins the end of its route's queue, so the lanes of a route take turns.
-        vnode.Arm(job, row, Holding(corrected, UnixMs.Max(vnode.Time, lane.GapEnd)));
+        vnode.Arm(job, row, Holding(Corrected(row), UnixMs.Max(vnode.Time, lane.GapEnd)));
         return true;
     }
 

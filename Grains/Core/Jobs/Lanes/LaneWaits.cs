@@ -47,8 +47,11 @@ internal static class LaneWaits
         var due = row.NotBeforeTrigger(UnixMs.Max(ownWaitEnd, lane.GapEnd));
         if (due < row.Due)
         {
+            var debounce = row.HasInheritedFailure
+                ? row.Debounce! with { NotBefore = row.Debounce.NotBefore - stepMs }
+                : row.Debounce;
             vnode.EmitDisarmed(holder.Position.Job, row);
-            vnode.Arm(holder.Position.Job, row, row with { Due = due, InBacklog = false });
+            vnode.Arm(holder.Position.Job, row, row with { Due = due, InBacklog = false, Debounce = debounce });
         }
     }
 }
