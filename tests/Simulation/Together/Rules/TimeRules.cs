@@ -172,10 +172,19 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
             return failures.Where(static each => each.Number == 1).Select(static each => each.During);
         }
 
-        // A hold lasts until a job succeeds. So the job may itself be the probe, long after the others have failed.
-        var otherCount = failures.Where(each => each.During.FromUs < wait.FromUs).DistinctBy(each => each.Id).Count();
-        var probes = otherCount + 1 >= FailuresToHold ? failures.Concat(own) : failures;
-        return probes.Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs });
+        return failures.Concat(own.Where(MayLeaveRouteHeld))
+            .Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs });
+    }
+
+    /// <summary>A node holds a route until a job that it sends afterwards succeeds. So a job can be the probe long
+    /// after the others have failed.</summary>
+    private bool MayLeaveRouteHeld(Arrival failure)
+    {
+        var earlier = shop.Ledger.Arrivals.FindAll(each => each.Route == failure.Route
+            && each.Sender == failure.Sender && each.During.ToUs <= failure.During.ToUs);
+        var acceptedUs = earlier.FindLast(static each => each.Outcome == WorkOutcome.Done)?.During.FromUs ?? 0;
+        var failed = earlier.Where(each => each.IsFailure && each.During.ToUs >= acceptedUs);
+        return failed.DistinctBy(static each => each.Id).Count() >= FailuresToHold;
     }
 
     private IEnumerable<Period> ClosedTimes(ShopRoute route) =>
