@@ -17,8 +17,8 @@ internal sealed record DueSeries(
         get
         {
             var startsMs = Enumerable.Range(0, Count).Select(StartMsAt).Where(double.IsFinite).ToList();
-            var timesMs = startsMs.Append(FirstDueMs).Append(EndMs).ToList();
-            return 1_000 * startsMs.Count / (timesMs.Max() - timesMs.Min());
+            var timesMs = startsMs.Append(FirstDueMs).ToList();
+            return 1_000 * startsMs.Count / Math.Max(EndMs - FirstDueMs, timesMs.Max() - timesMs.Min());
         }
     }
 

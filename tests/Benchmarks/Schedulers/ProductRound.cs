@@ -101,7 +101,7 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         var victim = await working.Unwrap().WaitAsync(Loops.Patience);
         await Task.Delay(KillWorkMs / 2);
         victim.Kill();
-        await FinishAsync(jobs, RecoveryMsMax);
+        await RecoverAsync(jobs);
         result.AddUnbounded(Rows.ApplicationKill, jobs.LatenessMsAt(100));
         return victim == first ? second : first;
     }
@@ -111,7 +111,7 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         var jobs = await StoreAsync(application, KillPerSecond, KillSeconds);
         await _clock.WaitAsync(jobs.FirstDueMs + 1_000);
         await store.KillAsync();
-        await FinishAsync(jobs, RecoveryMsMax);
+        await RecoverAsync(jobs);
         result.AddUnbounded(Rows.StoreKill, jobs.LatenessMsAt(100));
     }
 
@@ -123,6 +123,16 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         _storedCount += count;
         await application.AskAsync($"store {jobs.First} {count} {firstDueMs} {jobs.GapMs} {workMs}");
         return jobs;
+    }
+
+    /// <summary>Waits for the jobs after a kill. Our own nodes must not lose one, or start one early.</summary>
+    private async Task RecoverAsync(DueSeries jobs)
+    {
+        await FinishAsync(jobs, RecoveryMsMax);
+        if (store is NodeStore && jobs.MissingCount + jobs.EarlyCount > 0)
+        {
+            result.Problems.Add($"after a kill, {jobs.MissingCount} jobs were missing and {jobs.EarlyCount} early");
+        }
     }
 
     private async Task FinishAsync(DueSeries jobs, int patienceMs)

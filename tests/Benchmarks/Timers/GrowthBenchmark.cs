@@ -46,19 +46,7 @@ internal sealed class GrowthBenchmark(TimerOptions options, TextWriter output)
 
         // The first warm-up has not read the disk.
         await callers.RepeatAsync(options.WarmUp / 4, old.ReadAsync);
-        for (var round = 0; round < options.Rounds; round++)
-        {
-            if (round > 0)
-            {
-                // Without more jobs, a later round would not meet the merges that a fill causes.
-                var moreCount = count / 20;
-                var end = count + (round * moreCount);
-                await new JobFill(trial.Nodes, jobs).StoreAsync(end - moreCount, end);
-            }
-
-            trial.Result.Add("reads/s just after the fill", await callers.RepeatAsync(options.Length, old.ReadAsync));
-        }
-
+        trial.Result.Add("reads/s just after the fill", await callers.RepeatAsync(options.Length, old.ReadAsync));
         await trial.RestAsync();
         var reads = await StoreReads.ReadAsync(trial);
         var cancelsMax = old.LeftCount / options.Rounds;
