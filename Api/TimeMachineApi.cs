@@ -66,7 +66,7 @@ public static partial class TimeMachineApi
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IReadiness, ClusterReadiness>();
         services.TryAddSingleton<IJobCalls, GrainJobCalls>();
-        services.TryAddSingleton<IJobChanges, GrainJobCalls>();
+        services.TryAddSingleton(GrainJobChanges.For);
         services.TryAddSingleton<IWorkerCalls, GrainWorkerCalls>();
         services.TryAddSingleton(options);
         AddCredentials(services, options);

@@ -64,7 +64,6 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<NodeJobs>();
         services.AddSingleton<Searches>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());
-        services.AddSingleton<IJobChanges>(provider => provider.GetRequiredService<NodeJobs>());
         services.AddSingleton<IWorkerCalls, NodeWorkers>();
         services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
         services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());

@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>Carries every change of one job. A node offers it as a service, so that code in its process avoids the cost
-/// of a grain call.</summary>
+/// <summary>Carries every change of one job. A node's <see cref="IJobCalls"/> implements it too, so that code in
+/// its process avoids the cost of a grain call.</summary>
 public interface IJobChanges
 {
     /// <summary>Has the effect and the reply of the call's method of <see cref="IJobsGrain"/>.</summary>

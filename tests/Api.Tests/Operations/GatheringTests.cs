@@ -73,8 +73,7 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
     public async Task A_slow_call_does_not_hold_back_the_other_results()
     {
         var (calls, token) = (new PreparedCancels(), TestContext.Current.CancellationToken);
-        await using var host = await ApiHost.StartAsync(
-            addMore: services => services.AddSingleton<IJobCalls>(calls).AddSingleton<IJobChanges>(calls));
+        await using var host = await ApiHost.StartAsync(addMore: services => services.AddSingleton<IJobCalls>(calls));
         using var http = new HttpClient { Timeout = TimeSpan.FromMinutes(5) };
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(host.Address, Path))
         {
@@ -137,16 +136,13 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
         return [.. answer.Json["results"]!.AsArray().OfType<JsonNode>().OrderBy(IndexOf)];
     }
 
-    private sealed class PreparedCancels : IJobCalls, IJobChanges
+    private sealed class PreparedCancels : IJobCalls
     {
         public TaskCompletionSource<JobReply> Slow { get; } = new();
 
-        public async Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => change.Id == "slow"
+        public async Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) => id == "slow"
             ? await Slow.Task.WaitAsync(TimeSpan.FromMinutes(5))
             : new JobReply { Error = new(ErrorCodes.Overloaded, "It is busy.") { RetryAfterMs = 2_500 } };
-
-        public Task<JobReply> DeleteAsync(CollectionName name, string id, RequestOptions? options) =>
-            throw new NotSupportedException();
 
         public bool[] FindLedVNodes() => [false, true, true];
 

@@ -1,0 +1,29 @@
+namespace TimeMachine.Api.Endpoints.Jobs;
+
+/// <summary>Carries changes outside a node, or if the host has registered its own <see cref="IJobCalls"/>. That service
+/// gets the changes that it has methods for, and the grains get the others.</summary>
+internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains) : IJobChanges
+{
+    /// <summary>Returns the registered <see cref="IJobCalls"/> itself if it carries all changes.</summary>
+    public static IJobChanges For(IServiceProvider services)
+    {
+        var calls = services.GetRequiredService<IJobCalls>();
+        return calls as IJobChanges ?? new GrainJobChanges(calls, services.GetRequiredService<IGrainFactory>());
+    }
+
+    public Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => change.Kind switch
+    {
+        JobCallKind.Create => calls.CreateAsync(name, change.Job!, change.Options),
+        JobCallKind.Put => calls.PutAsync(name, change.Job!, change.Options),
+        JobCallKind.Debounce => Of(name).DebounceAsync(change.Job!, change.WaitMaxMs, change.Options),
+        JobCallKind.Cancel => calls.DeleteAsync(name, change.Id!, change.Options),
+        JobCallKind.Move => Of(name).MoveAsync(change.Id!, change.Move!, change.Options),
+        JobCallKind.Run => Of(name).RunAsync(change.Id!, change.Options),
+        JobCallKind.Redrive => Of(name).RedriveAsync(change.Id!, change.Options),
+        JobCallKind.Replay => Of(name).ReplayAsync(change.Id!, change.Options),
+        JobCallKind.GiveUp => Of(name).GiveUpAsync(change.Id!, change.Options),
+        _ => throw new ArgumentOutOfRangeException(nameof(change), change.Kind, "The kind of the call is unknown."),
+    };
+
+    private IJobsGrain Of(CollectionName name) => grains.Jobs(name.Database, name.Collection);
+}
