@@ -79,7 +79,7 @@ internal sealed partial class LinkDialer(string node, PeerLinkOptions options, T
             var level = _failureCount >= QuietFailuresMax ? LogLevel.Information : LogLevel.Debug;
             LogOpened(level, node);
             _link = link;
-            link.Run(time);
+            link.Run();
             if (time.GetElapsedTime(openedAt) > PauseMax)
             {
                 _failureCount = 0;

@@ -6,7 +6,7 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Grains.Links;
 
 /// <summary>The sending end of a peer link. The node's thread writes to the socket itself and never blocks. A second
-/// thread sends the bytes that did not fit, and closes the link if the peer stops responding.</summary>
+/// thread sends the bytes that did not fit.</summary>
 internal sealed class OutboundLink : IDisposable
 {
     /// <summary>At this backlog, messages use the silo port instead. Also the socket's send buffer size.</summary>
@@ -18,19 +18,34 @@ internal sealed class OutboundLink : IDisposable
     /// <summary>After this number of unanswered pings in a row, the link is closed.</summary>
     public const int MissedPingsMax = 12;
 
-    public static readonly TimeSpan PingPeriod = TimeSpan.FromMilliseconds(250);
-
     /// <summary>Added frames are sent before the end of the turn once they have this size.</summary>
     private const int FlushBytes = 64 * 1024;
 
+    /// <summary>After this time, a ping travels with the next frames, so that it wakes no thread.</summary>
+    private static readonly TimeSpan PingGapMin = TimeSpan.FromMilliseconds(225);
+
+    /// <summary>After this time, a ping is sent alone.</summary>
+    private static readonly TimeSpan PingGapMax = TimeSpan.FromMilliseconds(275);
+
+    /// <summary>While the socket is full, the second thread checks this often whether the link was closed.</summary>
+    private static readonly TimeSpan FullWaitMax = TimeSpan.FromMilliseconds(250);
+
+    private readonly TimeProvider _time;
     private readonly BacklogStream _socket;
     private readonly Stream _stream;
     private readonly ByteWriter _frames = new();
     private readonly object _gate = new();
     private volatile string? _whyClosed;
     private volatile int _openPings;
+    private long _pingedAt;
 
-    private OutboundLink(BacklogStream socket, Stream stream) => (_socket, _stream) = (socket, stream);
+    private OutboundLink(BacklogStream socket, Stream stream, TimeProvider time)
+    {
+        _socket = socket;
+        _stream = stream;
+        _time = time;
+        _pingedAt = time.GetTimestamp();
+    }
 
     /// <summary>Why the link is closed; null while it is open.</summary>
     public string? WhyClosed => _whyClosed;
@@ -56,7 +71,7 @@ internal sealed class OutboundLink : IDisposable
             stream.ReadExactly(receipt);
             socket.Blocking = false;
             return CryptographicOperations.FixedTimeEquals(receipt, offer.Receipt)
-                ? new OutboundLink(plain, stream)
+                ? new OutboundLink(plain, stream, time)
                 : throw new InvalidDataException("Another program listens on the port.");
         }
         catch (Exception) when (socket.SafeHandle.IsClosed)
@@ -81,8 +96,14 @@ internal sealed class OutboundLink : IDisposable
     }
 
     /// <summary>Sends the added frames together, or drops them if the link is closed. Node's thread only.</summary>
+    /// <remarks>It also sends the pings, so call it after each turn.</remarks>
     public void Flush()
     {
+        if (_time.GetElapsedTime(_pingedAt) >= (_frames.Length > 0 ? PingGapMin : PingGapMax))
+        {
+            AddPing();
+        }
+
         if (_frames.Length > 0)
         {
             Write(_frames.Written);
@@ -90,54 +111,20 @@ internal sealed class OutboundLink : IDisposable
         }
     }
 
-    /// <summary>Sends the backlog and the pings. Blocks until the link is closed.</summary>
-    public void Run(TimeProvider time)
+    /// <summary>Sends the backlog. Blocks until the link is closed.</summary>
+    public void Run()
     {
-        var pingedAt = time.GetTimestamp();
         try
         {
             while (_whyClosed is null)
             {
-                var left = PingPeriod - time.GetElapsedTime(pingedAt);
-                if (left > TimeSpan.FromMilliseconds(1))
-                {
-                    SendBacklog(left);
-                    continue;
-                }
-
-                Ping();
-                pingedAt = time.GetTimestamp();
+                SendBacklog();
             }
         }
         catch (Exception error) when (LinkFaults.IsExpected(error))
         {
             Close(error.Message);
         }
-    }
-
-    /// <summary>Checks the response to the last ping and sends the next. Pings are counted, not timed, so a pause of
-    /// this process does not close the link.</summary>
-    public void Ping()
-    {
-        // The peer sends only responses to pings, so the bytes need not be decrypted.
-        var isAnswered = _socket.Socket.Receive(stackalloc byte[256], SocketFlags.None, out var error) > 0;
-        if (isAnswered)
-        {
-            _openPings = 0;
-        }
-
-        if (!isAnswered && error != SocketError.WouldBlock)
-        {
-            Close("The other node has closed the link.");
-        }
-        else if (_openPings++ == MissedPingsMax)
-        {
-            Close("The other node does not respond to pings.");
-        }
-
-        var ping = new ByteWriter(Frame.HeadBytes);
-        Frame.Write(ping, FrameKind.Ping, []);
-        Write(ping.Written);
     }
 
     /// <summary>Stops sending and ends <see cref="Run"/>. Thread-safe.</summary>
@@ -156,6 +143,49 @@ internal sealed class OutboundLink : IDisposable
         Close("The link is no longer used.");
         _stream.Dispose();
         _socket.Dispose();
+    }
+
+    private void AddPing()
+    {
+        try
+        {
+            CheckLastPing();
+        }
+        catch (Exception error) when (LinkFaults.IsExpected(error))
+        {
+            Close(error.Message);
+        }
+
+        _pingedAt = _time.GetTimestamp();
+        Frame.Write(_frames, FrameKind.Ping, []);
+    }
+
+    /// <summary>Pings are counted, not timed, so a pause of this process does not close the link.</summary>
+    private void CheckLastPing()
+    {
+        lock (_gate)
+        {
+            if (_whyClosed is not null)
+            {
+                return;
+            }
+
+            // The peer sends only responses to pings, so the bytes need not be decrypted.
+            var isAnswered = _socket.Socket.Receive(stackalloc byte[256], SocketFlags.None, out var error) > 0;
+            if (isAnswered)
+            {
+                _openPings = 0;
+            }
+
+            if (!isAnswered && error != SocketError.WouldBlock)
+            {
+                Close("The other node has closed the link.");
+            }
+            else if (_openPings++ == MissedPingsMax)
+            {
+                Close("The other node does not respond to pings.");
+            }
+        }
     }
 
     private void Write(ReadOnlySpan<byte> bytes)
@@ -187,7 +217,7 @@ internal sealed class OutboundLink : IDisposable
         }
     }
 
-    private void SendBacklog(TimeSpan waitMax)
+    private void SendBacklog()
     {
         lock (_gate)
         {
@@ -199,11 +229,11 @@ internal sealed class OutboundLink : IDisposable
             _socket.Drain();
             if (_socket.BacklogBytes == 0)
             {
-                Monitor.Wait(_gate, waitMax);
+                Monitor.Wait(_gate);
                 return;
             }
         }
 
-        _socket.Socket.Poll(waitMax, SelectMode.SelectWrite);
+        _socket.Socket.Poll(FullWaitMax, SelectMode.SelectWrite);
     }
 }

@@ -51,7 +51,7 @@ public sealed class LinkTests : IDisposable
     {
         _mayRead.Reset();
         using var link = Open(Offer());
-        var writer = new Thread(() => link.Run(_time)) { IsBackground = true };
+        var writer = new Thread(link.Run) { IsBackground = true };
         writer.Start();
         var sentCount = 0;
 
@@ -93,13 +93,31 @@ public sealed class LinkTests : IDisposable
 
         for (var i = 0; i < OutboundLink.MissedPingsMax; i++)
         {
-            link.Ping();
+            Ping(link);
             Assert.Equal((i == 0, null), (link.HasRoom, link.WhyClosed));
         }
 
-        link.Ping();
+        Ping(link);
 
         Assert.Equal("The other node does not respond to pings.", link.WhyClosed);
+    }
+
+    [Fact]
+    public void A_ping_waits_briefly_for_other_frames()
+    {
+        _mayRead.Reset();
+        using var link = Open(Offer());
+        Send(link, [1]);
+        Next();
+        Ping(link);
+        _time.Advance(TimeSpan.FromMilliseconds(250));
+
+        link.Flush();
+        var hadRoom = link.HasRoom;
+        Send(link, [2]);
+
+        // A link has no room after its second unanswered ping.
+        Assert.Equal((true, false), (hadRoom, link.HasRoom));
     }
 
     [Fact]
@@ -109,7 +127,7 @@ public sealed class LinkTests : IDisposable
 
         for (var i = 0; i < 3 * OutboundLink.MissedPingsMax; i++)
         {
-            link.Ping();
+            Ping(link);
             Assert.Null(link.WhyClosed);
             Send(link, [1]);
             Assert.Equal([1], Next());
@@ -185,6 +203,12 @@ public sealed class LinkTests : IDisposable
 
     private OutboundLink Open(LinkOffer offer) =>
         OutboundLink.Open(IPAddress.Loopback, offer, new PeerLinkOptions(), _time);
+
+    private void Ping(OutboundLink link)
+    {
+        _time.Advance(TimeSpan.FromMilliseconds(275));
+        link.Flush();
+    }
 
     private byte[] Next() => _arrived.TryTake(out var frame, PatienceMs) ? frame.Body : throw new TimeoutException();
 
