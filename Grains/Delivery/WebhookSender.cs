@@ -19,6 +19,10 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     private static readonly TimeSpan IdleMaxAtMostOnce = TimeSpan.FromTicks(-1);
 
     private static readonly TimeSpan IdleMaxAtLeastOnce = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a pause of this length, the pool's threads probably sleep.</summary>
+    private static readonly TimeSpan LonePauseMin = TimeSpan.FromMilliseconds(20);
+
     private readonly WebhookOptions _options;
     private readonly TimeSpan _connectLimit;
     private readonly TimeProvider _time;
@@ -27,6 +31,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     private readonly Connections _connections;
     private readonly ConditionalWeakTable<Route, RouteTarget> _routes = [];
     private readonly ConditionalWeakTable<Route, RouteTarget>.CreateValueCallback _parse;
+    private long _lastSentAt;
 
     /// <summary>Creates a sender with an empty connection pool.</summary>
     public WebhookSender(
@@ -53,7 +58,17 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     public void Send(in SendRequest attempt, IAttemptLink link)
     {
         var report = new AttemptReport(attempt, link, _time);
-        Task.Run(() => RunAsync(report)).EndProcessOnFailure();
+        var isLone = _time.GetElapsedTime(_lastSentAt) >= LonePauseMin;
+        _lastSentAt = _time.GetTimestamp();
+        if (isLone && _routes.TryGetValue(attempt.Route, out _))
+        {
+            // Taking an idle connection is cheaper than waking another thread, which would then wake this one.
+            RunAsync(report).EndProcessOnFailure();
+        }
+        else
+        {
+            Task.Run(() => RunAsync(report)).EndProcessOnFailure();
+        }
     }
 
     public void Dispose() => _connections.Dispose();

@@ -49,6 +49,12 @@ internal sealed class Connections : IDisposable
             return new(idle);
         }
 
+        if (!Thread.CurrentThread.IsThreadPoolThread)
+        {
+            // The node's thread must not run a handshake.
+            await Task.Yield();
+        }
+
         var left = limit - _time.GetElapsedTime(begun);
         using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
         return await OpenAsync(target, found, timeout.Token).ConfigureAwait(false);
