@@ -4,13 +4,24 @@ namespace TimeMachine.Api.Hosting;
 
 /// <summary>Copies the limits of databases into the memory budget for request bodies.</summary>
 internal sealed partial class BodyLimits(
-    IGrainFactory grains, BodyBudget bodies, TimeProvider time, ILogger<BodyLimits> log) : BackgroundService
+    IGrainFactory grains,
+    BodyBudget bodies,
+    TimeProvider time,
+    ILogger<BodyLimits> log,
+    CatalogRevision? readRevision = null) : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private HashSet<string> _limited = [];
+    private long? _copiedRevision;
 
     internal async Task RefreshAsync()
     {
+        var revision = readRevision?.Invoke();
+        if (revision is not null && revision == _copiedRevision)
+        {
+            return;
+        }
+
         var limits = new Dictionary<string, long?>();
         var query = new PageQuery { Limit = Limits.PageItemsMax };
         do
@@ -36,6 +47,7 @@ internal sealed partial class BodyLimits(
         }
 
         _limited = [.. limits.Keys];
+        _copiedRevision = revision;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -5,6 +5,9 @@ namespace TimeMachine.Grains.Cluster;
 /// <summary>A node, as the process that hosts it sees it.</summary>
 public interface INode
 {
+    /// <summary>The revision of the node's copy of the routes, databases and keys; null if it is unknown.</summary>
+    public long? CatalogRevision => null;
+
     /// <summary>Returns whether the node can send the jobs of all vnodes that it leads.</summary>
     /// <param name="reason">The reason if it cannot; otherwise empty.</param>
     public bool IsReady(out string reason);

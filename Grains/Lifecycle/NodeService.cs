@@ -24,6 +24,8 @@ internal sealed partial class NodeService(
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _ended = new(0);
 
+    public long? CatalogRevision => local.Host?.Routes.Revision.Value;
+
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(
         nameof(NodeService), ServiceLifecycleStage.Active, StartAsync, StopAsync);
 

@@ -1,4 +1,6 @@
 using TimeMachine.Api;
+using TimeMachine.Api.Hosting;
+using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Silo.Hosting;
 
@@ -9,6 +11,8 @@ internal static class RestEndpoints
     {
         services.AddSingleton<IReadiness, NodeReadiness>();
         services.AddSingleton<IKeySource, NodeKeys>();
+        services.AddSingleton<CatalogRevision>(
+            static provider => () => provider.GetRequiredService<INode>().CatalogRevision);
         services.AddTimeMachineApi(settings);
     }
 

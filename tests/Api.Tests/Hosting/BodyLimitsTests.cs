@@ -30,6 +30,26 @@ public sealed class BodyLimitsTests
     }
 
     [Fact]
+    public async Task A_node_reads_the_limits_once_for_each_revision()
+    {
+        using var cluster = new OneNode();
+        var revisions = new Queue<long>([7, 7, 7, 8, 8]);
+        using var limits = new BodyLimits(
+            cluster.Watched.Factory,
+            new BodyBudget(100 * Limit),
+            cluster.Clock,
+            NullLogger<BodyLimits>.Instance,
+            () => revisions.Dequeue());
+
+        for (var round = 0; round < 5; round++)
+        {
+            await limits.RefreshAsync();
+        }
+
+        Assert.Equal(2, cluster.Watched.CountOf(nameof(IDatabasesGrain.ListAsync)));
+    }
+
+    [Fact]
     public async Task All_limits_are_read_and_no_database_without_one()
     {
         using var cluster = new OneNode();
