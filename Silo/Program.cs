@@ -1,3 +1,4 @@
+using TimeMachine.Grains.Hosting;
 using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
@@ -22,7 +23,7 @@ try
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
     DeprecatedSettings.LogWarnings(settings, logger);
-    return await new SiloProcess(settings, logger, TimeProvider.System).RunAsync(parent);
+    return await new SiloProcess(settings, logger, new ProcessClock()).RunAsync(parent);
 }
 catch (BadSettingsException found)
 {

@@ -6,7 +6,7 @@ namespace TimeMachine.Api.Hosting;
 /// <summary>After a failed connection, Orleans waits until the machine's time of day is a second later. This ends the
 /// pauses that a step back has prolonged: the peer would be out of reach for the length of the step.</summary>
 /// <remarks>Orleans has no clock or option for these pauses. A test fails if a new version lacks the members.</remarks>
-internal sealed class ReconnectPauses(IServiceProvider services) : BackgroundService
+internal sealed class ReconnectPauses(IServiceProvider services, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
 
@@ -26,7 +26,7 @@ internal sealed class ReconnectPauses(IServiceProvider services) : BackgroundSer
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(LookEvery);
+        using var timer = new PeriodicTimer(LookEvery, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             foreach (var peer in PeersOf(services).Values)

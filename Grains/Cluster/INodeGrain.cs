@@ -56,6 +56,11 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("drain")]
     public Task DrainAsync(TimeSpan duration);
 
+    /// <summary>Announces a new revision of the plan. It needs <see cref="FeatureLevel.PlanNews"/>.</summary>
+    [OneWay]
+    [Alias("plan")]
+    public Task AnnouncePlanAsync(int revision);
+
     /// <summary>Deletes the old rows of a group that is complete on other nodes.</summary>
     /// <returns>False while the node is not open.</returns>
     [ResponseTimeout("00:00:02")]

@@ -4,7 +4,7 @@ using TimeMachine.Grains.Placement;
 namespace TimeMachine.Grains.Cluster;
 
 /// <summary>The node of this process: its name, its copy of the plan, its host and the membership. Any thread may read
-/// it. Only the classes in <c>Lifecycle</c> change it.</summary>
+/// it. Only the classes in <c>Lifecycle</c> change the plan and the host.</summary>
 internal sealed class LocalNode(
     NodeServiceOptions options, ILocalSiloDetails silo, IClusterMembershipService membership)
 {
@@ -22,6 +22,8 @@ internal sealed class LocalNode(
 
     /// <summary>The newest known plan; null until the node is open.</summary>
     public ClusterPlan? Plan { get => _plan; set => _plan = value; }
+
+    public PlanNews PlanNews { get; } = new();
 
     /// <summary>The node's number; none before the plan is known.</summary>
     public NodeId Self => new(_plan?.Find(Name)?.Id ?? 0);

@@ -1,11 +1,14 @@
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Cluster;
 
 /// <summary>Keeps the plan in grain storage, which accepts only one writer if two activations overlap.</summary>
 internal sealed class PlanGrain(
-    [PersistentState("plan", PlanGrain.Storage)] IPersistentState<PlanState> state, SqlState sql, TimeProvider time)
-    : Grain, IPlanGrain
+    [PersistentState("plan", PlanGrain.Storage)] IPersistentState<PlanState> state,
+    SqlState sql,
+    IClusterMembershipService membership,
+    TimeProvider time) : Grain, IPlanGrain
 {
     public const string Storage = "control";
 
@@ -117,6 +120,19 @@ internal sealed class PlanGrain(
             state.State.Plan = before;
             DeactivateOnIdle();
             throw;
+        }
+
+        if (next.Level >= FeatureLevel.PlanNews.Value)
+        {
+            Announce(next);
+        }
+    }
+
+    private void Announce(ClusterPlan plan)
+    {
+        foreach (var node in plan.Nodes.Where(node => membership.CurrentSnapshot.Find(node.Name) is not null))
+        {
+            GrainFactory.Node(node.Name).AnnouncePlanAsync(plan.Revision).Ignore();
         }
     }
 }

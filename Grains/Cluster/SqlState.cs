@@ -36,6 +36,9 @@ public sealed class SqlState
     /// <summary>Notes a plan from the node's disk or from the database.</summary>
     public void Note(ClusterPlan plan) => _seen = plan;
 
+    /// <summary>Notes that the database has this plan, and has needed no repair lately.</summary>
+    public void NoteHealthy(int planRevision) => _local.PlanNews.OnChecked(planRevision);
+
     /// <summary>Finds the routes that need the default encryption key. Returns <paramref name="last"/> if the node
     /// has no later routes.</summary>
     public KeyUse FindUseOfDefaultKey(KeyUse last)

@@ -15,6 +15,10 @@ internal sealed class HealthLoop(
 {
     private static readonly TimeSpan WhileReady = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WhileNotReady = TimeSpan.FromSeconds(1);
+
+    /// <summary>A node that fails ends this pause, because its groups stay awake.</summary>
+    private static readonly TimeSpan WhileGreenAndQuiet = TimeSpan.FromSeconds(15);
+
     private volatile ClusterHealth? _health;
 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
@@ -23,12 +27,20 @@ internal sealed class HealthLoop(
         using var timer = new PeriodicTimer(WhileNotReady, time);
         do
         {
+            var members = local.Membership.CurrentSnapshot.Version;
             var health = _health = await survey.CheckAsync().WaitAsync(stopping);
             readiness.NoteAttendance(health.Leaderless.Contains(GroupId.System) ? health.Attendance : "");
             timer.Period = health.Status != HealthStatus.Red && readiness.IsReady(out _) ? WhileReady : WhileNotReady;
+            if (health.Status == HealthStatus.Green)
+            {
+                await host.WaitWhileQuietAsync(WhileGreenAndQuiet, () => HasNews(members)).WaitAsync(stopping);
+            }
         }
         while (await timer.WaitForNextTickAsync(stopping));
     }
+
+    private bool HasNews(MembershipVersion members) =>
+        local.Membership.CurrentSnapshot.Version != members || !readiness.IsReady(out _);
 
     private void AddMetrics(Meter meter)
     {

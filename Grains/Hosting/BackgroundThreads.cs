@@ -1,13 +1,13 @@
-using System.Collections.Concurrent;
-
 namespace TimeMachine.Grains.Hosting;
 
 /// <summary>Threads that take work from one queue, in order; with several threads, work runs in parallel.</summary>
 internal sealed class BackgroundThreads : IDisposable
 {
-    private readonly BlockingCollection<Action> _work = [];
+    private readonly object _gate = new();
+    private readonly Queue<Action> _work = new();
     private readonly Action<Exception> _fail;
     private readonly List<Thread> _threads = [];
+    private bool _isEnding;
 
     /// <summary>Starts one or more threads. If work throws, its thread calls <c>fail</c> and ends.</summary>
     public BackgroundThreads(string name, int count, Action<Exception> fail)
@@ -24,21 +24,47 @@ internal sealed class BackgroundThreads : IDisposable
 
     public int Count => _threads.Count;
 
-    public void Run(Action work) => _work.Add(work);
+    public void Run(Action work)
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isEnding, this);
+            _work.Enqueue(work);
+            Monitor.Pulse(_gate);
+        }
+    }
 
     /// <summary>Waits until the queue is empty, then ends the threads.</summary>
     public void Dispose()
     {
-        _work.CompleteAdding();
+        lock (_gate)
+        {
+            _isEnding = true;
+            Monitor.PulseAll(_gate);
+        }
+
         _threads.ForEach(static thread => thread.Join());
-        _work.Dispose();
+    }
+
+    /// <summary>Sleeps until there is work, and returns null at the end. A semaphore would spin first.</summary>
+    private Action? Take()
+    {
+        lock (_gate)
+        {
+            while (_work.Count == 0 && !_isEnding)
+            {
+                Monitor.Wait(_gate);
+            }
+
+            return _work.TryDequeue(out var work) ? work : null;
+        }
     }
 
     private void RunAll()
     {
         try
         {
-            foreach (var work in _work.GetConsumingEnumerable())
+            while (Take() is { } work)
             {
                 work();
             }

@@ -10,13 +10,17 @@ internal static class LoopWaits
     public static Task WaitUntilLeadingAsync(this NodeHost host) =>
         host.AskLoopAsync(NodeReports.LeadsSystem, until: static leads => leads);
 
-    /// <summary>Waits until a vnode is awake, the time limit is over, or <paramref name="hasNews"/> returns true.
-    /// </summary>
+    /// <summary>Waits until a vnode stays awake, a role changes, the time limit is over, or
+    /// <paramref name="hasNews"/> returns true.</summary>
     public static Task WaitWhileQuietAsync(this NodeHost host, TimeSpan limit, Func<bool> hasNews)
     {
         var isOver = host.StartTimeLimit(limit, CancellationToken.None);
-        return host.AskLoopAsync(
-            static loop => loop.Core.Engine.AreVNodesQuiet, until: isQuiet => !isQuiet || hasNews() || isOver());
+        long? firstCount = null;
+        return host.AskLoopAsync(static loop => loop.Core.Engine.UnrestCount, until: count =>
+        {
+            firstCount ??= count;
+            return count != firstCount || hasNews() || isOver();
+        });
     }
 
     /// <summary>Waits until this node leads the system group and its routes are not at the given revision, and returns

@@ -7,7 +7,10 @@ namespace TimeMachine.Grains.Hosting;
 /// <param name="time">The machine's clocks.</param>
 public sealed class NodeClock(TimeProvider time) : INodeClock
 {
-    private readonly long _begun = time.GetTimestamp();
+    /// <summary>More than the usual time between the two readings of a sample.</summary>
+    private const long MarginTicks = 100 * TimeSpan.TicksPerMicrosecond;
+
+    private readonly long _begun = FindStart(time);
 
     /// <summary>Monotonic time since the start; the first reading is at least 1 ms.</summary>
     public MonoMs Now => MonoOf(time.GetElapsedTime(_begun));
@@ -28,6 +31,14 @@ public sealed class NodeClock(TimeProvider time) : INodeClock
 
     /// <summary>Returns the time until a millisecond begins; negative if it has begun.</summary>
     public TimeSpan Until(MonoMs at) => TimeSpan.FromMilliseconds(at.Value - 1) - time.GetElapsedTime(_begun);
+
+    /// <summary>Lets each monotonic millisecond begin just after one of the wall clock, so that the timers of all nodes
+    /// end together. A wrong start costs only wake-ups.</summary>
+    private static long FindStart(TimeProvider time)
+    {
+        var intoTicks = Math.Max(0, (time.GetUtcNow().UtcTicks % TimeSpan.TicksPerMillisecond) - MarginTicks);
+        return time.GetTimestamp() - (intoTicks * time.TimestampFrequency / TimeSpan.TicksPerSecond);
+    }
 
     private static MonoMs MonoOf(TimeSpan elapsed) => new(1 + (elapsed.Ticks / TimeSpan.TicksPerMillisecond));
 }

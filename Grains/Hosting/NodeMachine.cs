@@ -46,6 +46,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private long _syncCount;
     private int _inlineWriteCount;
     private volatile bool _mayOutcomesWait;
+    private volatile bool _maySyncWait;
     private MonoMs _turnDueAt = MonoMs.Never;
     private long _pausedMs;
 
@@ -164,11 +165,15 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     {
         Interlocked.Increment(ref _syncCount);
         var syncedAt = _clock.Now;
-        Post(_logInputs, loop =>
+        _logInputs.Enqueue(loop =>
         {
             SlowSyncs.Add(loop.Core.Engine.UnsyncedMs(syncedAt));
             loop.OnSynced(batch);
         });
+        if (!_maySyncWait)
+        {
+            Watch.Set();
+        }
     }
 
     public void OnPrepared(int slot, bool isPrepared) =>
@@ -282,8 +287,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         var now = Loop.Now;
         var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, waitMsMax);
 
-        // The flag is set before the inputs are checked. An outcome that saw its old value is then already queued.
+        // The flags are set before the inputs are checked. An input that saw an old value is then already queued.
         _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
+        _maySyncWait = Loop.Core.Engine.MaySyncWait;
         Watch.Reset();
         if (HasInputs || Loop.HasWork)
         {

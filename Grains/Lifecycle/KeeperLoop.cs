@@ -36,11 +36,13 @@ internal sealed partial class KeeperLoop(
             var before = ReadVersions();
             var isLeading = await TryRoundAsync(host, stopping);
             var pause = TimeSpan.FromMilliseconds(isLeading ? _keeper.PauseMs : Keeper.CalmPauseMs);
+
+            // The rest begins with the pause, so that it notices changes during the pause too.
+            var rest = isLeading && _keeper.MayRest
+                ? host.WaitWhileQuietAsync(RestMax, () => ReadVersions() != before)
+                : Task.CompletedTask;
             await Task.Delay(pace.PauseOf(pause), time, stopping);
-            if (isLeading && _keeper.MayRest)
-            {
-                await host.WaitWhileQuietAsync(RestMax, () => ReadVersions() != before).WaitAsync(stopping);
-            }
+            await rest.WaitAsync(stopping);
         }
     }
 

@@ -28,6 +28,12 @@ internal sealed class NodeGrain(
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
         local.CheckHomeAsync(this.GetPrimaryKeyString());
 
+    public Task AnnouncePlanAsync(int revision)
+    {
+        local.PlanNews.OnAnnounced(revision);
+        return Task.CompletedTask;
+    }
+
     public async Task<byte[]?> ReportAsync()
     {
         if (local.Host is not { } host)

@@ -5,7 +5,7 @@ using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Lifecycle;
 
-/// <summary>Reads the plan every second, and passes each new revision to the links and the router.</summary>
+/// <summary>Reads the plan within a second of a change, and passes it to the links and the router.</summary>
 internal sealed class PlanLoop(
     LocalNode local,
     PlanClient plans,
@@ -22,8 +22,13 @@ internal sealed class PlanLoop(
         using var timer = new PeriodicTimer(pace.PauseOf(Every), time);
         while (await timer.WaitForNextTickAsync(stopping))
         {
-            await plans.RefreshAsync(Adopt, stopping);
-            timer.Period = pace.PauseOf(Every);
+            var used = local.Plan!;
+            if (!local.PlanNews.TrySkip(used.Revision, used.Level))
+            {
+                await plans.RefreshAsync(Adopt, stopping);
+            }
+
+            timer.UsePeriod(pace.PauseOf(Every));
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class SampleLoop(
         var isLeaving = false;
         do
         {
-            timer.Period = pace.PauseOf(Every);
+            timer.UsePeriod(pace.PauseOf(Every));
             if (isLeaving || readiness.IsLeaving)
             {
                 isLeaving = await host.FollowDrainAsync(() => readiness.IsLeaving).WaitAsync(stopping);

@@ -14,6 +14,7 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
     private readonly string _identity;
     private readonly SqlState _state;
     private readonly IClusterMembershipService _membership;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private KeyUse _defaultKey;
     private byte[] _written = [];
@@ -26,9 +27,11 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
         ClusterSecret secret,
         SqlState state,
         IClusterMembershipService membership,
+        TimeProvider time,
         ILogger<ClusterCopyKeeper> logger)
     {
         (_directory, _identity, _state, _membership, _logger) = (directory, secret.Identity, state, membership, logger);
+        _time = time;
         _defaultKey = new KeyUse(KeyUse.IdOf(secret.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
         if (ClusterCopy.IsUsed(directory) && ClusterCopy.Read(directory) is { } copy)
         {
@@ -51,7 +54,7 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Every);
+        using var timer = new PeriodicTimer(Every, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             Save();

@@ -112,6 +112,10 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         }
 
         NoteUsable(repair.Lost);
+        if (_state.Warning.Length == 0 && found!.Plan is { } stored)
+        {
+            _state.NoteHealthy(stored.Revision);
+        }
     }
 
     /// <summary>The cluster's health needs no API key, so only the log gets the details.</summary>

@@ -39,7 +39,7 @@ public sealed class Keeper(ReconcilerOptions options, ulong seed)
     public int PauseMs => _quickRoundsLeft > 0 ? QuickPauseMs : CalmPauseMs;
 
     /// <summary>Whether many rounds in a row found all nodes fit to lead, and gave no order. The next round may then
-    /// wait until a vnode wakes, or the plan or the membership changes.</summary>
+    /// wait until a vnode stays awake, or a leader, the plan or the membership changes.</summary>
     public bool MayRest => _emptyRounds >= EmptyRoundsBeforeRest;
 
     /// <summary>Decides one round.</summary>

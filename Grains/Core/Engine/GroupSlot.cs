@@ -16,6 +16,9 @@ internal sealed class GroupSlot(RaftCore core)
     /// <summary>The position in <see cref="QuietGroups.Awake"/>; null while the replica is quiet.</summary>
     public int? AwakeIndex { get; set; }
 
+    /// <summary>The number of heartbeat intervals since the replica woke.</summary>
+    public long AwakeBeatCount { get; set; }
+
     /// <summary>The leader's node while the replica follows quietly; otherwise null.</summary>
     public QuietPair? QuietLeader { get; set; }
 

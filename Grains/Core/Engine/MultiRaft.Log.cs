@@ -24,11 +24,18 @@ public sealed partial class MultiRaft
     private bool _hasOpenRecords;
     private long _lastSealed;
     private long _lastSynced;
+    private long _lastMarker;
+    private MonoMs _lastSealedAt;
 
     /// <summary>Called with the number of each batch as it is sealed. For the simulator's checkers.</summary>
     public Action<long>? SealObserver { get; set; }
 
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
+
+    /// <summary>Whether the report of the next sync may wait for the next turn: it covers only an idle marker, for
+    /// which no message waits.</summary>
+    public bool MaySyncWait =>
+        _unsynced.Count == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasHeld);
 
     /// <summary>How long the oldest unsynced batch has been waiting, in ms; 0 if all batches are synced.</summary>
     public long UnsyncedMs(MonoMs now) => _unsynced.TryPeek(out var oldest) ? now - oldest.SealedAt : 0;
@@ -184,6 +191,7 @@ public sealed partial class MultiRaft
     private void OnSealed(LogBatch batch, MonoMs now)
     {
         _lastSealed = batch.Number;
+        _lastSealedAt = now;
         _sealed.Add(batch);
         _unsynced.Enqueue((batch.Number, now));
         SealObserver?.Invoke(batch.Number);
@@ -196,6 +204,7 @@ public sealed partial class MultiRaft
         if (_sealed.Count == 0 && now >= _log.NextDeadline && _log.TrySealIdleMarker(now, out var marker))
         {
             Invariant.Require(marker is not null);
+            _lastMarker = marker.Number;
             OnSealed(marker, now);
         }
 

@@ -10,14 +10,25 @@ public sealed partial class MultiRaft
     /// <summary>While the log has room, a compaction visits the awake groups, and this many of all in turn.</summary>
     private const int CompactedInTurn = 64;
 
+    /// <summary>After a few writes, a healthy group is quiet again within this many heartbeats.</summary>
+    private const int SettlingBeatsMax = 10;
+
+    /// <summary>A node without peers rests when it has written nothing for this long.</summary>
+    private const int RestAfterMs = 1_000;
+
     private readonly RaftReady _ready = new();
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline => MonoMs.Min(
-        _nextHeartbeat,
+        _linkOrder.Count > 0 ? _nextHeartbeat : _sealNow + LonePauseMs,
         _earliestDeadline,
         _log.NextDeadline,
         _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
+
+    /// <summary>The longest time between the turns of a node without peers. Its heartbeats send nothing, so they use
+    /// any turn. But retries and checks that have no timer need regular turns.</summary>
+    private int LonePauseMs =>
+        _sealNow - _lastSealedAt < RestAfterMs ? _options.Raft.HeartbeatMs : _options.Raft.ElectionMinMs;
 
     /// <summary>Returns a one-line summary of the engine's pending work, for logs and traces.</summary>
     public string Describe()
@@ -66,7 +77,7 @@ public sealed partial class MultiRaft
         output.Clear();
         _framesUsed = 0;
         Tick(turn.Now);
-        SendHeartbeats(turn.Now);
+        SendHeartbeats(turn.Now, turn.DueNow);
         HastenReads(turn.Now);
         Compact(turn.Now);
         Entries.Sweep();
@@ -110,14 +121,14 @@ public sealed partial class MultiRaft
         core.Role == RaftRole.Leader && core.TransferTarget == ReplicaId.None ? MonoMs.Never : core.NextDeadline;
 
     /// <summary>Sends the heartbeats of all led groups together, so that each peer gets one batch.</summary>
-    private void SendHeartbeats(MonoMs now)
+    private void SendHeartbeats(MonoMs now, UnixMs dueNow)
     {
         if (now < _nextHeartbeat)
         {
             return;
         }
 
-        _nextHeartbeat = now + _options.Raft.HeartbeatMs;
+        _nextHeartbeat = Cadence.Next(now, dueNow, _options.Raft.HeartbeatMs);
         RetrySnapshots(now);
         if (Level >= FeatureLevel.Pulses)
         {
@@ -126,6 +137,12 @@ public sealed partial class MultiRaft
 
         foreach (var slot in _quiet.Awake)
         {
+            slot.AwakeBeatCount++;
+            if (slot.AwakeBeatCount > SettlingBeatsMax && !slot.Core.Group.IsSystem)
+            {
+                UnrestCount++;
+            }
+
             if (slot.Core.Role == RaftRole.Leader)
             {
                 slot.Core.Heartbeat(now);
@@ -221,13 +238,14 @@ public sealed partial class MultiRaft
         ReportRole(slot, output);
     }
 
-    private static void ReportRole(GroupSlot slot, EngineOutput output)
+    private void ReportRole(GroupSlot slot, EngineOutput output)
     {
         var core = slot.Core;
         var change = new RoleChange(core.Group, core.Role, core.Term, core.Leader);
         if (change != slot.Told)
         {
             slot.Told = change;
+            UnrestCount++;
             output.RoleChanges.Add(change);
         }
     }

@@ -79,6 +79,10 @@ public sealed partial class MultiRaft
     /// <summary>Whether all open vnodes are quiet. The system group often wakes to confirm permits.</summary>
     public bool AreVNodesQuiet => _quiet.Awake is [] or [{ Core.Group.IsSystem: true }];
 
+    /// <summary>Grows when a role changes, and while a vnode stays awake, as it does if a member is missing. Occasional
+    /// writes do not change it.</summary>
+    public long UnrestCount { get; private set; }
+
     /// <summary>Returns the group's RaftCore, or null if the group is not open on this node.</summary>
     public RaftCore? Find(GroupId group) => Slot(group)?.Core;
 

@@ -37,6 +37,9 @@ internal sealed class PeerLink(NodeId peer)
 
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
+    /// <summary>Whether messages wait for a sync.</summary>
+    public bool HasHeld => _held.Count > 0;
+
     public bool HasOutgoing(long unseenBytesMax) =>
         Control.Length > DeferredBytes || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
 

@@ -7,6 +7,7 @@ public sealed partial class RouteGate
     private bool _isUrgent = true;
     private bool _hasSent;
     private MonoMs _lastSentAt;
+    private MonoMs _regularAt;
     private (Term Term, long Number) _adopted;
     private (Term Term, long Number) _saidAdopted;
     private long _answeredRequest;
@@ -63,6 +64,7 @@ public sealed partial class RouteGate
         _sequence++;
         _open.Add((_sequence, now));
         _lastSentAt = now;
+        _regularAt = now + PermitTiming.RequestEveryMs;
         _hasSent = true;
         _isUrgent = false;
         EndPermit(now);
@@ -89,6 +91,9 @@ public sealed partial class RouteGate
     /// <summary>Makes the next request urgent, because a caller waits for the route table to be confirmed.</summary>
     public void AskSoon() => _isUrgent = true;
 
+    /// <summary>Brings the next regular request forward. It still keeps its gap to the last one.</summary>
+    public void AskBy(MonoMs time) => _regularAt = MonoMs.Min(_regularAt, time);
+
     /// <summary>Schedules an early retry: the request could not be sent, or its target is not the leader.</summary>
     public void OnLeaderUnknown() => _isUrgent = true;
 
@@ -100,7 +105,8 @@ public sealed partial class RouteGate
             return now;
         }
 
-        var next = _lastSentAt + (_isUrgent ? _options.RequestGapMs : PermitTiming.RequestEveryMs);
+        var earliest = _lastSentAt + _options.RequestGapMs;
+        var next = _isUrgent || _regularAt < earliest ? earliest : _regularAt;
         return next < now ? now : next;
     }
 

@@ -180,6 +180,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A node reports problems of its certificates. Below this level it only logs them.</summary>
     public static readonly FeatureLevel CertificateReports = new(5);
 
+    /// <summary>A change of the plan is announced to the nodes. Below this level they read the plan every second.
+    /// </summary>
+    public static readonly FeatureLevel PlanNews = new(5);
+
     /// <summary>Replicas compare their content hashes. Below this level they do not.</summary>
     public static readonly FeatureLevel Comparisons = new(5);
 

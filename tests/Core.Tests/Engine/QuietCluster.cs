@@ -61,6 +61,8 @@ internal sealed class QuietCluster
     /// <summary>Lets time pass in which no process runs.</summary>
     public void Pause(int ms) => Now += ms;
 
+    public void HoldSyncs(int node) => _nodes[node - 1].IsSyncHeld = true;
+
     public void Deliver(int to, byte[] bytes) => Assert.Equal(ErrorCode.None, this[to].Receive(bytes, Now));
 
     /// <summary>Returns the Raft messages in <see cref="Sent"/>.</summary>

@@ -60,6 +60,9 @@ internal sealed class NodeWorld
     /// <summary>Whether a message from one node to another is lost: Raft's batches, or what else nodes say.</summary>
     public Func<(NodeId From, NodeId To, bool IsBatch), bool> IsLost { get; set; } = _ => false;
 
+    /// <summary>Whether a node runs in the present millisecond.</summary>
+    public Func<TestNode, bool> IsAwake { get; set; } = _ => true;
+
     public TestNode? Leader => Nodes.Find(node => node.Leads(GroupId.System));
 
     public static GroupId VNode(int number) => GroupId.Of(new VNodeId(number));
@@ -162,7 +165,7 @@ internal sealed class NodeWorld
         for (var end = Now + milliseconds; Now < end; Now += 1)
         {
             Deliver();
-            foreach (var node in Nodes)
+            foreach (var node in Nodes.Where(IsAwake))
             {
                 Turn(node);
             }

@@ -1,4 +1,5 @@
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Tests.Delivery;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
@@ -21,6 +22,19 @@ public sealed class NodeClockTests
             Assert.True(reckoned <= time.WallMs, $"{reckoned - time.WallMs} ms ahead");
             Assert.True(reckoned >= time.WallMs - HaltingTime.HaltMsMax - 2, $"{time.WallMs - reckoned} ms behind");
         }
+    }
+
+    [Fact]
+    public void The_milliseconds_of_nodes_begin_together()
+    {
+        var time = new ManualTime();
+        time.Advance(TimeSpan.FromMicroseconds(300));
+        var first = new NodeClock(time);
+        time.Advance(TimeSpan.FromMicroseconds(7_450));
+
+        var second = new NodeClock(time);
+
+        Assert.Equal(first.Until(first.Now + 1), second.Until(second.Now + 1));
     }
 
     /// <summary>Clocks of a machine on which the thread may be halted before any reading.</summary>

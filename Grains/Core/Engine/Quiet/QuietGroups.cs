@@ -22,6 +22,7 @@ internal sealed class QuietGroups(
     public void Add(GroupSlot slot)
     {
         slot.AwakeIndex = Awake.Count;
+        slot.AwakeBeatCount = 0;
         Awake.Add(slot);
     }
 

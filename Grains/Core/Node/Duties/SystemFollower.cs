@@ -16,6 +16,7 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
     {
         if (node.Gate.TakeRequest(now) is { } request)
         {
+            node.Gate.AskBy(Cadence.Next(now, node.Clock.Due.Own(now), PermitTiming.RequestEveryMs));
             Send(request with { LevelMax = node.Engine.LevelMax }, now, output);
         }
     }

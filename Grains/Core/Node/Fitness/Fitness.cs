@@ -64,7 +64,7 @@ internal sealed class Fitness : Duty
         _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs || DataDisk.IsStalled(now), now);
         if (now >= _nextRound && _node.Engine.Level >= FeatureLevel.Contacts)
         {
-            _nextRound = now + IntervalMs;
+            _nextRound = Cadence.Next(now, _node.Clock.Due.Own(now), IntervalMs);
             RunRound(now, output);
         }
     }

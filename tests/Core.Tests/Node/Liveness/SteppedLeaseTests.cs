@@ -21,6 +21,25 @@ public sealed class SteppedLeaseTests
         var shortlyBefore = pull.State();
         pull.World.Run(LeaseMs / 2);
 
+        Assert.Same(pull.First, pull.Leader);
+        Assert.Equal((JobState.Claimed, JobState.Dead), (shortlyBefore, pull.State()));
+    }
+
+    [Theory]
+    [InlineData(3_600_000)]
+    [InlineData(-3_600_000)]
+    public void A_lease_lasts_its_length_when_all_clocks_step_and_the_leader_changes(long stepMs)
+    {
+        var pull = new PullWorld(leaseMs: LeaseMs);
+        pull.CreateDue();
+        Assert.Single(pull.Pull(pull.Front));
+
+        pull.World.Nodes.ForEach(node => node.WallErrorMs = stepMs);
+        pull.First.Core.BeginHandover(PullWorld.Group, new ReplicaId((ulong)pull.Third.Id.Value), pull.World.Now);
+        pull.World.Run(LeaseMs - 1_000);
+        var shortlyBefore = pull.State();
+        pull.World.Run(LeaseMs / 2);
+
         Assert.Equal((JobState.Claimed, JobState.Retrying), (shortlyBefore, pull.State()));
     }
 

@@ -1,0 +1,54 @@
+namespace TimeMachine.Grains.Cluster;
+
+/// <summary>Decides whether a node may skip a read of the plan. The plan's grain announces each change, and the checks
+/// of the SQL database reveal a lost announcement. In any doubt, the node reads. Thread-safe.</summary>
+internal sealed class PlanNews
+{
+    /// <summary>The node checks the database once for every two reads, and a check may be late.</summary>
+    private const int SkipsPerCheck = 3;
+
+    /// <summary>Only a read finds a grain that has loaded an older plan.</summary>
+    private const int SkipsInRowMax = 9;
+
+    private readonly Lock _gate = new();
+    private int _announced;
+    private int _stored;
+    private int _skipsLeft;
+    private int _skipsInRow;
+
+    public void OnAnnounced(int revision)
+    {
+        lock (_gate)
+        {
+            _announced = Math.Max(_announced, revision);
+        }
+    }
+
+    /// <summary>Called when a check has found this revision in a healthy database.</summary>
+    public void OnChecked(int revision)
+    {
+        lock (_gate)
+        {
+            _stored = revision;
+            _skipsLeft = SkipsPerCheck;
+        }
+    }
+
+    /// <summary>Called when a read is due, with the revision and the feature level of the plan in use.</summary>
+    public bool TrySkip(int revision, int level)
+    {
+        lock (_gate)
+        {
+            var isCurrent = level >= FeatureLevel.PlanNews.Value && _stored == revision && _announced <= revision;
+            if (!isCurrent || _skipsLeft == 0 || _skipsInRow == SkipsInRowMax)
+            {
+                _skipsInRow = 0;
+                return false;
+            }
+
+            _skipsLeft--;
+            _skipsInRow++;
+            return true;
+        }
+    }
+}
