@@ -45,7 +45,7 @@ public sealed class FollowerFetchTests
         _world.RunUntil(() => _world.Now == _nextRound);
 
         var fetch = Assert.Single(_follower.Fetches);
-        Assert.Equal(FetchPriority.Bulk, fetch.Priority);
+        Assert.Equal(FetchPriority.Call, fetch.Priority);
         Assert.InRange(fetch.Loads.Count, 2, 7);
     }
 
@@ -101,7 +101,7 @@ public sealed class FollowerFetchTests
             _world.Run(1);
         }
 
-        Assert.Equal(vnodes.Count, _follower.Fetches.Count(static fetch => fetch.Priority == FetchPriority.Bulk));
+        Assert.Equal(vnodes.Count, _follower.Fetches.Count(static fetch => fetch.Priority == FetchPriority.Call));
     }
 
     private void ShouldHaveUrgentFetch() => Assert.Equal(FetchPriority.Due, Assert.Single(_follower.Fetches).Priority);

@@ -51,10 +51,10 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
             return;
         }
 
-        // The reads of leaders must not queue behind a whole round.
+        // Due jobs must not queue behind a whole round. It is not bulk work, because a follower may be elected.
         foreach (var (_, fetch) in _held.Values)
         {
-            output.Fetches.Add(fetch with { Priority = FetchPriority.Bulk });
+            output.Fetches.Add(fetch with { Priority = FetchPriority.Call });
         }
 
         _held.Clear();

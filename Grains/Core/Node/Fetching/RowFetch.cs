@@ -6,10 +6,10 @@ public enum FetchPriority
     /// <summary>Due jobs, and the committed entries that their claims follow.</summary>
     Due,
 
-    /// <summary>A client's call about one job or schedule.</summary>
+    /// <summary>A client's call about one job or schedule, and the entries of followers.</summary>
     Call,
 
-    /// <summary>Lists, searches, backups, bulk operations, snapshots, and the entries of followers.</summary>
+    /// <summary>Lists, searches, backups, bulk operations and snapshots.</summary>
     Bulk,
 }
 
