@@ -17,6 +17,8 @@ internal sealed class FetchThreads : IDisposable
     /// <summary>A slow read raises the score by this much, and a quick one lowers it by 1.</summary>
     private const int SlowScore = 4;
 
+    private const int WakeAgainMs = 50;
+
     private readonly Lock _gate = new();
     private readonly Queue<Read>[] _queues = [.. Enum.GetValues<FetchPriority>().Select(_ => new Queue<Read>())];
     private readonly Dictionary<GroupId, Share> _shares = [];
@@ -44,6 +46,10 @@ internal sealed class FetchThreads : IDisposable
 
     /// <summary>A longer read counts as slow.</summary>
     public TimeSpan QuickMax { get; init; } = TimeSpan.FromMicroseconds(150);
+
+    /// <summary>The longest time until the next <see cref="Wake"/>, in ms. A queued read may be behind one that hangs.
+    /// </summary>
+    public int WakeWithinMs => _waitingCount > 0 ? WakeAgainMs : int.MaxValue;
 
     /// <summary>Queues a read. It may not begin before the next <see cref="Wake"/>.</summary>
     public void Add(FetchPriority priority, Action read, GroupId? group = null)

@@ -285,7 +285,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     public void Wait(int waitMsMax)
     {
         var now = Loop.Now;
-        var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, waitMsMax);
+        var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, Math.Min(waitMsMax, _fetches.WakeWithinMs));
 
         // The flags are set before the inputs are checked. An input that saw an old value is then already queued.
         _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
