@@ -16,19 +16,20 @@ internal sealed class IssuerDocument
     private readonly JsonWebTokenHandler _handler = new();
     private readonly TokenValidationParameters _rules;
 
-    private IssuerDocument(OpenIdConnectConfiguration description, IList<SecurityKey> keys)
+    private IssuerDocument(string issuer, OpenIdConnectConfiguration? description, IList<SecurityKey> keys)
     {
-        Issuer = description.Issuer;
-        string?[] endpoints = [description.TokenEndpoint, description.RevocationEndpoint];
+        Issuer = description?.Issuer ?? issuer;
+        string?[] endpoints = [description?.TokenEndpoint, description?.RevocationEndpoint];
         Endpoints = [.. endpoints.OfType<string>().Where(SignInOptions.IsProtected)];
         _rules = new TokenValidationParameters
         {
-            ValidIssuer = Issuer,
+            // Only the document says whether the name ends with a slash.
+            ValidIssuers = description is null ? [issuer.TrimEnd('/'), issuer.TrimEnd('/') + "/"] : [Issuer],
             ValidAlgorithms = Algorithms,
 
-            // By default, the library tries all keys for a token whose key id is unknown.
-            IssuerSigningKeyResolver = (_, _, id, _) => keys.Where(key => MayHaveId(key, id)),
-            TryAllIssuerSigningKeys = false,
+            // A key id is only a hint (RFC 7515, 4.1.4). If it is unknown, each key of this issuer is tried.
+            IssuerSigningKeys = keys,
+            TryAllIssuerSigningKeys = true,
 
 #pragma warning disable CA5404 // TokenCheck chooses the issuer by the audience, which may be in another claim than aud.
             ValidateAudience = false,
@@ -47,6 +48,9 @@ internal sealed class IssuerDocument
     /// <summary>The addresses that the console calls.</summary>
     public IReadOnlyList<string> Endpoints { get; }
 
+    /// <summary>Why the description is missing, although the settings name its address; otherwise null.</summary>
+    public string? DescriptionFailure { get; private init; }
+
     /// <summary>The tokens that these keys have verified. A withdrawn key takes its tokens with it.</summary>
     public VerifiedTokens Verified { get; } = new();
 
@@ -54,17 +58,21 @@ internal sealed class IssuerDocument
     public static async Task<IssuerDocument> ReadAsync(SignInOptions options, CancellationToken stop)
     {
         var source = new IssuerSource(options);
-        var description = await source.ReadDocumentAsync(stop) is { } json
-            ? new OpenIdConnectConfiguration(json)
-            : new OpenIdConnectConfiguration { Issuer = options.Issuer };
-        if (!options.IsIssuer(description.Issuer))
+        OpenIdConnectConfiguration? description = null;
+        string? failure = null;
+        try
         {
-            throw new InvalidDataException(
-                $"It calls itself '{description.Issuer}'. Issuer must be the same. "
-                + "For an inner address, set DocumentUrl.");
+            description = await source.ReadDocumentAsync(stop) is { } json ? DescriptionOf(json, options) : null;
+        }
+        // With named keys, only the console needs the description.
+        catch (Exception error) when (
+            options.NamesKeys && !stop.IsCancellationRequested && error is not OutOfMemoryException)
+        {
+            failure = error.Message;
         }
 
-        return new IssuerDocument(description, KeysOf(await source.ReadKeysAsync(description.JwksUri, stop)));
+        var keys = KeysOf(await source.ReadKeysAsync(description?.JwksUri, stop));
+        return new IssuerDocument(options.Issuer, description, keys) { DescriptionFailure = failure };
     }
 
     /// <summary>Checks the signature and the issuer of a token. Returns null if they are right.</summary>
@@ -75,8 +83,15 @@ internal sealed class IssuerDocument
         TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
-    private static bool MayHaveId(SecurityKey key, string? id) =>
-        string.IsNullOrEmpty(id) || string.IsNullOrEmpty(key.KeyId) || key.KeyId == id;
+    private static OpenIdConnectConfiguration DescriptionOf(string json, SignInOptions options)
+    {
+        var description = new OpenIdConnectConfiguration(json);
+        return options.IsIssuer(description.Issuer)
+            ? description
+            : throw new InvalidDataException(
+                $"It calls itself '{description.Issuer}'. Issuer must be the same. "
+                + "For an inner address, set DocumentUrl.");
+    }
 
     private static IList<SecurityKey> KeysOf(string json)
     {
@@ -110,6 +125,6 @@ internal sealed class IssuerDocument
             return TokenRefusals.Unsigned;
         }
 
-        return token.Issuer == Issuer ? TokenRefusals.OtherKey : TokenRefusals.OtherIssuer(Issuer);
+        return _rules.ValidIssuers.Contains(token.Issuer) ? TokenRefusals.OtherKey : TokenRefusals.OtherIssuer(Issuer);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class IssuerSet(ApiOptions options, TimeProvider clock, ILogger<
 
     /// <summary>The addresses that the console calls; none if people cannot sign in.</summary>
     public IEnumerable<string> Addresses =>
-        All is [{ Options.ClientId: not "" } first, ..] ? [first.Issuer, .. first.Document?.Endpoints ?? []] : [];
+        All is [{ Options.ClientId: not "" } first, ..] ? [first.Issuer, .. first.Endpoints] : [];
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(All.Select(issuer => issuer.RunAsync(stoppingToken)));

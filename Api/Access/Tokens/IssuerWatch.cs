@@ -12,12 +12,16 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
 
     private volatile Reading _next = new();
     private volatile IssuerDocument? _document;
+    private volatile IReadOnlyList<string> _endpoints = [];
     private volatile bool _isDown;
     private string? _loggedCause;
     private long _loggedAt;
 
     /// <summary>The last successful reading; null before the first.</summary>
     public IssuerDocument? Document => _document;
+
+    /// <summary>The addresses that the console calls, from the last description that could be read.</summary>
+    public IReadOnlyList<string> Endpoints => _endpoints;
 
     public SignInOptions Options => options;
 
@@ -55,9 +59,10 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
         try
         {
             var isNews = _isDown || _document is null;
-            _document = await IssuerDocument.ReadAsync(options, stop);
+            var document = await IssuerDocument.ReadAsync(options, stop);
+            TakeDescription(document);
+            _document = document;
             _isDown = false;
-            _loggedCause = null;
             LogRead(isNews ? LogLevel.Information : LogLevel.Debug, options.Issuer);
             return _document;
         }
@@ -70,6 +75,19 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
             LogUnread(isNews ? LogLevel.Warning : LogLevel.Debug, options.Issuer, cause.Message);
             return null;
         }
+    }
+
+    private void TakeDescription(IssuerDocument document)
+    {
+        if (document.DescriptionFailure is { } cause)
+        {
+            var level = TakeWarning(cause) ? LogLevel.Warning : LogLevel.Debug;
+            LogUndescribed(level, options.Issuer, cause);
+            return;
+        }
+
+        _endpoints = document.Endpoints;
+        _loggedCause = null;
     }
 
     /// <summary>All issuers share one limit of log lines, so the repeats of one would hide another's cause.</summary>
@@ -90,6 +108,9 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
 
     [LoggerMessage(Message = "The keys of the issuer {Issuer} cannot be read: {Cause}")]
     private partial void LogUnread(LogLevel level, string issuer, string cause);
+
+    [LoggerMessage(Message = "The document of the issuer {Issuer} cannot be read, but its tokens work: {Cause}")]
+    private partial void LogUndescribed(LogLevel level, string issuer, string cause);
 
     private sealed class Reading
     {

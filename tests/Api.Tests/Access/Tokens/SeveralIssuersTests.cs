@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using TimeMachine.Api.Tests.Hosting;
 
 namespace TimeMachine.Api.Tests.Access.Tokens;
@@ -43,7 +45,7 @@ public sealed class SeveralIssuersTests : IDisposable
         {
             var token = (own == People ? _people : _pods).Sign(ClaimsOf(issuer, audience, team), keyId);
             var scopes = team == own ? $"[\"admin:{own}\"]" : "[]";
-            var expected = issuer == own && keyId == own && audience == own ? scopes : "E024";
+            var expected = issuer == own && audience == own ? scopes : "E024";
 
             // The second request finds a valid token among the verified ones.
             Assert.Equal(expected, await ScopesOfAsync(api, token));
@@ -83,6 +85,54 @@ public sealed class SeveralIssuersTests : IDisposable
 
         Assert.Equal(503, (await WhoAmIAsync(api, _people.Sign(ClaimsOf(People)))).Status);
         Assert.Equal(200, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(Pods)))).Status);
+    }
+
+    [Fact]
+    public async Task A_hanging_issuer_delays_no_other()
+    {
+        // The node ends a request after some seconds. On a slow machine, that may happen first.
+        var poll = new Poll();
+        while (!await IsServedDuringAHangAsync())
+        {
+            await poll.PauseAsync("The second issuer has waited for the first.");
+        }
+    }
+
+    [Fact]
+    public async Task Named_keys_work_while_the_document_cannot_be_read()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _options.SignIn.DocumentUrl = $"http://{closed.LocalEndPoint}/document";
+
+        await using var api = await ApiHost.StartAsync(_options);
+
+        Assert.Equal(200, (await WhoAmIAsync(api, _people.Sign(ClaimsOf(People)))).Status);
+        Assert.Contains("The document of the issuer people cannot be read", api.Log.All, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("pods/", "pods")]
+    [InlineData("pods", "pods/")]
+    public async Task Without_a_document_a_final_slash_is_ignored_also_for_a_new_key(string setting, string issuer)
+    {
+        using var next = new KeyFile("next");
+        _options.Issuers[0].Issuer = setting;
+        await using var api = await ApiHost.StartAsync(_options);
+        Assert.Equal(200, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(issuer, Pods)))).Status);
+
+        File.Move(next.Name, _pods.Name, overwrite: true);
+
+        Assert.Equal(200, (await WhoAmIAsync(api, next.Sign(ClaimsOf(issuer, Pods)))).Status);
+    }
+
+    [Fact]
+    public async Task An_unknown_key_id_is_tried_only_with_the_keys_of_its_issuer()
+    {
+        await using var api = await ApiHost.StartAsync(_options);
+
+        Assert.Equal(200, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(Pods), keyId: "unknown"))).Status);
+        Assert.Equal(401, (await WhoAmIAsync(api, _people.Sign(ClaimsOf(Pods), keyId: "unknown"))).Status);
     }
 
     [Fact]
@@ -142,6 +192,25 @@ public sealed class SeveralIssuersTests : IDisposable
         Assert.Equal(403, refusal.Status);
         Assert.Equal(areOmitted, refusal.Text.Contains("has left out", StringComparison.Ordinal));
         Assert.Equal(areOmitted, api.Log.All.Contains("has left out", StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns whether a pod is served while the first request to the other issuer is still open.</summary>
+    private async Task<bool> IsServedDuringAHangAsync()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        _options.SignIn.KeysFile = "";
+        _options.SignIn.KeysUrl = $"http://{silent.LocalEndpoint}/keys";
+        await using var api = await ApiHost.StartAsync(_options);
+        var waiting = WhoAmIAsync(api, _people.Sign(ClaimsOf(People)));
+
+        Assert.Equal(200, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(Pods)))).Status);
+        var isHanging = !api.Log.All.Contains("people cannot be read", StringComparison.Ordinal);
+
+        silent.Stop();
+        Assert.Equal(503, (await waiting).Status);
+        Assert.Contains("people cannot be read", api.Log.All, StringComparison.Ordinal);
+        return isHanging;
     }
 
     private static void Describe(SignInOptions entry, string word, KeyFile keys)
