@@ -65,6 +65,9 @@ export async function interact(provider, request, response, named) {
   if (isForConsent && accountId === "cautious") {
     return provider.interactionFinished(request, response, { error: "access_denied" });
   }
+  if (isForConsent && accountId === "waiting") {
+    return response.end("An administrator must approve this request.");
+  }
   if (accountId === null) {
     response.setHeader("Content-Type", "text/html");
     return response.end("<form><label>Account <input name=account></label><button>Continue</button></form>");

@@ -107,6 +107,35 @@ visit("Consent is requested only in a second trip, and its denial keeps the firs
   assert.equal(page.url(), `${home}#/jobs?db=shop&collection=orders`);
 });
 
+visit("A trip for consent that never returns keeps the first token", async (page) => {
+  await signInAs(page, "waiting");
+  await page.getByText("An administrator must approve").waitFor();
+
+  await page.goto(home);
+
+  await page.getByText("You are signed in as oidc:waiting").waitFor();
+});
+
+visit("The stored state of a trip is the page alone, as every version of the console expects", async (page) => {
+  await companyButton(page).click();
+  await page.getByLabel("Account").waitFor();
+
+  await page.goto(home);
+
+  const items = await page.evaluate(() => Object.entries(sessionStorage));
+  const states = items.filter(([name]) => name.startsWith("oidc.")).map(([, text]) => JSON.parse(text).data);
+  assert.deepEqual(states, ["#/jobs?db=shop&collection=orders"]);
+});
+
+visit("A token inside a claim is hidden", async (page) => {
+  issuer.settings.api = { audience: "for eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhIn0.inner-signature only" };
+
+  await signInAs(page, "reader");
+
+  assert.match(await details(page).innerText(), /"for \[token\] only"/);
+  assert.doesNotMatch(await page.content(), /eyJhbGci|inner-signature/);
+});
+
 visit("A refused token is described as text, beside the accepted issuers", async (page) => {
   issuer.settings.api = { audience: "<b>Büro</b>" };
 

@@ -23,7 +23,9 @@ internal sealed class BrowserFlow(
     private bool MayAskForConsent =>
         Lacks(OidcConstants.AuthorizeRequest.Prompt, OidcConstants.StandardScopes.OfflineAccess);
 
-    public async Task<TokenResponse> RunAsync(int port, CancellationToken token)
+    /// <summary>Saves the first token at once, because the browser may never return from a second trip.</summary>
+    public async Task<SavedSignIn> RunAsync(
+        int port, Func<TokenResponse, Task<SavedSignIn>> save, CancellationToken token)
     {
         await using var listener = await Recipient.StartAsync(port, HandleAsync);
         var redirect = new Uri(new Uri(listener.Url), RedirectPath);
@@ -33,10 +35,13 @@ internal sealed class BrowserFlow(
         OpenBrowser(url);
         try
         {
-            var tokens = await RedeemAsync(first, token);
-            return tokens.RefreshToken is null && MayAskForConsent
-                ? await AskForConsentAsync(first, redirect, token) ?? tokens
-                : tokens;
+            var saved = await save(await RedeemAsync(first, token));
+            if (saved.SignIn.RefreshToken is not null || !MayAskForConsent)
+            {
+                return saved;
+            }
+
+            return await AskForConsentAsync(first, redirect, token) is { } tokens ? await save(tokens) : saved;
         }
         finally
         {
@@ -52,11 +57,17 @@ internal sealed class BrowserFlow(
     private async Task<TokenResponse?> AskForConsentAsync(BrowserVisit first, Uri redirect, CancellationToken token)
     {
         var second = await PrepareAsync(redirect, OidcConstants.PromptModes.Consent, token);
-        session.Note("To stay signed in, give your consent in the browser if the issuer asks for it.");
+        session.Note("Your token is saved. To stay signed in after it expires, give your consent in the browser "
+            + "if the issuer asks for it. Ctrl+C skips that.");
         await first.EndAsync(second.Request.StartUrl);
         try
         {
             return await RedeemAsync(second, token);
+        }
+        catch (OperationCanceledException) when (!session.Token.IsCancellationRequested)
+        {
+            session.Note("The browser has not returned. tm keeps the first token.");
+            return null;
         }
         catch (SignInException failure)
         {

@@ -46,7 +46,13 @@ internal sealed class LoginCommand(Session session)
             discovery.TokenEndpoint ?? throw new SignInException("The issuer has no token endpoint."),
             discovery.RevocationEndpoint,
             offer.Parameters?.GetValueOrDefault("resource"));
-        var tokens = await AuthorizeAsync(offer, discovery, endpoints);
+        var saved = await AuthorizeAsync(offer, discovery, endpoints);
+        Show(saved.SignIn, saved.Identity, offer);
+        return ExitStatus.Done;
+    }
+
+    private async Task<SavedSignIn> SaveAsync(TokenResponse tokens, SignInOffer offer, IssuerEndpoints endpoints)
+    {
         var signIn = new SignIn(
             session.Target.Urls, endpoints, tokens.AccessToken!, SignIn.ExpiryOf(tokens), tokens.RefreshToken);
         var identity = await IdentifyAsync(signIn, offer);
@@ -59,8 +65,7 @@ internal sealed class LoginCommand(Session session)
             }
         }
 
-        Show(signIn, identity, offer);
-        return ExitStatus.Done;
+        return new SavedSignIn(signIn, identity);
     }
 
     private async Task<SignInOffer> ReadOfferAsync()
@@ -81,7 +86,7 @@ internal sealed class LoginCommand(Session session)
         }
     }
 
-    private async Task<TokenResponse> AuthorizeAsync(
+    private async Task<SavedSignIn> AuthorizeAsync(
         SignInOffer offer, DiscoveryDocumentResponse discovery, IssuerEndpoints endpoints)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
@@ -89,9 +94,14 @@ internal sealed class LoginCommand(Session session)
         var port = session.Get(_port) ?? offer.LoginPort;
         try
         {
-            return session.Get(_device)
-                ? await new DeviceFlow(session, offer, discovery).RunAsync(endpoints, limit.Token)
-                : await new BrowserFlow(session, offer, discovery, endpoints).RunAsync(port, limit.Token);
+            if (session.Get(_device))
+            {
+                var granted = await new DeviceFlow(session, offer, discovery).RunAsync(endpoints, limit.Token);
+                return await SaveAsync(granted, offer, endpoints);
+            }
+
+            var flow = new BrowserFlow(session, offer, discovery, endpoints);
+            return await flow.RunAsync(port, tokens => SaveAsync(tokens, offer, endpoints), limit.Token);
         }
         catch (OperationCanceledException) when (!session.Token.IsCancellationRequested)
         {

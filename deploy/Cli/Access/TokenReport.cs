@@ -8,8 +8,12 @@ namespace TimeMachine.Cli.Access;
 /// <remarks>Without the signature, the claims give no access.</remarks>
 internal static class TokenReport
 {
-    private const string Opaque = "The access token is opaque or encrypted, but a node needs a signed JWT. Most "
+    private const string Opaque = "is opaque or encrypted, but a node needs a signed JWT. Most "
         + "issuers give one only for a registered audience: see Api:SignIn:RequestScope and RequestParameters.";
+
+    /// <summary>Any text can be an API key, so its form does not distinguish it from an opaque token.</summary>
+    private const string KeyOrOpaque = "If the token file holds an API key, that key is wrong or no longer valid.\n"
+        + $"If it holds an access token, that token {Opaque}";
 
     private static readonly JsonSerializerOptions Readable =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -29,7 +33,8 @@ internal static class TokenReport
         if ((supplied ?? AccessToken.Find(session.Target.Key)) is { } token
             && (IsJwt(token) || (supplied is not null && failure.Code == "E024")))
         {
-            session.Note(Describe(token));
+            var mayBeKey = session.Target.TokenFile is not null && !IsJwt(token);
+            session.Note(mayBeKey ? KeyOrOpaque : Describe(token));
             session.Note(await DescribeNodeAsync(session));
         }
     }
@@ -38,7 +43,7 @@ internal static class TokenReport
     {
         if (ClaimsOf(token) is not { } claims)
         {
-            return Opaque;
+            return $"The access token {Opaque}";
         }
 
         List<string> lines = ["The token has these claims:"];

@@ -69,6 +69,26 @@ public sealed class LoginTests(IssuerNode node) : IClassFixture<IssuerNode>, IAs
     }
 
     [Fact]
+    public async Task A_trip_for_consent_that_never_returns_keeps_the_first_token()
+    {
+        using var login = Start("login");
+        await Person.SignInAsync(await Person.ReadAddressAsync(login), "waiting");
+
+        login.Kill();
+        await login.StatusAsync();
+
+        await ExpectAsync(WhoAmI, 0, "oidc:waiting");
+    }
+
+    [Fact]
+    public async Task A_refused_text_in_a_token_file_may_be_an_API_key()
+    {
+        WriteToken("a-key-that-was-revoked", Encoding.ASCII);
+
+        await ExpectAsync($"{WhoAmI} --token-file ~/token", 1, "that key is wrong or no longer valid");
+    }
+
+    [Fact]
     public async Task The_first_request_names_the_port_of_the_cluster_and_forces_no_consent()
     {
         var output = Uri.UnescapeDataString(await SignInAsync());

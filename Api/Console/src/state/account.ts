@@ -8,17 +8,17 @@ import { itemName } from "./storage";
 type Tokens =
   Pick<SigninResponse, "scope" | "access_token" | "refresh_token" | "id_token" | "expires_at" | "profile">;
 
-/** The state of a trip to the issuer: the page to return to, and whether the trip only asks for consent. */
-interface Trip {
-  hash: string;
-  isForConsent: boolean;
-}
-
 const tokensItem = itemName("tokens");
 const home = new URL(".", location.href).href;
 const waitSecondsMax = 10;
 const renewAheadSeconds = 5;
 const passingErrors = ["server_error", "temporarily_unavailable"];
+
+/**
+ * Marks a trip that only asks for consent, and holds the page to return to. The library's state must remain that page
+ * alone: during an upgrade, a console of another version may complete the trip.
+ */
+const consentItem = (stateId: string): string => itemName(`consent-${stateId}`);
 
 let client: OidcClient | undefined;
 let signOutParameters: Record<string, string> = {};
@@ -55,6 +55,11 @@ export async function connectIssuer(offer: Issuer) {
 }
 
 async function completeSignIn(): Promise<void> {
+  const item = consentItem(new URLSearchParams(location.search).get("state")!);
+  const consentHash = sessionStorage.getItem(item);
+  const isForConsent = consentHash !== null;
+  sessionStorage.removeItem(item);
+
   // The code must not stay in the browser's history.
   const returned = location.href;
   replace(home);
@@ -63,15 +68,14 @@ async function completeSignIn(): Promise<void> {
     response = await client!.processSigninResponse(returned);
   } catch (failure) {
     // Without the consent, the first token lasts until it expires.
-    const trip = failure instanceof ErrorResponse ? (failure.state as Trip | undefined) : undefined;
-    return trip?.isForConsent ? replace(home + trip.hash) : explain("The sign-in has failed")(failure as Error);
+    return isForConsent ? replace(home + consentHash) : explain("The sign-in has failed")(failure as Error);
   }
   if (!claimsOf(response.access_token)) {
     refusedClaims.set(null);
     throw new Error("The access token is opaque or encrypted, but a node needs a signed JWT. Most issuers give one "
       + "only for a registered audience: see Api:SignIn:RequestScope and RequestParameters.");
   }
-  const { hash, isForConsent } = response.userState as Trip;
+  const hash = response.userState as string;
   keep(response);
   replace(home + hash);
   if (!response.refresh_token && !isForConsent) await askForConsent(hash);
@@ -83,8 +87,8 @@ async function completeSignIn(): Promise<void> {
  */
 async function askForConsent(hash: string): Promise<void> {
   if (!lacks("prompt", "offline_access")) return;
-  const state: Trip = { hash, isForConsent: true };
-  const request = await client!.createSigninRequest({ state, nonce: createNonce(), prompt: "consent" });
+  const request = await client!.createSigninRequest({ state: hash, nonce: createNonce(), prompt: "consent" });
+  sessionStorage.setItem(consentItem(request.state.id), hash);
 
   // This never ends, so that the console does not appear while the browser leaves.
   await new Promise(() => location.replace(request.url));
@@ -103,8 +107,7 @@ function lacks(parameter: string, scope: string): boolean {
 
 export async function goToIssuer() {
   if (!isSecureContext) throw new Error("This sign-in needs HTTPS. Open the console with an https address.");
-  const state: Trip = { hash: location.hash, isForConsent: false };
-  const request = await client!.createSigninRequest({ state, nonce: createNonce() })
+  const request = await client!.createSigninRequest({ state: location.hash, nonce: createNonce() })
     .catch(explain("The issuer cannot be reached. An API key still works"));
   location.assign(request.url);
 }
