@@ -16,6 +16,8 @@ public sealed class VocabularyTests
     [Theory]
     [InlineData("The server fired.", "fire", "server")]
     [InlineData("`oldest_unfired_seconds` [a](server.md)", "unfired")]
+    [InlineData("A callback", "callback")]
+    [InlineData("`/dex/device/callback`")]
     [InlineData("AnswersMax", "answer")]
     [InlineData("The name server of the HTTP server uses a container image. Firewall.")]
     public void An_avoided_word_is_found_also_within_a_name(string text, params string[] words)

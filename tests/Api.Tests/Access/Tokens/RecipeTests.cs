@@ -21,6 +21,9 @@ public sealed class RecipeTests
         {"iss":"https://sts.windows.net/TENANT-ID/","aud":"api://API-ID","appid":"CLIENT-ID",
          "upn":"operator@shop.example","roles":["on-call"],"ver":"1.0"}
         """)]
+    [InlineData("Tokens of version 1", "oidc-v1:caller write:shop work:shop", """
+        {"iss":"https://sts.windows.net/TENANT-ID/","aud":"api://API-ID","appid":"SERVICE-ID","ver":"1.0"}
+        """)]
     [InlineData("Keycloak", "oidc:operator read:* write:*", """
         {"iss":"https://login.example/realms/company","aud":["time-machine","account"],"azp":"time-machine-people",
          "preferred_username":"operator","resource_access":{"time-machine":{"roles":["on-call"]}}}
