@@ -15,12 +15,18 @@ internal sealed class IssuerDocument
 
     private readonly JsonWebTokenHandler _handler = new();
     private readonly TokenValidationParameters _rules;
+    private readonly List<string?> _keyIds = [];
 
     private IssuerDocument(string issuer, OpenIdConnectConfiguration? description, IList<SecurityKey> keys)
     {
         Issuer = description?.Issuer ?? issuer;
         string?[] endpoints = [description?.TokenEndpoint, description?.RevocationEndpoint];
         Endpoints = [.. endpoints.OfType<string>().Where(SignInOptions.IsProtected)];
+        foreach (var key in keys)
+        {
+            _keyIds.Add(key.KeyId);
+        }
+
         _rules = new TokenValidationParameters
         {
             // Only the document says whether the name ends with a slash.
@@ -82,6 +88,11 @@ internal sealed class IssuerDocument
         CancellationToken.None,
         TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
+
+    /// <summary>Returns whether a verified token names a key id, and all keys have other ids.</summary>
+    public bool LacksKeyIdOf(string token) =>
+        _handler.ReadJsonWebToken(token).Kid is { Length: > 0 } id
+        && _keyIds.TrueForAll(known => !string.IsNullOrEmpty(known) && known != id);
 
     private static OpenIdConnectConfiguration DescriptionOf(string json, SignInOptions options)
     {

@@ -113,6 +113,12 @@ internal sealed class TokenCheck(IssuerSet issuers, TimeProvider clock)
             return Refused(refusal);
         }
 
+        // The id could be that of another issuer's key.
+        if (issuers.All.Length > 1 && keys.LacksKeyIdOf(token))
+        {
+            return Refused(TokenRefusals.OtherKey);
+        }
+
         if (ClaimMap.TimeMsOf(claims, "nbf") > NowMs + ClockErrorMs)
         {
             return Refused(TokenRefusals.Early);

@@ -45,7 +45,7 @@ public sealed class SeveralIssuersTests : IDisposable
         {
             var token = (own == People ? _people : _pods).Sign(ClaimsOf(issuer, audience, team), keyId);
             var scopes = team == own ? $"[\"admin:{own}\"]" : "[]";
-            var expected = issuer == own && audience == own ? scopes : "E024";
+            var expected = issuer == own && keyId == own && audience == own ? scopes : "E024";
 
             // The second request finds a valid token among the verified ones.
             Assert.Equal(expected, await ScopesOfAsync(api, token));
@@ -127,12 +127,13 @@ public sealed class SeveralIssuersTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unknown_key_id_is_tried_only_with_the_keys_of_its_issuer()
+    public async Task An_unknown_key_id_is_tried_with_all_keys_of_the_only_issuer()
     {
+        _options.Issuers.Clear();
         await using var api = await ApiHost.StartAsync(_options);
 
-        Assert.Equal(200, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(Pods), keyId: "unknown"))).Status);
-        Assert.Equal(401, (await WhoAmIAsync(api, _people.Sign(ClaimsOf(Pods), keyId: "unknown"))).Status);
+        Assert.Equal(200, (await WhoAmIAsync(api, _people.Sign(ClaimsOf(People), keyId: "unknown"))).Status);
+        Assert.Equal(401, (await WhoAmIAsync(api, _pods.Sign(ClaimsOf(People), keyId: "unknown"))).Status);
     }
 
     [Fact]
