@@ -40,7 +40,10 @@ internal static class DiskMutants
             Rule = "epoch-not-noted",
         },
         new("log-of-another-node-taken-for-the-own", "NodeLoop.Start.cs",
-            "_options.Log with { LogId = Identity.Tag }", "_options.Log with { LogId = 1 }") { Rule = "disk-term" },
+            "_options.Log with { LogId = Identity.Tag }", "_options.Log with { LogId = 1 }")
+        {
+            Rule = "dead-forgotten",
+        },
         new("slots-of-a-new-log-never-prepared", LostLog, "_heldSlots.ForEach(_disk.Prepare);", "")
         {
             Rule = "not-as-planned",

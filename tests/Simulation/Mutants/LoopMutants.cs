@@ -85,7 +85,7 @@ internal static class LoopMutants
         new("damage-found-while-applying-ignored", "Applier.cs",
             "how far it is.\n            node.Replicas.MarkDamaged(replica, now, output);", "how far it is.")
         {
-            Rule = "content-hash",
+            Rule = "invariant: entry.Index == Point.Index + 1",
         },
         new("replica-of-an-earlier-disk-created", Replicas, "Identity.Owns(wanted.Replica) && ", "")
         {
