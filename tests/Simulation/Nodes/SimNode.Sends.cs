@@ -64,7 +64,9 @@ public sealed partial class SimNode
                 loop.AskToWrite((Attempt)payload!);
                 break;
             case RefusedWork:
-                NoteFailure(((Attempt)payload!).Request.Route.Key.ToString(), asksForTime: false);
+                var route = ((Attempt)payload!).Request.Route.Key.ToString();
+                NoteFailure(route, asksForTime: false);
+                _observer.Jobs.ConnectionRefused(Id, route);
                 EndUnwritten(loop.Core, (Attempt)payload!, AttemptResult.NotConnected(1));
                 break;
             case ClosedWork:

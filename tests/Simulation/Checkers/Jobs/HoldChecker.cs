@@ -56,6 +56,11 @@ public sealed class HoldChecker
             _holds.Remove(key);
         }
 
+        if (send.SawStatus is 429 or 503)
+        {
+            Refused(info.Node, info.Route);
+        }
+
         if (send.SawStatus != 429 || send.Plan.RetryAfterSeconds == 0)
         {
             return;
@@ -73,6 +78,9 @@ public sealed class HoldChecker
             _holds[key] = Later(_holds.GetValueOrDefault(key), asked);
         }
     }
+
+    /// <summary>A refusal can begin another hold, whose two probes do not wait for the open requests.</summary>
+    public void Refused(NodeId node, string route) => _holds.GetValueOrDefault((node, route))?.Open.Clear();
 
     /// <summary>A node's process ended, and its memory with it.</summary>
     public void Forget(NodeId node)
