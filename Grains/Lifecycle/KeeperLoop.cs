@@ -37,7 +37,7 @@ internal sealed partial class KeeperLoop(
             var isLeading = await TryRoundAsync(host, stopping);
             var pause = TimeSpan.FromMilliseconds(isLeading ? _keeper.PauseMs : Keeper.CalmPauseMs);
 
-            // The rest begins with the pause, so that it notices changes during the pause too.
+            // Both waits start together, so that a change during the pause is noticed too.
             var rest = isLeading && _keeper.MayRest
                 ? host.WaitWhileQuietAsync(RestMax, () => ReadVersions() != before)
                 : Task.CompletedTask;

@@ -27,7 +27,7 @@ internal sealed class OutboundLink : IDisposable
     /// <summary>After this time, a ping is sent alone.</summary>
     private static readonly TimeSpan PingGapMax = TimeSpan.FromMilliseconds(275);
 
-    /// <summary>While the socket is full, the second thread checks this often whether the link was closed.</summary>
+    /// <summary>The interval at which a send that waits for a full socket checks whether the link was closed.</summary>
     private static readonly TimeSpan FullWaitMax = TimeSpan.FromMilliseconds(250);
 
     private readonly TimeProvider _time;
