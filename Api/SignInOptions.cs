@@ -39,8 +39,8 @@ public sealed class SignInOptions
     /// </summary>
     public int LoginPort { get; set; }
 
-    /// <summary>Where this process reads the discovery document. Default: below <see cref="Issuer"/>, and nowhere if
-    /// the settings name the keys.</summary>
+    /// <summary>The address of the discovery document. Default: the well-known path under <see cref="Issuer"/>, or no
+    /// document if <see cref="KeysUrl"/> or <see cref="KeysFile"/> is set.</summary>
     public string DocumentUrl { get; set; } = "";
 
     /// <summary>Where this process reads the public keys. Default: the document's <c>jwks_uri</c>.</summary>
@@ -49,7 +49,7 @@ public sealed class SignInOptions
     /// <summary>A file with the public keys, as a JSON Web Key Set of up to 1 MiB. It may change.</summary>
     public string KeysFile { get; set; } = "";
 
-    /// <summary>A file with the bearer token that reads the document and the keys. It may change.</summary>
+    /// <summary>A file with the bearer token for requests for the document and the keys. It may change.</summary>
     public string TokenFile { get; set; } = "";
 
     /// <summary>The PEM file with the authorities of the issuer's certificate. Default: those of the system.</summary>

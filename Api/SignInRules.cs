@@ -71,7 +71,7 @@ internal static partial class SignInRules
         _ => null,
     };
 
-    /// <summary>An issuer that is never called under its name needs no address. Kubernetes allows any text.</summary>
+    /// <summary>The issuer must be a URL only if requests are sent to it. Kubernetes allows any text.</summary>
     private static bool HasValidIssuer(SignInOptions entry) =>
         (SignInOptions.IsProtected(entry.Issuer) || entry is { NamesKeys: true, ClientId: "" })
         && !entry.Issuer.Any(static letter => letter is '?' or '#' or '@' or <= ' ');

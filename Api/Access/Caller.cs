@@ -11,7 +11,7 @@ internal sealed record Caller(string Name, ImmutableArray<KeyScope> Scopes)
     /// <summary>Whether the cluster generated and stores the key. Such a key cannot be guessed.</summary>
     public bool IsStored { get; private init; }
 
-    /// <summary>Whether it has shown a token of an issuer instead of a key.</summary>
+    /// <summary>Whether the caller has sent an issuer's token instead of a key.</summary>
     public bool IsToken { get; init; }
 
     /// <summary>Whether the token says that its issuer has left out the groups.</summary>

@@ -1,5 +1,5 @@
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Returns a number that changes with the records of the databases; null if it is unknown. Only a node
-/// provides this service. The separate process must ask the cluster.</summary>
+/// <summary>Returns a number that changes whenever the settings of a database change; null if it is unknown. Only a
+/// node provides this service. A separate API process must poll the cluster.</summary>
 public delegate long? CatalogRevision();

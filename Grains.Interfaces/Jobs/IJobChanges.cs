@@ -1,10 +1,10 @@
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>Carries every change of one job. A node's <see cref="IJobCalls"/> implements it too, so that code in
-/// its process avoids the cost of a grain call.</summary>
+/// <summary>Performs any change of a single job. A node's <see cref="IJobCalls"/> implements this interface too, so
+/// that code in the node's process avoids the cost of a grain call.</summary>
 public interface IJobChanges
 {
-    /// <summary>Has the effect and the reply of the call's method of <see cref="IJobsGrain"/>.</summary>
+    /// <summary>Has the same effect and reply as the corresponding method of <see cref="IJobsGrain"/>.</summary>
     public Task<JobReply> ChangeAsync(CollectionName name, JobCall change);
 
     /// <summary>Starts several calls together. Each has the effect and the reply that it would have alone.</summary>

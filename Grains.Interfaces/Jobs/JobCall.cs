@@ -22,7 +22,7 @@ public readonly record struct JobCall(JobSpec? Job, string? CancelId, RequestOpt
     public static JobCall Of(JobCallKind kind, JobSpec job, RequestOptions? options) =>
         new() { Kind = kind, Job = job, Options = options };
 
-    /// <summary>Returns a change of the stored job with an id.</summary>
+    /// <summary>Returns a call that changes the existing job with this id.</summary>
     public static JobCall Of(JobCallKind kind, string id, RequestOptions? options) =>
         new() { Kind = kind, Id = id, Options = options };
 }

@@ -4,10 +4,10 @@ namespace TimeMachine.Grains.Cluster;
 /// of the SQL database reveal a lost announcement. In any doubt, the node reads. Thread-safe.</summary>
 internal sealed class PlanNews
 {
-    /// <summary>The node checks the database once for every two reads, and a check may be late.</summary>
+    /// <summary>A read is due twice as often as a check of the database. The third skip allows a late check.</summary>
     private const int SkipsPerCheck = 3;
 
-    /// <summary>Only a read finds a grain that has loaded an older plan.</summary>
+    /// <summary>If the grain has loaded an outdated plan, only a read reveals that.</summary>
     private const int SkipsInRowMax = 9;
 
     private readonly Lock _gate = new();

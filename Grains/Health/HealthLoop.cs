@@ -16,7 +16,7 @@ internal sealed class HealthLoop(
     private static readonly TimeSpan WhileReady = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WhileNotReady = TimeSpan.FromSeconds(1);
 
-    /// <summary>A node that fails ends this pause, because its groups stay awake.</summary>
+    /// <summary>The failure of a node ends this pause early, because its groups then stay awake.</summary>
     private static readonly TimeSpan WhileGreenAndQuiet = TimeSpan.FromSeconds(15);
 
     private volatile ClusterHealth? _health;

@@ -3,12 +3,12 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Health;
 
-/// <summary>Finds nodes that share a machine but no zone. The placement takes them for independent.</summary>
+/// <summary>Finds nodes that share a machine but no zone. Placement assumes that they fail independently.</summary>
 internal static class SharedMachines
 {
     /// <summary>Returns the warning for the first such machine. It is empty if there is none, or if the whole cluster
     /// is on one machine.</summary>
-    /// <param name="plan">Has the zones.</param>
+    /// <param name="plan">The plan, which has the zone of each node.</param>
     /// <param name="running">The running nodes, each with the address that the other nodes use.</param>
     public static string WarningFor(ClusterPlan plan, IEnumerable<(string Name, IPAddress Address)> running)
     {

@@ -47,8 +47,8 @@ internal sealed class FetchThreads : IDisposable
     /// <summary>A longer read counts as slow.</summary>
     public TimeSpan QuickMax { get; init; } = TimeSpan.FromMicroseconds(150);
 
-    /// <summary>The longest time until the next <see cref="Wake"/>, in ms. A queued read may be behind one that hangs.
-    /// </summary>
+    /// <summary>The caller must call <see cref="Wake"/> again within this time, in ms, because a queued read may wait
+    /// behind one that hangs.</summary>
     public int WakeWithinMs => _waitingCount > 0 ? WakeAgainMs : int.MaxValue;
 
     /// <summary>Queues a read. It may not begin before the next <see cref="Wake"/>.</summary>
@@ -141,7 +141,7 @@ internal sealed class FetchThreads : IDisposable
         Share? ended = null;
         while (Take(ended, scoreChange) is { } read)
         {
-            // Reads also seem slow while the cores are busy. This chain then ends early, because the queue is empty.
+            // Busy cores also make reads seem slow. Few threads wake then, because the queue is soon empty.
             if (_score > 2 * SlowScore)
             {
                 Wake();

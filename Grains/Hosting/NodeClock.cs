@@ -32,8 +32,8 @@ public sealed class NodeClock(TimeProvider time) : INodeClock
     /// <summary>Returns the time until a millisecond begins; negative if it has begun.</summary>
     public TimeSpan Until(MonoMs at) => TimeSpan.FromMilliseconds(at.Value - 1) - time.GetElapsedTime(_begun);
 
-    /// <summary>Lets each monotonic millisecond begin just after one of the wall clock, so that the timers of all nodes
-    /// end together. A wrong start costs only wake-ups.</summary>
+    /// <summary>Chooses the origin so that each monotonic millisecond begins just after one of the wall clock. The
+    /// timers of all nodes then expire together. An inexact origin only causes more wake-ups.</summary>
     private static long FindStart(TimeProvider time)
     {
         var intoTicks = Math.Max(0, (time.GetUtcNow().UtcTicks % TimeSpan.TicksPerMillisecond) - MarginTicks);

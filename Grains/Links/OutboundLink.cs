@@ -21,7 +21,7 @@ internal sealed class OutboundLink : IDisposable
     /// <summary>Added frames are sent before the end of the turn once they have this size.</summary>
     private const int FlushBytes = 64 * 1024;
 
-    /// <summary>After this time, a ping travels with the next frames, so that it wakes no thread.</summary>
+    /// <summary>After this time, a ping is sent with the next frames, so that it needs no extra wake-up.</summary>
     private static readonly TimeSpan PingGapMin = TimeSpan.FromMilliseconds(225);
 
     /// <summary>After this time, a ping is sent alone.</summary>

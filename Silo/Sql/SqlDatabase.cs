@@ -71,7 +71,7 @@ internal sealed class SqlDatabase
         }
         catch (NpgsqlException error) when (UsesPassfile(given) && PasswordErrorOf(error) is { } refusal)
         {
-            // Another program renews the file, and may not have run yet. With this code, a start tries again.
+            // Another program renews the file, and may not have run yet. A starting node retries after this SQLSTATE.
             throw new PostgresException(
                 $"The Passfile has no valid password: {refusal.Message}",
                 severity: "FATAL",

@@ -2,7 +2,7 @@
 # usage: check-published.sh DIRECTORY VERSION NUGET_URL NPM_URL PYPI_URL SECONDS
 #
 # Waits until the registries offer each package that release.sh has built into DIRECTORY. After SECONDS, it fails and
-# names the missing ones. A push can succeed without publishing: NuGet's client takes a reserved name for a duplicate.
+# names the missing ones. A push can succeed without publishing: NuGet's client skips a reserved name as a duplicate.
 # The addresses are those of NuGet's package content, npm's registry and PyPI's simple index.
 
 set -euo pipefail

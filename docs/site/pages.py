@@ -53,7 +53,7 @@ class Pages:
         write(self._stage / page_of(page), MARKUP.sub(lambda markup: self._rewrite(page, markup), text))
 
     def _rewrite(self, page: str, markup: re.Match[str]) -> str:
-        # A package's guide is also shown by its registry, where relative links break. So it only names other files.
+        # Relative links break on a registry's page, so package guides write "`path` in the repository". Link those.
         if markup["place"]:
             return f"[`{markup['code']}`]({self._link(page, markup['code'])})"
         path, separator, anchor = (markup["link"] or "").partition("#")

@@ -55,7 +55,7 @@ internal sealed partial class ProcessUsage
         // The ticks of /proc are too coarse for an idle node.
         if (GetCpuClock(id, out var clock) != 0 || GetTime(clock, out var time) != 0)
         {
-            // The process has just ended, so its parent has its time.
+            // The process has just ended. Its CPU time is counted with its parent's.
             return 0;
         }
 

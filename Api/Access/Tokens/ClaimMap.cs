@@ -9,7 +9,8 @@ internal sealed class ClaimMap(SignInOptions options)
     /// <summary>A longer name is cut.</summary>
     private const int NameCodePointsMax = 128;
 
-    /// <summary>The name comes before the first colon, so that no subject can imitate another issuer.</summary>
+    /// <summary>The prefix of callers' names. The issuer's name comes before the first colon, so that no subject can
+    /// imitate a caller of another issuer.</summary>
     private readonly string _prefix = options.Name.Length == 0 ? "oidc:" : $"oidc-{options.Name}:";
 
     private readonly (GrantOptions Grant, ImmutableArray<KeyScope> Scopes)[] _grants =
@@ -61,7 +62,8 @@ internal sealed class ClaimMap(SignInOptions options)
         _ => null,
     };
 
-    /// <summary>A dot separates two names, or is part of one, as in <c>kubernetes.io.namespace</c>.</summary>
+    /// <summary>Finds a claim by its path. A dot separates nested names, or is part of a name:
+    /// <c>kubernetes.io.namespace</c> has both kinds.</summary>
     private static JsonElement Find(JsonElement parent, ReadOnlySpan<char> path)
     {
         if (parent.ValueKind != JsonValueKind.Object)

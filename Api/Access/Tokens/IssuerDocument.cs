@@ -29,7 +29,7 @@ internal sealed class IssuerDocument
 
         _rules = new TokenValidationParameters
         {
-            // Only the document says whether the name ends with a slash.
+            // Without a discovery document, it is unknown whether the issuer's name ends with a slash.
             ValidIssuers = description is null ? [issuer.TrimEnd('/'), issuer.TrimEnd('/') + "/"] : [Issuer],
             ValidAlgorithms = Algorithms,
 
@@ -54,7 +54,7 @@ internal sealed class IssuerDocument
     /// <summary>The addresses that the console calls.</summary>
     public IReadOnlyList<string> Endpoints { get; }
 
-    /// <summary>Why the description is missing, although the settings name its address; otherwise null.</summary>
+    /// <summary>Why the configured discovery document could not be read; null if there was no error.</summary>
     public string? DescriptionFailure { get; private init; }
 
     /// <summary>The tokens that these keys have verified. A withdrawn key takes its tokens with it.</summary>
@@ -70,7 +70,7 @@ internal sealed class IssuerDocument
         {
             description = await source.ReadDocumentAsync(stop) is { } json ? DescriptionOf(json, options) : null;
         }
-        // With named keys, only the console needs the description.
+        // If KeysUrl or KeysFile is set, only the console needs the discovery document.
         catch (Exception error) when (
             options.NamesKeys && !stop.IsCancellationRequested && error is not OutOfMemoryException)
         {

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 
 namespace TimeMachine.Api.Access.Tokens;
 
-/// <summary>Fetches the texts of an issuer's document and keys from the places that its settings name.</summary>
+/// <summary>Reads an issuer's discovery document and keys from the configured addresses or files.</summary>
 internal sealed partial class IssuerSource(SignInOptions options)
 {
     private const int TextBytesMax = 1 << 20;
@@ -81,7 +81,7 @@ internal sealed partial class IssuerSource(SignInOptions options)
         }
     }
 
-    /// <summary>Each request has a new client, which follows a changed address or file of authorities.</summary>
+    /// <summary>Each request gets a new client, so that changes of DNS or of the CA file take effect.</summary>
     private HttpClient CreateClient(Uri url)
     {
         var handler = new SocketsHttpHandler { UseProxy = !url.IsLoopback, ActivityHeadersPropagator = null };

@@ -20,7 +20,7 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
     /// <summary>The last successful reading; null before the first.</summary>
     public IssuerDocument? Document => _document;
 
-    /// <summary>The addresses that the console calls, from the last description that could be read.</summary>
+    /// <summary>The addresses that the console calls, from the last discovery document that was read.</summary>
     public IReadOnlyList<string> Endpoints => _endpoints;
 
     public SignInOptions Options => options;
@@ -90,7 +90,8 @@ internal sealed partial class IssuerWatch(SignInOptions options, TimeProvider cl
         _loggedCause = null;
     }
 
-    /// <summary>All issuers share one limit of log lines, so the repeats of one would hide another's cause.</summary>
+    /// <summary>Returns whether to log a cause as a warning. All issuers share the log's rate limit, so repeated
+    /// warnings about one would hide those about another.</summary>
     private bool TakeWarning(string cause)
     {
         if (cause == _loggedCause && clock.GetElapsedTime(_loggedAt) < Interval)

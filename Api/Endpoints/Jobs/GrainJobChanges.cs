@@ -1,10 +1,9 @@
 namespace TimeMachine.Api.Endpoints.Jobs;
 
-/// <summary>Carries changes outside a node, or if the host has registered its own <see cref="IJobCalls"/>. That service
-/// gets the changes that it has methods for, and the grains get the others.</summary>
+/// <summary>Used outside a node, or if the host has registered its own <see cref="IJobCalls"/>. Passes creates, puts
+/// and cancels to that service, and all other changes to the grains.</summary>
 internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains) : IJobChanges
 {
-    /// <summary>Returns the registered <see cref="IJobCalls"/> itself if it carries all changes.</summary>
     public static IJobChanges For(IServiceProvider services)
     {
         var calls = services.GetRequiredService<IJobCalls>();

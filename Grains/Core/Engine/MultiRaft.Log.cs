@@ -32,8 +32,8 @@ public sealed partial class MultiRaft
 
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
 
-    /// <summary>Whether the report of the next sync may wait for the next turn: it covers only an idle marker, for
-    /// which no message waits.</summary>
+    /// <summary>Whether the next completed sync need not wake the node's thread: it covers only an idle marker, and no
+    /// message waits for it.</summary>
     public bool MaySyncWait =>
         _unsynced.Count == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasHeld);
 

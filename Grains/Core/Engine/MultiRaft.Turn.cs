@@ -13,7 +13,7 @@ public sealed partial class MultiRaft
     /// <summary>After a few writes, a healthy group is quiet again within this many heartbeats.</summary>
     private const int SettlingBeatsMax = 10;
 
-    /// <summary>A node without peers rests when it has written nothing for this long.</summary>
+    /// <summary>A node without peers takes fewer turns when it has written nothing for this long.</summary>
     private const int RestAfterMs = 1_000;
 
     private readonly RaftReady _ready = new();
@@ -25,8 +25,8 @@ public sealed partial class MultiRaft
         _log.NextDeadline,
         _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
 
-    /// <summary>The longest time between the turns of a node without peers. Its heartbeats send nothing, so they use
-    /// any turn. But retries and checks that have no timer need regular turns.</summary>
+    /// <summary>The longest time between the turns of a node without peers. It has no heartbeats to send, but retries
+    /// and checks that have no timer need regular turns.</summary>
     private int LonePauseMs =>
         _sealNow - _lastSealedAt < RestAfterMs ? _options.Raft.HeartbeatMs : _options.Raft.ElectionMinMs;
 

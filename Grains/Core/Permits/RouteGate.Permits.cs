@@ -91,7 +91,7 @@ public sealed partial class RouteGate
     /// <summary>Makes the next request urgent, because a caller waits for the route table to be confirmed.</summary>
     public void AskSoon() => _isUrgent = true;
 
-    /// <summary>Brings the next regular request forward. It still keeps its gap to the last one.</summary>
+    /// <summary>Brings the next regular request forward. The minimum gap between requests still applies.</summary>
     public void AskBy(MonoMs time) => _regularAt = MonoMs.Min(_regularAt, time);
 
     /// <summary>Schedules an early retry: the request could not be sent, or its target is not the leader.</summary>

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Primitives;
 
-/// <summary>Puts periodic messages on multiples of their period on the due clock. All nodes then send at the same
+/// <summary>Aligns periodic messages to multiples of their period on the due clock. All nodes then send at the same
 /// moments, and sleep in between. See docs/adr/0058-periodic-work-shares-its-wake-ups.md.</summary>
 internal static class Cadence
 {

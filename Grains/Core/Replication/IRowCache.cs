@@ -4,8 +4,8 @@ namespace TimeMachine.Core.Replication;
 /// waiting. It never changes the result of a read.</summary>
 public interface IRowCache
 {
-    /// <summary>Returns whether a lookup needs no disk, whether or not the row exists. Before a load, it may return
-    /// false without looking.</summary>
+    /// <summary>Returns whether a lookup needs no disk, whether or not the row exists. For a row that was not loaded,
+    /// it may return false without searching the cache.</summary>
     public bool Has(ReadOnlySpan<byte> key, out bool exists);
 
     /// <summary>Like <see cref="Has"/>, but returns the value. It is empty if the row does not exist.</summary>

@@ -9,11 +9,11 @@ internal sealed class PeriodicTimers(TimeProvider time, Action wake)
     private static readonly TimeSpan SlowPeriodMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SlowSlack = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Orleans detects stalls with a timer of 100 ms. If that timer were late by a quarter of its period, no
-    /// failed probe would count.</summary>
+    /// <summary>Orleans detects stalls with a timer of 100 ms. If that timer were late by a quarter of its period,
+    /// Orleans would assume a local stall, and ignore failed probes of other silos.</summary>
     private static readonly TimeSpan FastSlack = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>A timer that sets itself again in whole milliseconds must not cause another wake-up.</summary>
+    /// <summary>Tolerance for a timer that is reset with a rounded due time, so that it causes no wake-up.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(1);
 
     private static readonly TimeSpan PauseMax = TimeSpan.FromHours(1);

@@ -50,7 +50,7 @@ public sealed class StoreResources(StoreLimits limits) : IDisposable
     /// <summary>The part of the memory for snapshots that each arriving one may use.</summary>
     internal long InstallShareBytes => limits.SnapshotBytesMax / Math.Max(1, _installCount);
 
-    /// <summary>Whether a long compaction is urgent. They share one thread, so none may then slow down.</summary>
+    /// <summary>Whether any long compaction is urgent. All run on one thread, so none is throttled then.</summary>
     internal bool HasUrgentMerge => Volatile.Read(ref _urgentMergeCount) > 0;
 
     /// <summary>The clock of <see cref="MergePace"/>.</summary>

@@ -18,12 +18,12 @@ internal sealed class BrowserFlow(
 
     private volatile BrowserVisit? _visit;
 
-    /// <summary>OpenID Connect Core 11 lets an issuer ignore offline_access without prompt=consent. That is not sent at
-    /// first, because Entra ID then stops each person who may not give consent.</summary>
+    /// <summary>An issuer may ignore offline_access without prompt=consent (OpenID Connect Core, section 11). The first
+    /// request omits the prompt, because Entra ID would block users who are not allowed to consent.</summary>
     private bool MayAskForConsent =>
         Lacks(OidcConstants.AuthorizeRequest.Prompt, OidcConstants.StandardScopes.OfflineAccess);
 
-    /// <summary>Saves the first token at once, because the browser may never return from a second trip.</summary>
+    /// <summary>Saves the first token at once, because the browser may never return from the consent page.</summary>
     public async Task<SavedSignIn> RunAsync(
         int port, Func<TokenResponse, Task<SavedSignIn>> save, CancellationToken token)
     {
@@ -107,7 +107,7 @@ internal sealed class BrowserFlow(
         var parameters = new Parameters(offer.Parameters ?? []);
         if (Lacks(OidcConstants.AuthorizeRequest.Nonce, OidcConstants.StandardScopes.OpenId))
         {
-            // Glewlwyd demands a nonce. It returns only in the ID token, which tm does not use.
+            // Glewlwyd requires a nonce. It is not verified, because tm does not use the ID token that contains it.
             parameters.Add(OidcConstants.AuthorizeRequest.Nonce, RandomNumberGenerator.GetHexString(NonceChars));
         }
 

@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.Http;
 
 namespace TimeMachine.Cli.Access;
 
-/// <summary>One trip of the browser to the issuer. After its return, it waits to learn where it goes next.</summary>
+/// <summary>One authorization request in the browser. When the issuer redirects the browser back, the response is
+/// delayed until <see cref="EndAsync"/>, which may redirect it again.</summary>
 internal sealed class BrowserVisit(AuthorizeState request)
 {
     private readonly TaskCompletionSource<IQueryCollection> _returned =

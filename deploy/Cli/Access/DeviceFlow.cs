@@ -30,7 +30,8 @@ internal sealed class DeviceFlow(Session session, SignInOffer offer, DiscoveryDo
         return await PollAsync(endpoints, grant, device.Interval, token);
     }
 
-    /// <summary>RFC 8628 has no PKCE, but Keycloak demands it in each flow of a client that requires it.</summary>
+    /// <summary>RFC 8628 has no PKCE. But if Keycloak enforces PKCE for a client, it does so in this flow
+    /// too.</summary>
     private (Parameters Challenge, Parameters Proof) CreateProof()
     {
         const string Method = OidcConstants.CodeChallengeMethods.Sha256;

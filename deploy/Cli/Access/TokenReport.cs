@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace TimeMachine.Cli.Access;
 
 /// <summary>Explains a refusal: the claims of the token beside the issuers that the node accepts.</summary>
-/// <remarks>Without the signature, the claims give no access.</remarks>
+/// <remarks>The claims are safe to print, because they give no access without the signature.</remarks>
 internal static class TokenReport
 {
     private const string Opaque = "is opaque or encrypted, but a node needs a signed JWT. Most "

@@ -33,7 +33,7 @@ internal sealed class WorkloadResult(string name)
         }
     }
 
-    /// <summary>Adds the value of a round. It is infinite if the round ended first, and still counts.</summary>
+    /// <summary>Adds the value of a round even if it is infinite, like the lateness of a job that never ran.</summary>
     public void AddUnbounded(string figure, double value)
     {
         if (Find(figure) is { } found)

@@ -11,7 +11,7 @@ internal sealed class GatheredCall(RestRequest request, string key)
     /// <summary>Larger calls are sent alone, because they would gain little and delay the others.</summary>
     private const int BytesMax = 8 * 1024;
 
-    /// <summary>Room for the names of the key and the trace, and for the punctuation.</summary>
+    /// <summary>Room for the JSON field names of the idempotency key and the trace, and for punctuation.</summary>
     private const int FrameBytes = 63;
 
     private readonly (string? Parent, string? State) _trace = request.Trace;

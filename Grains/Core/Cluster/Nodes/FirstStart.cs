@@ -44,7 +44,8 @@ public static class FirstStart
         return isOver && level > FeatureLevel.First ? level : null;
     }
 
-    /// <summary>The nodes of one zone may have started first, and so have all voters of a group.</summary>
+    /// <summary>Returns false while one zone has an avoidable majority of a group's voters. That happens if the nodes
+    /// of that zone have started first.</summary>
     private static bool IsSpread(KeeperPlan plan, ClusterReports reports)
     {
         var zones = plan.ReadZones();

@@ -86,7 +86,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return Holding(row, lane.GapEnd) with { IsParked = isParked };
     }
 
-    /// <summary>The lane's row records when the wait of a holder began.</summary>
+    /// <summary>Returns the row of a job that has a place. Its <c>ArmedAt</c> is kept in the lane's row.</summary>
     private static JobRow Holding(JobRow row, UnixMs notBefore) =>
         row with { IsParked = false, ArmedAt = default, Due = UnixMs.Max(row.Due, notBefore) };
 
@@ -101,7 +101,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return row with { IsParked = true, InBacklog = false, Due = due, ArmedAt = hasBackoff ? armedAt : default };
     }
 
-    /// <summary>The sweep after a step back may not have reached a job's backoff yet.</summary>
+    /// <summary>Restarts a job's backoff if the clock has stepped back, and no sweep has corrected it yet.</summary>
     private JobRow Corrected(JobRow row) =>
         vnode.IsTakenBack(row.ArmedAt) && !vnode.IsTakenBack(row.TriggerTime) ? row.RearmedAt(vnode.Time) : row;
 

@@ -5,17 +5,17 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>Begins the fetches of a node's followers together, because no client waits for their entries. The fetches
 /// then share the wake-ups of threads, and each serves several entries.</summary>
-/// <remarks>An entry waits for at most two rounds: behind an earlier entry, and for its own rows.</remarks>
+/// <remarks>An entry waits for at most two rounds: one for an earlier entry's rows, and one for its own.</remarks>
 internal sealed class FollowerFetches(MultiRaft engine) : Duty
 {
     /// <summary>The time between two rounds. After a longer pause, a fetch begins at once.</summary>
     public const int RoundMs = 50;
 
-    /// <summary>A follower with more committed entries to apply has a good batch, and does not wait.</summary>
+    /// <summary>A follower with more committed entries to apply fetches at once: its batch is large enough.</summary>
     public const int EntriesMax = 16;
 
-    /// <summary>A round begins early once this many entries wait in all. A node with 1,000 would count as catching up,
-    /// and get no leaders.</summary>
+    /// <summary>A round begins early once this many entries wait on the node. With 1,000 unapplied entries, the node
+    /// would count as catching up, and no leadership would move to it.</summary>
     public const int RoundEntriesMax = 256;
 
     private readonly Dictionary<GroupId, (GroupReplica Replica, RowFetch Fetch)> _held = [];
@@ -51,7 +51,7 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
             return;
         }
 
-        // Due jobs must not queue behind a whole round. It is not bulk work, because a follower may be elected.
+        // A higher priority would delay due jobs, and a lower one would delay a follower that becomes the leader.
         foreach (var (_, fetch) in _held.Values)
         {
             output.Fetches.Add(fetch with { Priority = FetchPriority.Call });

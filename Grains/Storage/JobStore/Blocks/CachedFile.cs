@@ -6,7 +6,7 @@ internal sealed class CachedFile(BlockFile file, StoreResources shared, byte cre
 {
     private const int SlotBytes = BlockCache.SlotBytes;
 
-    /// <summary>Names the file in the caches. No other file of this node ever gets it.</summary>
+    /// <summary>Identifies the file in the caches. The number is never reused while the node runs.</summary>
     public long Number { get; } = shared.NextFileNumber();
 
     /// <summary>How often the disk was read. Concurrent reads may count as one.</summary>

@@ -7,7 +7,7 @@ internal readonly record struct FoundRow(int StoredBytes, Memory<byte> Stored)
 {
     public static FoundRow Absent => new(-1, default);
 
-    /// <summary>Whether there is neither a row nor a tombstone, so that older segments decide.</summary>
+    /// <summary>Whether there is neither a row nor a tombstone, so that older segments must be searched.</summary>
     public bool IsAbsent => StoredBytes < 0;
 
     public bool Exists => StoredBytes > 0;

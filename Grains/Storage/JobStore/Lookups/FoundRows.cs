@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>The results of a node's latest searches in segments, in a fixed amount of memory. It carries a row from
-/// its fetch to its command. Thread-safe.</summary>
+/// <summary>Caches the results of a node's latest searches in segments, in a fixed amount of memory. A command finds
+/// its prefetched rows here. Thread-safe.</summary>
 /// <remarks>
-/// A result names its segment's file. That file never changes, and its number is never reused. So no result becomes
+/// A result is keyed by segment file. That file never changes, and its number is never reused. So no result becomes
 /// wrong, and writes and merges have nothing to invalidate.
 /// The records form a ring outside the heap, in which new ones overwrite the oldest. Each bucket has the position of
 /// its newest record, and each record that of the previous one. Positions only grow, so a position shows whether its
@@ -24,7 +24,8 @@ public sealed class FoundRows : IDisposable
     private readonly int _bucketCount;
     private readonly int _ringBytes;
 
-    /// <summary>The position of the next record. It begins after two rounds, so that 0 names no record.</summary>
+    /// <summary>The position of the next record. It starts at twice the ring's size, so that the position 0 of an empty
+    /// bucket counts as overwritten.</summary>
     private long _end;
 
     internal FoundRows(int bytesMax)
@@ -132,6 +133,6 @@ public sealed class FoundRows : IDisposable
         return _memory.Slice(BucketsBytes + offset, _ringBytes - offset);
     }
 
-    /// <summary>The key and the kept bytes follow.</summary>
+    /// <summary>The header of a record. The key and the row's bytes follow it.</summary>
     private readonly record struct Head(long Previous, long File, int KeyBytes, int StoredBytes);
 }

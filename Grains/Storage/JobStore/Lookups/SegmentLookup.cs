@@ -5,8 +5,8 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Finds a key in one of a tree's segments. It searches only if <see cref="FoundRows"/> lacks the result. Any
 /// thread may call it.</summary>
 /// <remarks>A search in cached blocks is cheaper than a fetch, but wasted if it ends at a missing block. So a probe
-/// does not search where it expects a miss. Threads may overwrite each other's changes of the fields, which only
-/// decide where a search runs.</remarks>
+/// does not search where it expects a miss. Races on the fields are harmless, because they only decide which thread
+/// searches.</remarks>
 internal sealed class SegmentLookup(StoreResources shared)
 {
     /// <summary>A search that reads the disk raises the score by this much, and any other lowers it by 1.</summary>
@@ -60,7 +60,8 @@ internal sealed class SegmentLookup(StoreResources shared)
         return cursor.HasMissed ? null : new FoundRow(cursor.StoredBytes, stored);
     }
 
-    /// <summary>Ids are scattered. Due jobs share their blocks, so their claims do not depend on the score.</summary>
+    /// <summary>Predicts whether a search would need the disk. Ids are scattered over the blocks, so the score decides.
+    /// Due jobs are adjacent, so one miss predicts more misses until the next load.</summary>
     private bool ExpectsMiss(ReadOnlySpan<byte> key) =>
         key is [RowSpace.Jobs, ..] ? _score > ColdScore : _awaitsLoad && IsInDueOrder(key);
 
@@ -83,7 +84,8 @@ internal sealed class SegmentLookup(StoreResources shared)
         return found;
     }
 
-    /// <summary>Two searches in the same run indicate claims, which will ask for its next rows too.</summary>
+    /// <summary>Caches the following rows of a run. After two searches in the same run, its jobs are probably being
+    /// claimed in order.</summary>
     private void KeepNeighbours(Segment segment, SegmentCursor cursor)
     {
         for (var left = NeighboursMax; left > 0 && cursor.NextInRun(); left--)

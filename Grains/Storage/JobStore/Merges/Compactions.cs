@@ -12,7 +12,7 @@ internal sealed class Compactions(DiskLevels levels, StoreResources shared)
     /// <summary>Above this many segments, a checkpoint fails if the disk is too full for a compaction.</summary>
     private const int FullDiskSegmentsMax = 16;
 
-    /// <summary>From this count, a long compaction no longer leaves time for lookups.</summary>
+    /// <summary>From this many segments, a long compaction is no longer throttled.</summary>
     private const int UrgentSegments = 16;
 
     private const int BehindSegments = 32;

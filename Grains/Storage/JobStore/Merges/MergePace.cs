@@ -7,16 +7,17 @@ internal sealed class MergePace(StoreResources shared)
     /// <summary>New ids cause few searches, so a node that is only being filled merges at full speed.</summary>
     private const int BusySearchesPerSecond = 2_000;
 
-    /// <summary>A busy node's compaction rests this many times as long as it works.</summary>
+    /// <summary>On a busy node, a compaction sleeps this many times as long as it works.</summary>
     private const int RestFactor = 15;
 
     private const int RowsPerClockReading = 64;
     private static readonly TimeSpan StepMin = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>A checkpoint or the closing of the tree may have to wait for one rest.</summary>
+    /// <summary>The longest sleep. A checkpoint or the closing of the tree may have to wait this long.</summary>
     private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>An older compaction does not rest. This also limits the delay of the work queued behind it.</summary>
+    /// <summary>Throttling ends this long after a compaction was queued, which limits the delay of later
+    /// work.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(5);
 
     private readonly long _queuedAt = shared.Time.GetTimestamp();
@@ -49,7 +50,8 @@ internal sealed class MergePace(StoreResources shared)
         _stepBegunAt = shared.Time.GetTimestamp();
     }
 
-    /// <summary>The period includes the last rest, because a step may have had the only free core.</summary>
+    /// <summary>The measured period includes the last sleep, because lookups may get no core while the compaction
+    /// works.</summary>
     private double TakeSearchesPerSecond()
     {
         var count = shared.SearchCount - _searchCount;

@@ -1,6 +1,6 @@
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>A segment has no row and no tombstone from one key to just before another.</summary>
+/// <summary>A half-open range of keys in which a segment has no row and no tombstone.</summary>
 /// <param name="from">The first key of the gap.</param>
 /// <param name="nextRow">The key of the segment's next row; null if it has none.</param>
 internal sealed class KeyGap(byte[] from, byte[]? nextRow)

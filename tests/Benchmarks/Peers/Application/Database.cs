@@ -20,7 +20,7 @@ internal sealed class Database(string address)
         await command.ExecuteNonQueryAsync();
     }
 
-    /// <summary>Does the upkeep that would otherwise run during a measurement.</summary>
+    /// <summary>Does the maintenance that would otherwise run during a measurement.</summary>
     public async Task TidyAsync()
     {
         // For a truncated queue, the planner would choose scans, which become slow when the queue grows.

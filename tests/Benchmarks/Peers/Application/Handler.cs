@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.BenchmarkApplication;
 
-/// <summary>The code of each job. It reports its start when it ends, so a killed attempt does not count.</summary>
+/// <summary>The handler of all jobs. It prints its start time last, so a killed attempt does not count.</summary>
 public static class Handler
 {
     private const int TextLength = 100;

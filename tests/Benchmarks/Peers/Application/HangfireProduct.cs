@@ -6,7 +6,7 @@ namespace TimeMachine.BenchmarkApplication;
 /// <summary>Hangfire with the storage Hangfire.PostgreSql.</summary>
 internal sealed class HangfireProduct : IProduct, IDisposable
 {
-    // Due jobs that name their queue are enqueued a thousand in one transaction. Others need several each.
+    // If due jobs name their queue, one transaction enqueues 1,000. Otherwise each job needs several transactions.
     private const string Queue = "default";
     private const int WorkerCount = 20;
     private const int PoolThreads = 100;

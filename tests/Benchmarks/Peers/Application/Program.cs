@@ -1,5 +1,5 @@
 // An application that creates and runs jobs with one product. The benchmark "schedulers" sends it a command on each
-// line, and it replies with a line that starts with "done". It ends with its input.
+// line, and it replies with a line that starts with "done". It exits when its standard input closes.
 using System.Globalization;
 using TimeMachine.BenchmarkApplication;
 

@@ -5,7 +5,7 @@ namespace TimeMachine.BenchmarkApplication;
 /// <summary>A clustered Quartz.NET. Each timer is a trigger of one durable job.</summary>
 internal sealed class QuartzProduct(IScheduler scheduler, Database database) : IProduct
 {
-    // A batch has as many triggers by default. A window for larger batches would start jobs early.
+    // This is also the default batch size. A fire-ahead window would give larger batches, but start jobs early.
     private const int ThreadCount = 50;
 
     public string Versions => $"Quartz.NET {Database.VersionOf<IScheduler>()}";

@@ -30,7 +30,7 @@ internal sealed class TimeMachineProduct(JobsClient collection) : IProduct
         Enumerable.Range(0, jobs.Count).Select(index => SpecOf(jobs.TextAt(index), jobs.DueAt(index))).Chunk(BatchJobs),
         async (batch, token) => await collection.CreateManyAsync(batch, token));
 
-    /// <summary>The nodes get no help: the worker has to run their backlog.</summary>
+    /// <summary>Deletes nothing, so the worker has to run the whole backlog.</summary>
     public Task TidyAsync() => Task.CompletedTask;
 
     private static JobSpec SpecOf(string text, DateTimeOffset due) =>

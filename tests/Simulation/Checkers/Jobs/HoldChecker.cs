@@ -79,7 +79,7 @@ public sealed class HoldChecker
         }
     }
 
-    /// <summary>A refusal can begin another hold, whose two probes do not wait for the open requests.</summary>
+    /// <summary>Forgets the open requests: a refusal can begin a new hold, whose probes do not wait for them.</summary>
     public void Refused(NodeId node, string route) => _holds.GetValueOrDefault((node, route))?.Open.Clear();
 
     /// <summary>A node's process ended, and its memory with it.</summary>

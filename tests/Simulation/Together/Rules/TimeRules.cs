@@ -176,8 +176,8 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
             .Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs });
     }
 
-    /// <summary>A node holds a route until a job that it sends afterwards succeeds. So a job can be the probe long
-    /// after the others have failed.</summary>
+    /// <summary>Returns whether the route may be on hold after a failure. A hold lasts until a later job from the same
+    /// node succeeds, so it can delay a retry long after the other jobs have failed.</summary>
     private bool MayLeaveRouteHeld(Arrival failure)
     {
         var earlier = shop.Ledger.Arrivals.FindAll(each => each.Route == failure.Route
