@@ -81,6 +81,7 @@ public sealed partial class DocumentTests
     [InlineData("Api/Clients/TypeScript/README.md")]
     [InlineData("Api/Clients/Python/README.md")]
     [InlineData("README.md")]
+    [InlineData("docs/tutorial.md")]
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
     [InlineData("docs/job-types.md")]
@@ -118,6 +119,16 @@ public sealed partial class DocumentTests
         Assert.NotEmpty(parts);
         Assert.DoesNotContain(
             parts, part => !tested.Contains(Indentation().Replace(part, ""), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Only_the_page_of_deprecated_names_has_the_older_types_for_handlers()
+    {
+        var samples = SourceFile.All.Where(file => file.IsUnder("docs")).Select(file => (file.Path, file.Text));
+
+        var places = Documents.Concat(samples).Where(file => OlderHandlerType().IsMatch(file.Text));
+
+        Assert.Equal("docs/deprecated.md", Assert.Single(places.Select(file => file.Path)));
     }
 
     [Fact]
@@ -179,6 +190,9 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex("```(csharp|typescript|python)\n(?<code>.*?)\n```", RegexOptions.Singleline)]
     private static partial Regex Code();
+
+    [GeneratedRegex(@"\b(IJobHandler|WebhookContext|JobResult)\b")]
+    private static partial Regex OlderHandlerType();
 
     [GeneratedRegex("(?<=_seconds)_(count|bucket|sum)$")]
     private static partial Regex HistogramPart();

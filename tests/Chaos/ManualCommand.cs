@@ -19,7 +19,7 @@ internal sealed record ManualCommand(string Page, string Text)
 
     /// <summary>Whether it runs until it is interrupted.</summary>
     public bool IsEndless => Array.Exists(
-        ["curl -N ", "tm events ", "tm listen ", "tm work "],
+        ["curl -N ", "tm events ", "tm listen ", "tm work ", "deploy/tm work "],
         start => Text.StartsWith(start, StringComparison.Ordinal));
 
     /// <inheritdoc/>

@@ -26,7 +26,7 @@ internal sealed partial class ManualShell(string root, string directory)
     [
         ("localhost:8001", Node), ("https://shop.example", $"http://{Recipient}"), ("127.0.0.1:9000", Recipient),
         ("127.0.0.1:9100", Recipient), ("localhost:5000", Recipient), ("tm listen ", "tm listen --port 22901 "),
-        ("./build-report", "true"),
+        ("./build-report", "true"), (" -H \"Authorization: Bearer $TIME_MACHINE_KEY\"", ""),
         (" -H @data/key", ""), ("create-cluster.sh ", "create-cluster.sh --no-build "), ("deploy/tm ", "tm "),
         ("deploy/", "\"$DEPLOY\"/"),
     ];

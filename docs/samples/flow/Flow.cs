@@ -1,6 +1,7 @@
 namespace Shop;
 
 /// <summary>Lanes, debounce, opening hours and an alert, with the package <c>TimeMachine.Client</c>.</summary>
+/// <remarks>This application only schedules jobs, so it declares their types without handlers.</remarks>
 public static class Flow
 {
     public static TimeMachineBuilder AddOrders(this TimeMachineBuilder builder) => builder

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using RabbitMQ.Client;
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 namespace TimeMachine.RabbitBridge;
@@ -9,7 +8,7 @@ namespace TimeMachine.RabbitBridge;
 /// <summary>Publishes due jobs on a channel with publisher confirms.</summary>
 internal sealed class DuePublisher(IChannel confirmed)
 {
-    public async Task<JobResult> PublishAsync(PulledJob job, CancellationToken cancellation)
+    public async Task<JobOutcome> PublishAsync(PulledJob job, CancellationToken cancellation)
     {
         var message = job.Collection == Topology.Collection
             ? JsonSerializer.Deserialize<DelayedMessage>(job.Meta, JsonSerializerOptions.Web)!
@@ -22,6 +21,6 @@ internal sealed class DuePublisher(IChannel confirmed)
         // This returns after the broker's confirmation. It throws if no queue takes the message, so the job is retried.
         await confirmed.BasicPublishAsync(
             Topology.Due, message.RoutingKey, mandatory: true, properties, message.Body, cancellation);
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 }

@@ -12,8 +12,12 @@ await using var confirmed = await connection.CreateChannelAsync(
 await Topology.DeclareAsync(confirmed);
 
 builder.Services.AddSingleton(connection).AddSingleton<BrokerWatch>().AddHostedService<DelayIntake>();
+
+// The bridge takes the jobs of any collection, so its worker has no job type.
+var publisher = new DuePublisher(confirmed);
+var options = new WorkerOptions { Slots = 256 };
 builder.Services.AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
-    .AddWorker(Topology.Route, new WorkerOptions { Slots = 256 }, _ => new DuePublisher(confirmed).PublishAsync);
+    .AddWorker(Topology.Route, options, _ => async (job, token) => await publisher.PublishAsync(job, token));
 var host = builder.Build();
 host.Services.GetRequiredService<BrokerWatch>().Watch(confirmed);
 await host.RunAsync();

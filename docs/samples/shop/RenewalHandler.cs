@@ -1,13 +1,11 @@
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 namespace Shop;
 
 /// <summary>Writes an invoice, and schedules the next one.</summary>
 public sealed class RenewalHandler(IJobScheduler jobs, BillingCalendar calendar, List<Invoice> invoices)
-    : IJobHandler<Renewal>
 {
-    public async Task<JobResult> HandleAsync(Renewal job, WebhookContext context, CancellationToken cancellationToken)
+    public async Task HandleAsync(Renewal job, AttemptContext context, CancellationToken cancellationToken)
     {
         var next = job with { Month = job.Month + 1 };
         await jobs.ScheduleAsync(
@@ -16,8 +14,6 @@ public sealed class RenewalHandler(IJobScheduler jobs, BillingCalendar calendar,
         {
             invoices.Add(new Invoice(job.Customer, context.TriggerTime));
         }
-
-        return JobResult.Done;
     }
 }
 

@@ -1,4 +1,5 @@
 // Receives the reminders. MapTimeMachineWebhooks verifies their signatures and drops duplicates.
+// AddJobType would also declare a route, but this program has no API key. So it uses AddJob and AddHandler.
 using Recipient;
 using TimeMachine.AspNetCore;
 using TimeMachine.Client;

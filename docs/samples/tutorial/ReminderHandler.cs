@@ -1,14 +1,15 @@
-using TimeMachine.AspNetCore;
+using TimeMachine.Client;
 
 namespace Recipient;
 
 internal sealed record Reminder(int Cart, string Customer);
 
-internal sealed class ReminderHandler : IJobHandler<Reminder>
+internal sealed class ReminderHandler : JobHandler<Reminder>
 {
-    public Task<JobResult> HandleAsync(Reminder job, WebhookContext context, CancellationToken cancellationToken)
+    public override Task<JobOutcome> HandleAsync(
+        Reminder job, AttemptContext context, CancellationToken cancellationToken)
     {
         Console.WriteLine($"remind {job.Customer} of cart {job.Cart}");
-        return Task.FromResult(JobResult.Done);
+        return Task.FromResult(JobOutcome.Done);
     }
 }

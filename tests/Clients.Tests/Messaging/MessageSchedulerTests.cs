@@ -150,7 +150,7 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
 
     private static void Register(TimeMachineBuilder timeMachine)
     {
-        timeMachine.AddMessageScheduler(route: "shop");
+        timeMachine.AddRoute("shop", RouteSpec.ForWorkers).AddMessageScheduler(route: "shop").AddWorker("shop");
         timeMachine.Services.AddMassTransit(bus =>
         {
             bus.AddConsumer<ReminderConsumer>();

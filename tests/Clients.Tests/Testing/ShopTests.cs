@@ -34,7 +34,7 @@ public sealed class ShopTests
         await using var timeMachine = await TimeMachineTestServer.StartAsync(time);
         await using var shop = application.WithWebHostBuilder(host => host.ConfigureTestServices(timeMachine.AddTo));
         using var http = shop.CreateClient();
-        await timeMachine.ConnectAsync(shop.Services, http, "/hook");
+        await timeMachine.ConnectWorkersAsync(shop.Services);
 
         await http.PostAsync("/subscriptions/ada", null);
         await timeMachine.AdvanceAsync(TimeSpan.FromDays(364));

@@ -1,85 +1,150 @@
-using System.Globalization;
-using System.Net;
-using System.Text;
-using System.Text.RegularExpressions;
-using TimeMachine.Grains.Delivery;
+using TimeMachine.Chaos.Tests;
 using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Documents;
 
-/// <summary>The tutorial's commands do what it says, with each of its recipients.</summary>
+/// <summary>The tutorial's program and commands do what it says.</summary>
 [Extended]
-public sealed partial class TutorialTests(TutorialNode node) : IClassFixture<TutorialNode>
+public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
 {
-    private const string TutorialUrl = "http://127.0.0.1:9100/carts";
+    private const string KeyHeader = "-H \"Authorization: Bearer $TIME_MACHINE_KEY\" ";
 
     private static readonly string Tutorial = File.ReadAllText(Path.Combine(Repository.Root, "docs", "tutorial.md"));
+    private readonly TmShell _tm = new(node.Url);
+    private readonly string _url = $"http://127.0.0.1:{FreePorts.First()}";
 
-    [Theory]
-    [InlineData("dotnet")]
-    [InlineData("node")]
-    [InlineData("python3")]
-    public async Task The_commands_of_the_tutorial_bring_one_reminder_to_the_screen(string program)
+    public void Dispose() => _tm.Dispose();
+
+    [Fact]
+    public async Task The_application_runs_its_jobs_on_a_local_node_and_then_on_a_cluster()
     {
-        using var recipient = await TutorialRecipient.StartAsync(Tutorial, program);
-        using var tm = new TmShell(node.Url);
-        var examples = Example().Matches(Tutorial);
+        Programs.Require("curl");
+        await BuildAsync();
 
-        foreach (Match example in examples)
+        await UseLocalNodeAsync();
+        await UseClusterAsync();
+    }
+
+    [Fact]
+    public async Task A_command_gets_the_job_that_curl_has_created()
+    {
+        Programs.Require("curl");
+        Programs.Require("setsid");
+
+        await FollowAsync($"curl {KeyHeader}-X PUT localhost:8001/route/");
+        await FollowAsync($"curl {KeyHeader}localhost:8001/job/");
+        using var worker = _tm.Start(LineOf("deploy/tm work ")["deploy/tm ".Length..]);
+
+        await worker.WaitForOutputAsync(LineOf("{\"name\":"));
+    }
+
+    /// <summary>Returns the first line of the tutorial that has this start.</summary>
+    private static string LineOf(string start) =>
+        Tutorial.Split('\n').First(line => line.StartsWith(start, StringComparison.Ordinal));
+
+    private static async Task StopAsync(ChildProcess application)
+    {
+        await application.TerminateAsync();
+        Assert.True(await application.StatusAsync() == 0, application.Output);
+    }
+
+    private async Task UseLocalNodeAsync()
+    {
+        using var application = Start("");
+        await application.WaitForOutputAsync("Its console is at");
+        await application.WaitForOutputAsync("Application started");
+
+        Assert.Equal("Created", await FollowAsync("curl -X PUT 'localhost:5000/carts/42"));
+        await application.WaitForOutputAsync(LineOf("reminder for cart 42"));
+
+        Assert.Equal("Created", await FollowAsync("curl -X PUT 'localhost:5000/carts/43"));
+        Assert.Equal("Replaced", await FollowAsync("curl -X PUT 'localhost:5000/carts/43"));
+        Assert.Equal("Won", await FollowAsync("curl -X POST localhost:5000/carts/43/pay"));
+
+        await FollowAsync("touch ");
+        await FollowAsync("curl -X PUT 'localhost:5000/carts/44");
+        await WaitForStoredErrorAsync("cart-44", "The mail service is down");
+        await FollowAsync("rm ");
+        await application.WaitForOutputAsync(LineOf("reminder for cart 44"));
+
+        await FollowAsync("curl -X PUT localhost:5000/offers/ada");
+        await application.WaitForOutputAsync(LineOf("offer for ada"));
+        await FollowAsync("curl -X DELETE localhost:5000/offers/ada");
+        await StopAsync(application);
+    }
+
+    private async Task UseClusterAsync()
+    {
+        using var application = Start($"TimeMachine__Urls={node.Url}");
+        await application.WaitForOutputAsync("Application started");
+
+        await FollowAsync("curl -X PUT localhost:5000/offers/bob");
+
+        await application.WaitForOutputAsync("offer for bob");
+        await _tm.OutputAsync("schedule get default offer bob");
+        await StopAsync(application);
+    }
+
+    /// <summary>Reads the job as the console does.</summary>
+    private async Task WaitForStoredErrorAsync(string id, string error)
+    {
+        var read = $"curl -s -H @data/jobs/key \"$(< data/jobs/address)/job/default/reminder/{id}\"";
+        for (var poll = new Poll(); ;)
         {
-            var output = await tm.OutputAsync(example.Groups["command"].Value
-                .Replace(" shop ", $" shop-{program} ", StringComparison.Ordinal)
-                .Replace(TutorialUrl, recipient.Url, StringComparison.Ordinal));
+            var job = await RunAsync(read);
+            if (job.Contains(error, StringComparison.Ordinal))
+            {
+                return;
+            }
 
-            Assert.Equal(Varying().Replace(example.Groups["output"].Value, ""), Varying().Replace(output, ""));
+            await poll.PauseAsync(job);
         }
-
-        await recipient.WaitForReminderAsync("Ada");
-        Assert.Contains(Assert.Single(recipient.Reminders), Tutorial, StringComparison.Ordinal);
-        Assert.Equal(5, examples.Count);
     }
 
-    [Theory]
-    [InlineData("dotnet")]
-    [InlineData("node")]
-    [InlineData("python3")]
-    public async Task A_recipient_refuses_wrong_and_old_signatures_and_ignores_duplicates(string program)
+    /// <summary>Uses the built files, because packing the node takes minutes. first-job.sh tests the package.</summary>
+    private Task<string> BuildAsync() => RunAsync($"""
+        cp '{Repository.Root}/docs/samples/clients/Carts.cs' Program.cs
+        echo '<Project Sdk="Microsoft.NET.Sdk.Web">
+          <PropertyGroup>
+            <TargetFramework>net10.0</TargetFramework>
+            <ImplicitUsings>enable</ImplicitUsings>
+          </PropertyGroup>
+          <ItemGroup>
+            <Reference Include="{Programs.Built("TimeMachine.Client")}" />
+            <Reference Include="{Programs.Built("TimeMachine.Local")}" />
+            <Reference Include="{AppContext.BaseDirectory}System.IO.Hashing.dll" />
+          </ItemGroup>
+        </Project>' > Carts.csproj
+        dotnet build -o out --disable-build-servers -p:RunAnalyzers=false -p:NuGetAudit=false
+        mkdir out/time-machine-node
+        ln -s '{AppContext.BaseDirectory}' out/time-machine-node/portable
+        """);
+
+    /// <summary>Runs a command of the tutorial with the addresses of this test, whose cluster needs no key.</summary>
+    private Task<string> FollowAsync(string start) => RunAsync(LineOf(start)
+        .Replace(KeyHeader, "", StringComparison.Ordinal)
+        .Replace("curl ", "curl --silent --show-error --fail-with-body ", StringComparison.Ordinal)
+        .Replace("localhost:5000", _url, StringComparison.Ordinal)
+        .Replace("localhost:8001", node.Url.Authority, StringComparison.Ordinal));
+
+    private async Task<string> RunAsync(string script)
     {
-        using var recipient = await TutorialRecipient.StartAsync(Tutorial, program);
-        var key = Convert.FromBase64String(recipient.Secret["whsec_".Length..]);
-        var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
-
-        Assert.Equal(HttpStatusCode.NoContent, await SendAsync(recipient.Url, key, "first", now));
-        Assert.Equal(HttpStatusCode.NoContent, await SendAsync(recipient.Url, key, "first", now + 1));
-        Assert.Equal(HttpStatusCode.Unauthorized, await SendAsync(recipient.Url, [1, .. key], "forged", now));
-        Assert.Equal(HttpStatusCode.Unauthorized, await SendAsync(recipient.Url, key, "old", now - 330));
-        Assert.Equal(HttpStatusCode.NoContent, await SendAsync(recipient.Url, key, "last", now));
-
-        await recipient.WaitForReminderAsync("last");
-        Assert.Equal(["remind first of cart 1", "remind last of cart 1"], recipient.Reminders);
+        using var shell = Shell(script);
+        Assert.True(await shell.StatusAsync() == 0, shell.Output);
+        return shell.Output.Trim();
     }
 
-    /// <summary>Sends a webhook whose customer is its id, signed as the nodes do it.</summary>
-    private static async Task<HttpStatusCode> SendAsync(string url, byte[] key, string id, long signedAt)
-    {
-        var body = Encoding.UTF8.GetBytes($$"""{"cart":1,"customer":"{{id}}"}""");
-        using var http = new HttpClient();
-        using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
-        request.Headers.Add("Time-Machine-Collection", "carts");
-        request.Headers.Add("Time-Machine-Attempt", "1");
-        request.Headers.Add("Time-Machine-Trigger-Time", "1");
-        request.Headers.Add("Time-Machine-Fence", "1");
-        request.Headers.Add("webhook-id", id);
-        request.Headers.Add("webhook-timestamp", signedAt.ToString(CultureInfo.InvariantCulture));
-        request.Headers.Add("webhook-signature", "v1,b3RoZXI= " + WebhookSignature.Of([key], id, signedAt, body));
-        using var response = await http.SendAsync(request, TestContext.Current.CancellationToken);
-        return response.StatusCode;
-    }
+    private ChildProcess Start(string variables) =>
+        Shell($"exec env {variables} dotnet out/Carts.dll --urls {_url} --TimeMachine:RetryFor=00:05:00");
 
-    /// <summary>The values that differ from run to run.</summary>
-    [GeneratedRegex("(?<=^(version|trigger_time) +)[^ ]+$", RegexOptions.Multiline)]
-    private static partial Regex Varying();
-
-    [GeneratedRegex(@"```\ndeploy/tm (?<command>[^`]*)```\n\n```text\n(?<output>[^`]*)```")]
-    private static partial Regex Example();
+    // A developer's variables may name a real cluster.
+    private ChildProcess Shell(string script) => new(
+        "bash",
+        ["-ec", "unset \"${!TimeMachine__@}\"\nmkdir -p \"$PROJECT\"\ncd \"$PROJECT\"\n" + script],
+        new Dictionary<string, string>
+        {
+            ["PROJECT"] = Path.Combine(_tm.Directory, "carts"),
+            ["no_proxy"] = "127.0.0.1",
+        });
 }

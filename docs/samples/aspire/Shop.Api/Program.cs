@@ -4,9 +4,11 @@ using TimeMachine.Client;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.Services.AddOpenApi();
+
+// This application only schedules the jobs. Shop.Worker has their handler.
 builder.Services.AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
-    .AddRoute(PaymentTimeout.Route, RouteSpec.ForWorkers)
-    .AddJob<PaymentTimeout>(PaymentTimeout.Collection, PaymentTimeout.Route);
+    .AddRoute(PaymentTimeout.Name, RouteSpec.ForWorkers)
+    .AddJob<PaymentTimeout>(PaymentTimeout.Name, route: PaymentTimeout.Name);
 
 var app = builder.Build();
 app.MapOpenApi();

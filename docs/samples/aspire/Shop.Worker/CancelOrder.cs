@@ -1,14 +1,12 @@
 using Shop.Shared;
-using TimeMachine.Client;
 
 namespace Shop.Worker;
 
-public sealed class CancelOrder(CanceledOrders orders, ILogger<CancelOrder> logger) : JobHandler<PaymentTimeout>
+public sealed class CancelOrder(CanceledOrders orders, ILogger<CancelOrder> logger)
 {
-    public override Task<JobOutcome> HandleAsync(PaymentTimeout job, AttemptContext context, CancellationToken token)
+    public void Handle(PaymentTimeout job)
     {
         orders.Add(job.Order);
         logger.LogInformation("Order {Order} was not paid", job.Order);
-        return Task.FromResult(JobOutcome.Done);
     }
 }

@@ -9,8 +9,5 @@ public static class OrderWorker
     public static void AddOrderWorker(this IHostApplicationBuilder builder) => builder.Services
         .AddSingleton<CanceledOrders>()
         .AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
-        .AddRoute(PaymentTimeout.Route, RouteSpec.ForWorkers)
-        .AddJob<PaymentTimeout>(PaymentTimeout.Collection, PaymentTimeout.Route)
-        .AddHandler<PaymentTimeout, CancelOrder>()
-        .AddWorker(PaymentTimeout.Route);
+        .AddJobType<PaymentTimeout, CancelOrder>(new() { Name = PaymentTimeout.Name });
 }
