@@ -119,6 +119,11 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         if (next.IsInLane)
         {
             next = Places.Place(key, old, next);
+            if (!next.IsParked)
+            {
+                Places.Arm(key, old, next);
+                return;
+            }
         }
 
         if (IsTakenBack(next.ArmedAt) && next.TriggerTime < old?.TriggerTime)

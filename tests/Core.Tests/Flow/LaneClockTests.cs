@@ -267,6 +267,36 @@ public sealed class LaneClockTests
         Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_inherited_backoff_is_corrected_at_the_trigger_time_of_its_version(bool isParked)
+    {
+        var entry = _vnode.EntryOf(A);
+        _vnode.Apply(entry);
+        _vnode.Now += HourMs;
+        _vnode.Run(A, OutcomeKind.Retry);
+        _vnode.Apply(_vnode.DebounceOf("ahead", 10_000) with { Key = entry.Key, Content = entry.Content });
+        _vnode.Now -= HourMs;
+        if (isParked)
+        {
+            _vnode.Enter(B);
+        }
+
+        _vnode.Sweep();
+        _vnode.Apply(_vnode.DebounceOf("corrected", 10_000) with { Key = entry.Key, Content = entry.Content });
+        if (isParked)
+        {
+            _vnode.Run(B);
+        }
+
+        _vnode.Restart();
+        _vnode.Now += 10_000;
+        _vnode.Sweep();
+
+        Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
+    }
+
     [Fact]
     public void A_step_back_moves_no_trigger_time()
     {

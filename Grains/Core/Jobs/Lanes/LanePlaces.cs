@@ -38,6 +38,26 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return hasPlace ? Holding(next, gapEnd) : Parked(lane, next);
     }
 
+    /// <summary>Writes a job that has a place. Its <c>ArmedAt</c> moves to the lane's row.</summary>
+    public void Arm(JobKey job, JobRow? old, JobRow next)
+    {
+        vnode.Arm(job, old, next with { ArmedAt = default });
+        if (!vnode.IsTakenBack(next.ArmedAt))
+        {
+            return;
+        }
+
+        // The backoff began before the clock stepped back. A sweep corrects it at the job's trigger time.
+        var lane = Lanes.Open(LaneRow.KeyOf(job));
+        var index = lane.IndexOfHolder(job);
+        lane.Holders[index] = lane.Holders[index] with { ArmedAt = next.ArmedAt };
+        var isSweptInTime = old is { IsInLane: true, IsParked: false } && old.TriggerTime <= next.TriggerTime;
+        if (!isSweptInTime)
+        {
+            Lanes.Clock.Raise(next.ArmedAt);
+        }
+    }
+
     /// <summary>Begins the gap after an attempt of a job that keeps its place.</summary>
     /// <returns>False if the job has no lane with a gap.</returns>
     public bool TryBeginGap(JobKey job, JobRow row)
@@ -86,9 +106,8 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return Holding(row, lane.GapEnd) with { IsParked = isParked };
     }
 
-    /// <summary>Returns the row of a job that has a place. Its <c>ArmedAt</c> is kept in the lane's row.</summary>
     private static JobRow Holding(JobRow row, UnixMs notBefore) =>
-        row with { IsParked = false, ArmedAt = default, Due = UnixMs.Max(row.Due, notBefore) };
+        row with { IsParked = false, Due = UnixMs.Max(row.Due, notBefore) };
 
     /// <summary>A job's due time is computed again when it gets its place. So a parked job does not keep a due time
     /// that came from the clock or the gap. It keeps a backoff, and the time at which that began.</summary>
@@ -121,7 +140,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         }
 
         // The job joins the end of its route's queue, so the lanes of a route take turns.
-        vnode.Arm(job, row, Holding(Corrected(row), UnixMs.Max(vnode.Time, lane.GapEnd)));
+        Arm(job, row, Holding(Corrected(row), UnixMs.Max(vnode.Time, lane.GapEnd)));
         return true;
     }
 
