@@ -64,7 +64,7 @@ internal sealed class BrowserFlow(
         {
             return await RedeemAsync(second, token);
         }
-        catch (OperationCanceledException) when (!session.Token.IsCancellationRequested)
+        catch (OperationCanceledException)
         {
             session.Note("The browser has not returned. tm keeps the first token.");
             return null;

@@ -81,6 +81,18 @@ public sealed class LoginTests(IssuerNode node) : IClassFixture<IssuerNode>, IAs
     }
 
     [Fact]
+    public async Task Skipping_the_consent_is_no_failure()
+    {
+        using var login = Start("login");
+        await Person.SignInAsync(await Person.ReadAddressAsync(login), "waiting");
+
+        await login.TerminateAsync();
+
+        Assert.Equal(0, await login.StatusAsync());
+        Assert.Contains("oidc:waiting", login.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_refused_text_in_a_token_file_may_be_an_API_key()
     {
         WriteToken("a-key-that-was-revoked", Encoding.ASCII);
