@@ -32,6 +32,28 @@ public sealed class FetchThreadsTests
     }
 
     [Fact]
+    public async Task A_read_behind_a_hanging_one_limits_the_sleep_of_the_node()
+    {
+        using var release = new ManualResetEventSlim();
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var threads = new FetchThreads(1, begun.SetException);
+        threads.Add(FetchPriority.Due, () =>
+        {
+            begun.SetResult();
+            release.Wait(TestContext.Current.CancellationToken);
+        });
+        threads.Wake();
+        await begun.Task;
+
+        var withEmptyQueue = threads.WakeWithinMs;
+        threads.Add(FetchPriority.Due, static () => { });
+        var withQueuedRead = threads.WakeWithinMs;
+        release.Set();
+
+        Assert.Equal((int.MaxValue, 50), (withEmptyQueue, withQueuedRead));
+    }
+
+    [Fact]
     public async Task While_reads_are_slow_each_gets_a_thread_without_another_turn()
     {
         const int ThreadCount = 4;
