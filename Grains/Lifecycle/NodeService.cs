@@ -22,7 +22,7 @@ internal sealed partial class NodeService(
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
     private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _ended = new(0);
+    private Task _run = Task.CompletedTask;
 
     public long? CatalogRevision => local.Host?.Routes.Revision.Value;
 
@@ -45,37 +45,45 @@ internal sealed partial class NodeService(
     /// <summary>The container calls this before it disposes of the links, which the node's thread uses.</summary>
     public void Dispose()
     {
+        // A silo whose start has failed may be disposed of without a stop.
+        if (!_stopping.IsCancellationRequested)
+        {
+            _stopping.Cancel();
+        }
+
         local.Host?.Dispose();
         _stopping.Dispose();
-        _ended.Dispose();
     }
 
     private Task StartAsync(CancellationToken cancellationToken)
     {
-        Task.Run(RunAsync, CancellationToken.None).EndProcessOnFailure(CancellationToken.None);
+        var stopping = _stopping.Token;
+        _run = Task.Run(() => RunAsync(stopping), CancellationToken.None);
+        _run.EndProcessOnFailure(CancellationToken.None);
         return Task.CompletedTask;
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(CancellationToken stopping)
     {
         try
         {
-            if (await TryOpenAsync(_stopping.Token) is { } host)
+            if (await TryOpenAsync(stopping) is { } host)
             {
-                await RunLoopsAsync(host, _stopping.Token);
+                await RunLoopsAsync(host, stopping);
             }
         }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             LogStopped(local.Name);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException && stopping.IsCancellationRequested)
+        {
+            // During a stop, the loops no longer retry a failed call.
+            LogFailedWhileStopping(error, local.Name);
         }
         catch (Exception error)
         {
             exit.Fail(error);
-        }
-        finally
-        {
-            _ended.Release();
         }
     }
 
@@ -107,7 +115,7 @@ internal sealed partial class NodeService(
     {
         readiness.BeginStopping();
         await _stopping.CancelAsync();
-        await _ended.WaitAsync(CancellationToken.None);
+        await _run.WaitAsync(CancellationToken.None);
         if (local.Host is not { } host)
         {
             return;
@@ -126,6 +134,9 @@ internal sealed partial class NodeService(
 
     [LoggerMessage(LogLevel.Information, "Node {Node} has stopped.")]
     private partial void LogStopped(string node);
+
+    [LoggerMessage(LogLevel.Warning, "Background work of node {Node} failed while the node was stopping.")]
+    private partial void LogFailedWhileStopping(Exception error, string node);
 
     [LoggerMessage(LogLevel.Warning, "Node {Node} stops with {GroupCount} groups that it could not hand over.")]
     private partial void LogLeftLeading(string node, int groupCount);

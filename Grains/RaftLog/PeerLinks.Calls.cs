@@ -32,7 +32,7 @@ internal sealed partial class PeerLinks
 
     public bool TryForward(in RouterSend send)
     {
-        if (_peers[send.Node].Link is not { WhyClosed: null } link)
+        if (_peers.GetValueOrDefault(send.Node)?.Link is not { WhyClosed: null } link)
         {
             return false;
         }
@@ -85,7 +85,12 @@ internal sealed partial class PeerLinks
 
     public void SendReply(NodeId node, ReadOnlySpan<byte> reply)
     {
-        var peer = _peers[node];
+        // The node may have been removed and forgotten since its call.
+        if (!_peers.TryGetValue(node, out var peer))
+        {
+            return;
+        }
+
         if (peer.LinkFor(reply.Length) is { } link)
         {
             link.Add(FrameKind.Reply, reply);

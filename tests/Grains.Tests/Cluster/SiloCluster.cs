@@ -44,6 +44,14 @@ internal sealed class SiloCluster : IAsyncDisposable
         return cluster;
     }
 
+    /// <summary>Starts one silo, and does not wait for its node.</summary>
+    public static async Task<SiloCluster> StartSiloAsync(Action<IServiceCollection> configure)
+    {
+        var cluster = new SiloCluster(nodeCount: 1, configure);
+        await cluster._silos.DeployAsync();
+        return cluster;
+    }
+
     /// <summary>Starts one silo whose node has no plan yet.</summary>
     /// <param name="back">When the database of the plan is there.</param>
     public static async Task<SiloCluster> StartWithoutPlanAsync(Task back)
