@@ -29,9 +29,6 @@ internal sealed partial class SiloProcess
         "One of the ports {SiloPort} (nodes), {GatewayPort} (clients), {RestPort} (HTTP) is in use: {Reason}")]
     private partial void LogPortInUse(int siloPort, int gatewayPort, int restPort, string reason);
 
-    [LoggerMessage(9, LogLevel.Warning, "The node did not stop cleanly after its failed start: {Reason}")]
-    private partial void LogNotStopped(string reason);
-
     [LoggerMessage(10, LogLevel.Information,
         "The settings have no API key, so the node has its own. 'tm node first-key' prints it, in a container "
         + "'docker exec CONTAINER tm node first-key'. Or use its file: curl -H @{File}")]

@@ -209,7 +209,8 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             var drain = starting.DrainAsync(time, app.Lifetime.ApplicationStopping);
             await Task.WhenAll(drain, app.WaitForShutdownAsync(stop.Token));
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (Exception error) when (stop.IsCancellationRequested
+            && error is OperationCanceledException or OrleansLifecycleCanceledException)
         {
             LogGivenUp(settings.Node.Name);
         }
@@ -330,7 +331,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (Exception)
         {
-            await EndAsync(app);
+            await FailedHost.EndAsync(app, logger);
             throw;
         }
     }
@@ -349,21 +350,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             starting.Reason = "the node compiles its code";
             LeaderCode.Compile(cancellation);
         }
-    }
-
-    // Stops the parts that did start: for example, the silo is already running if only the REST port is in use.
-    private async Task EndAsync(WebApplication app)
-    {
-        try
-        {
-            await app.StopAsync(CancellationToken.None);
-        }
-        catch (Exception error)
-        {
-            LogNotStopped(error.GetBaseException().Message);
-        }
-
-        await app.DisposeAsync();
     }
 
     private static bool IsPortInUse(Exception error) => SqlDatabase.Causes(error).Any(cause =>

@@ -48,7 +48,12 @@ internal sealed partial class MemberWatch(
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(
         nameof(MemberWatch), ServiceLifecycleStage.AfterRuntimeGrainServices, StartAsync, _ => _stopping.CancelAsync());
 
-    public void Dispose() => _stopping.Dispose();
+    /// <summary>A silo whose join has failed is disposed of without a stop.</summary>
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _stopping.Dispose();
+    }
 
     private Task StartAsync(CancellationToken cancellation)
     {
