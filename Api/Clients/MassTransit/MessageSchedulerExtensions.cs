@@ -10,7 +10,7 @@ namespace TimeMachine.MassTransit;
 public static class MessageSchedulerExtensions
 {
     /// <summary>Registers <see cref="IMessageScheduler"/>, and the handler that sends due messages to the bus. The
-    /// application must also call <c>MapTimeMachineWebhooks</c>.</summary>
+    /// application must also call <c>AddWorker</c> for the route, or <c>MapTimeMachineWebhooks</c>.</summary>
     /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
     /// <param name="route">The id of the route that leads to this application.</param>
     /// <param name="collection">The collection of the scheduled messages.</param>

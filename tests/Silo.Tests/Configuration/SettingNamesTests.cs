@@ -45,6 +45,7 @@ public sealed partial class SettingNamesTests
 
     private static IEnumerable<string> Of(string folder) => Directory
         .GetFiles(Path.Combine(Repository.Root, folder), "*", SearchOption.AllDirectories)
+        .Where(static path => !path.Contains("node_modules", StringComparison.Ordinal))
         .Where(path => folder is "docs" or "deploy" ? !path.EndsWith(".cs", StringComparison.Ordinal)
             : path.EndsWith(".md", StringComparison.Ordinal));
 

@@ -78,16 +78,18 @@ internal sealed class ChildProcess : IDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Waits until it has printed something.</summary>
-    public Task WaitForOutputAsync(string text)
+    /// <summary>Waits until it has printed something. Fails with its output if it ends first.</summary>
+    public async Task WaitForOutputAsync(string text)
     {
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_output)
         {
-            var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _awaited.Add((text, seen));
             Tell();
-            return seen.Task.WaitAsync(Patience);
         }
+
+        await Task.WhenAny(seen.Task.WaitAsync(Patience), _process.WaitForExitAsync());
+        Assert.True(seen.Task.IsCompleted, $"It has not printed '{text}':\n{Output}");
     }
 
     public void Dispose()
