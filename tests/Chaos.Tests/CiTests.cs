@@ -19,6 +19,10 @@ public sealed class CiTests
         Assert.Equal(Runs.All.Keys.Order(StringComparer.Ordinal), started);
     }
 
+    [Fact]
+    public void The_long_run_of_the_manual_can_read_every_page() =>
+        Assert.Contains(ManualPages.Read(Repository.Root), static command => command.Page == "docs/jobs.md");
+
     [Theory]
     [InlineData(".ci/long", LongParts, "long.yml")]
     [InlineData(".ci/run", RunParts, "ci.yml")]

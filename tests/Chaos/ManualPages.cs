@@ -12,7 +12,7 @@ internal static partial class ManualPages
         ["docs/container.md", "docs/kubernetes.md", "docs/aspire.md", "docs/local-node.md"];
 
     /// <summary>The folders of <c>docs</c> that are not a part of the user manual.</summary>
-    private static readonly string[] OtherFolders = ["adr", "develop", "formats", "samples"];
+    private static readonly string[] OtherFolders = ["adr", "develop", "formats", "samples", "site"];
 
     /// <summary>Returns the commands of the README, and then those of the pages in the order of its table.</summary>
     /// <exception cref="InvalidDataException">A command is in a place where it would not be run.</exception>
@@ -20,7 +20,7 @@ internal static partial class ManualPages
     {
         var readme = File.ReadAllText(Path.Combine(root, "README.md"));
         var pages = Directory.GetFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
-            .Select(path => Path.GetRelativePath(root, path))
+            .Select(path => Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/'))
             .Where(static page => !OtherFolders.Contains(page.Split('/')[1]))
             .Except(ForOtherRuns)
             .Concat(["deploy/Cli/README.md", "CHANGELOG.md", "SECURITY.md"])
