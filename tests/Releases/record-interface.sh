@@ -17,9 +17,10 @@ trap '[[ -z $node ]] || { kill "$node" && wait "$node"; } || true; rm -rf "$tree
 
 # The public types of Api and Grains that a host needs. The others are public only for the node's own projects.
 hosting_types='TimeMachine\.(Api\.(TimeMachineApi|MappedTimeMachine|ApiOptions|ApiKeyOptions|IReadiness|ReadinessReport)'
-hosting_types+='|Api\.(SignInOptions|GrantOptions)'
+hosting_types+='|Api\.(SignInOptions|GrantOptions|LinkOptions)'
 hosting_types+='|Grains\.(TimeMachineSiloExtensions|Delivery\.WebhookOptions'
-hosting_types+='|Cluster\.(NodeServiceOptions|NodeSettings|NodeStartProblem|INode|INodeReadiness|INodeHandover)))'
+hosting_types+='|Cluster\.(NodeServiceOptions|NodeSettings|NodeStartProblem|NodeUse)'
+hosting_types+='|Cluster\.(INode|INodeReadiness|INodeHandover)))'
 
 # Builds the programs and packages with today's Directory.Build.targets, whose analyzer reports each public member.
 build() {
@@ -68,6 +69,11 @@ settings() {
             gsub(/[`,]/, "", line)
             print line
         }' "${pages[@]}"
+}
+
+# Prints the settings of an entry of Api:Issuers. They have no table, because they are a part of those of Api:SignIn.
+issuer_settings() {
+    settings | sed -n '/^Api:SignIn:Name$/,/^Api:SignIn:AuthorityFile$/ s/^Api:SignIn:/Api:Issuers:0:/p'
 }
 
 # Prints each error code with its HTTP status. The release's tests check these pages.
@@ -151,6 +157,7 @@ build
 cp tests/Api.Tests/Documents/openapi.golden.json "$out/openapi.json"
 cp tests/Grains.Tests/Cluster/contract.txt "$out/contract.txt"
 settings > "$out/settings.txt"
+issuer_settings >> "$out/settings.txt"
 errors > "$out/errors.txt"
 scripts > "$out/scripts.txt"
 if [[ -d deploy/Cli ]]; then

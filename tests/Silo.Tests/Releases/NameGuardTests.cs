@@ -23,6 +23,8 @@ public sealed partial class NameGuardTests
     [Theory]
     [InlineData("Checkpoints:GoneMib", "TimeMachine:Checkpoints:GoneMib is not known.")]
     [InlineData("Gone:Name", "TimeMachine:Gone is not known.")]
+    [InlineData("Api:Gone:Name", "TimeMachine:Api:Gone is not known.")]
+    [InlineData("Api:Issuers:0:Gone", "TimeMachine:Api:Issuers:0:Gone is not known.")]
     [InlineData("Checkpoints:FreshMib 16 65537", "TimeMachine:Checkpoints:FreshMib '65537' is refused.")]
     [InlineData("Api:BodiesMibMax 1 64", "TimeMachine:Api:BodiesMibMax must be")]
     [InlineData("Console:Format text xml", "TimeMachine:Console:Format 'xml' is refused.")]
@@ -70,7 +72,9 @@ public sealed partial class NameGuardTests
     private static IEnumerable<string> RefusalsOf(string recorded)
     {
         var (key, values) = (recorded.Split(' ')[0], recorded.Split(' ')[1..]);
-        var unknown = new[] { key, key.Split(':')[0] }.Select(name => $"{SiloSettings.Section}:{name} is not known");
+        var parts = key.Split(':');
+        var unknown = Enumerable.Range(1, parts.Length)
+            .Select(count => $"{SiloSettings.Section}:{string.Join(':', parts[..count])} is not known");
         return values.Length == 0
             ? ProblemsOf(key, "").Where(problem => unknown.Any(problem.StartsWith))
             : values.SelectMany(value => ProblemsOf(key, value))
