@@ -6,7 +6,8 @@ It builds the commit, or uses a CHECKOUT of it that is built. Three nodes get ro
 SQLite and once with PostgreSQL, whose programs must be on the PATH. Each archive holds the nodes' directories, the SQL
 database, and expected.json with the responses of that release. Ports from TIME_MACHINE_REST_PORT (8001) on are used.
 
-The nodes differ on purpose: node1 makes checkpoints, node2 has everything in its log, and node3 lags.
+The nodes differ on purpose: node1 makes checkpoints, node2 has everything in its log, and node3 lags. From feature
+level 5, node4 is forgotten. If the commit has TimeMachine.Local, a third archive holds the directory of a local node.
 """
 
 import base64
@@ -14,6 +15,7 @@ import gzip
 import json
 import os
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tarfile
@@ -23,7 +25,8 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -31,14 +34,17 @@ from typing import Any
 HERE = Path(__file__).resolve().parent
 FORMAT_1 = "0b0856d"
 PORT = int(os.environ.get("TIME_MACHINE_REST_PORT", "8001"))
-RECIPIENT_PORT, POSTGRES_PORT = PORT + 9, PORT + 10
+RECIPIENT_PORT, POSTGRES_PORT = PORT + 12, PORT + 13
 SECRET_BYTES = (b"the-secret-of-a-release!", b"and-the-one-before-it-!!")
 SECRETS = ["whsec_" + base64.b64encode(secret).decode() for secret in SECRET_BYTES]
+TEST_KEY = "ThisIsOnlyATestKeyOfARecordedRelease0000000="
+SET_TEST_KEYS = f"UPDATE TimeMachineSecrets SET Value = '{TEST_KEY}' WHERE Name IN ('nodes', 'routes')"
+LOCAL_PROJECT = "Api/Clients/Local"
 HOUR_MS = 3_600_000
 YEAR_2100_MS = 4_102_444_800_000
 REASON = b"the recipient's reason"
 FLOW = "/job/shop/flow"
-CLOCK_FIELDS = ("open_now", "opens_at", "closes_at")
+COMPUTED_FIELDS = ("open_now", "opens_at", "closes_at", "gives_up", "warning")
 WEBHOOK_IDS: dict[str, str] = {}
 
 
@@ -90,6 +96,10 @@ def wait_until(condition: Callable[[], bool]) -> None:
         time.sleep(0.2)
 
 
+def has_level(level: int) -> bool:
+    return bool(call("GET", "/cluster").get("feature_level", 0) >= level)
+
+
 def put_route(name: str, path: str, **fields: object) -> None:
     url = f"http://127.0.0.1:{RECIPIENT_PORT}/{path}"
     call("PUT", f"/route/shop/{name}", {"webhook_url": url, "secrets": SECRETS, **fields})
@@ -122,7 +132,7 @@ def write_jobs(suffix: str) -> None:
     call("POST", "/job/games/timers/batch", jobs)
 
 
-def write_format_2(expected: dict[str, Any]) -> list[str]:
+def write_format_2() -> list[str]:
     """Writes what format 1 does not have, and returns the paths that read it."""
     call("PUT", "/database/games", {"jobs_max": 777_777, "dead_retention_ms": 720 * HOUR_MS})
     call("PATCH", "/route/shop/later", {"headers": [{"name": "X-Token", "value": "a token"}]})
@@ -131,13 +141,13 @@ def write_format_2(expected: dict[str, Any]) -> list[str]:
         call("PUT", f"/schedule/shop/reports/{name}", schedule)
     call("POST", "/schedule/shop/reports/paused/pause")
     put_job("tagged", "paused", trigger_time=YEAR_2100_MS, tags={"customer": "7"})
-    expected["key"] = call("POST", "/key", {"name": "till", "scopes": ["read:shop"]})["key"]
+    call("POST", "/key", {"name": "till", "scopes": ["read:shop"]})
     return ["/key", "/schedule/shop/reports/yearly", "/schedule/shop/reports/paused", "/job/shop/orders/tagged"]
 
 
-def lease(name: str) -> str:
-    put_job(name, "pulled")
-    (job,) = call("POST", "/route/shop/pulled/pull", {"wait_ms": 20_000})["jobs"]
+def lease(name: str, route: str = "pulled") -> str:
+    put_job(name, route)
+    (job,) = call("POST", f"/route/shop/{route}/pull", {"wait_ms": 20_000})["jobs"]
     return str(job["lease"])
 
 
@@ -173,8 +183,8 @@ def write_level_3(expected: dict[str, Any]) -> list[str]:
 
 
 def read(path: str) -> dict[str, Any]:
-    """Leaves out the fields that depend on the time of the read."""
-    return {name: value for name, value in call("GET", path).items() if name not in CLOCK_FIELDS}
+    """Leaves out the fields that depend on the time of the read, and estimates and advice, which may improve."""
+    return {name: value for name, value in call("GET", path).items() if name not in COMPUTED_FIELDS}
 
 
 def read_fields(path: str, *names: str) -> dict[str, Any]:
@@ -265,9 +275,87 @@ def write_level_4() -> dict[str, Any]:
         **read_fields("/count/shop/lanes", "lanes"),
         **write_operation(key),
     }
-    # A backup has the successor in place of its job.
     successor = {f"{FLOW}/debounced": {**upgraded[f"{FLOW}/debounced"]["successor"], "meta": 2}}
-    return {"upgraded": both | upgraded, "restored": both | successor, "leases": leases, "settled": successor}
+    # Below level 5, a backup has the successor in place of its job.
+    restored = read_fields(f"{FLOW}/debounced", "meta", "successor") if has_level(5) else successor
+    return {"upgraded": both | upgraded, "restored": both | restored, "leases": leases, "settled": successor}
+
+
+def write_lane_limits() -> dict[str, Any]:
+    """The jobs of each lane have set three places. An operator has overruled them in the lane "fixed"."""
+    job = {"route": "paused", "trigger_time": YEAR_2100_MS, "meta": 1, "lane": {}}
+    for key in ("fixed", "freed", "kept"):
+        put_flow_job(f"%7B{key}%7D1", "paused", lane={"concurrency": 3})
+    call("PUT", f"{FLOW}/%7Bkept%7D2", job, {"Time-Machine-Keep-Limits": "true"})
+    for key in ("fixed", "freed", "empty"):
+        call("PUT", f"/lane/shop/flow/{key}", {"gap_ms": 7})
+    call("DELETE", "/lane/shop/flow/freed")
+    reads: dict[str, Any] = {}
+    for key in ("fixed", "freed", "kept", "empty"):
+        reads |= read_fields(f"/lane/shop/flow/{key}", "concurrency", "gap_ms", "fixed_limits")
+    return reads
+
+
+def write_successors() -> dict[str, Any]:
+    """Two jobs fail. A debounce during the attempt leaves a successor. One after it inherits the failure."""
+    failure = {"outcome": "retry", "delay_ms": 24 * HOUR_MS, "error": "no stock"}
+    reports = [{"lease": begin_job(name), **failure} for name in ("followed", "inherited")]
+    put_flow_job("followed?debounce=true", "pulled", meta=2, tags={"edit": "followed"})
+    call("POST", "/route/shop/pulled/settle", {"jobs": reports})
+    put_flow_job("inherited?debounce=true", "pulled", meta=2)
+    return {
+        **read_fields(f"{FLOW}/followed", "state", "meta", "progress", "attempts", "next_attempt_at", "successor"),
+        **read_fields(f"{FLOW}/inherited", "state", "meta", "attempts"),
+        "/job/shop?tags=edit=followed": {"jobs": [{"id": "followed"}]},
+    }
+
+
+def write_last_attempt() -> dict[str, Any]:
+    """The route does not keep delivered jobs, so only the last attempt remains."""
+    call("PUT", "/route/shop/brief", {"type": "pull", "lease_ms": HOUR_MS, "timeout_ms": HOUR_MS})
+    report = {"lease": lease("traced", "brief"), "outcome": "done", "trace_id": "3" * 32}
+    call("POST", "/route/shop/brief/settle", {"worker": "packer", "jobs": [report]})
+    return {"/job/shop/orders/traced": {"last_attempt": {"worker": "packer", "trace_id": report["trace_id"]}}}
+
+
+def write_recovery_alert() -> dict[str, Any]:
+    path = "/schedule/shop/recovering/late"
+    alert = {"after_ms": 1_000, "route": "paused", "on_recovery": True}
+    start = (int(time.time()) + 10) * 1_000
+    call("PUT", path, {"every_ms": 24 * HOUR_MS, "start_at": start, "route": "paused", "meta": 1, "alert": alert})
+    wait_until(lambda: "overdue" in call("GET", path))
+    return read_fields(path, "alert", "overdue_since")
+
+
+def write_idle_run() -> dict[str, Any]:
+    path = "/schedule/shop/watched/idle"
+    call("PUT", path, {"every_ms": 24 * HOUR_MS, "start_at": YEAR_2100_MS, "route": "paused", "meta": 1})
+    job = call("POST", f"{path}/run?if_idle=true")["id"]
+    return read_fields("/job/shop/watched/" + urllib.request.pathname2url(job), "version", "trigger_time")
+
+
+def write_lane_replay() -> dict[str, Any]:
+    """A bulk replay holds the lane, and stores one trigger time for its jobs."""
+    put_job("%7Bagain%7D42", "keeps", "delivered", lane={})
+    operation = {"action": "replay", "filter": {"collection": "orders", "lane_id": "42"}}
+    path = "/operation/shop/" + call("POST", "/operation/shop", operation)["id"]
+    wait_until(lambda: call("GET", path)["state"] == "done")
+    wait_until(lambda: call("GET", "/job/shop/orders/%7Bagain%7D42")["state"] == "delivered")
+    return read_fields(path, "state", "filter", "changed")
+
+
+def write_deleted_database() -> dict[str, Any]:
+    others = [{"db": database["db"]} for database in call("GET", "/database")["databases"]]
+    call("PUT", "/database/deleted", {"jobs_max": 7})
+    call("DELETE", "/database/deleted")
+    return {"/database": {"databases": others}}
+
+
+def write_level_5() -> dict[str, Any]:
+    """Writes what version 0.3.1 does not have. Returns the expected reads after an upgrade and after a restore."""
+    both = write_lane_limits() | write_successors() | write_last_attempt()
+    both |= write_recovery_alert() | write_idle_run() | write_deleted_database()
+    return {"upgraded": both | write_lane_replay(), "restored": both}
 
 
 def write_repeats() -> list[dict[str, Any]]:
@@ -308,14 +396,36 @@ def node_command(programs: Path, number: int, sql: list[str]) -> list[str]:
     return [
         *("dotnet", str(programs / "TimeMachine.Silo.dll"), f"--Node:Name=node{number}", "--Node:VNodes=4", *sql),
         *(f"--Node:DataDirectory=node{number}/data", f"--Node:LogDirectory=node{number}/raft"),
-        *(f"--Listen:RestPort={PORT + number - 1}", f"--Listen:SiloPort={PORT + number + 2}"),
-        *(f"--Listen:GatewayPort={PORT + number + 5}", "--Log:SegmentMib=1", "--Log:ReserveMib=4", "--Log:BatchMib=1"),
+        *(f"--Listen:RestPort={PORT + number - 1}", f"--Listen:SiloPort={PORT + number + 3}"),
+        *(f"--Listen:GatewayPort={PORT + number + 7}", "--Log:SegmentMib=1", "--Log:ReserveMib=4", "--Log:BatchMib=1"),
         *("--Log:RetainMib=8", f"--Checkpoints:AgeSecondsMax={3600 if number == 2 else 5}"),
         *("--Api:AllowAnonymous=true", "--Webhooks:AllowLoopback=true", "--Console:Level=error"),
     ]
 
 
-def record_cluster(commit: str, programs: Path, directory: Path, sql: list[str]) -> None:
+def forget_node(programs: Path, directory: Path, sql: list[str]) -> None:
+    def has_node4(alive: bool) -> bool:
+        return any(node["node_id"] == "node4" and node["alive"] == alive for node in call("GET", "/cluster")["nodes"])
+
+    with running([*node_command(programs, 4, sql), "--Node:JoinsByItself=false"], directory):
+        wait_until(lambda: has_node4(alive=True) and (directory / "node4/data/cluster").exists())
+    wait_until(lambda: has_node4(alive=False))
+    call("POST", "/cluster/forget", {"node_id": "node4"})
+
+
+def set_sqlite_keys(directory: Path) -> None:
+    with closing(sqlite3.connect(directory / "cluster.db")) as database, database:
+        database.execute(SET_TEST_KEYS)
+
+
+def record_cluster(
+    commit: str, programs: Path, directory: Path, sql: list[str], set_test_keys: Callable[[], object]
+) -> None:
+    if commit != FORMAT_1:
+        # The first start draws random secrets. They are replaced before anything is encrypted.
+        with running(node_command(programs, 1, sql), directory):
+            call("GET", "/readyz")
+        set_test_keys()
     expected: dict[str, Any] = {"secrets": SECRETS}
     with ExitStack() as stack:
         nodes = []
@@ -336,10 +446,14 @@ def record_cluster(commit: str, programs: Path, directory: Path, sql: list[str])
         nodes[2].terminate()
         nodes[2].wait()
         call("DELETE", "/route/shop/deleted")
-        more = [] if commit == FORMAT_1 else write_format_2(expected)
-        if call("GET", "/cluster").get("feature_level", 0) >= 3:
+        more = [] if commit == FORMAT_1 else write_format_2()
+        if has_level(3):
             more += write_level_3(expected)
-        if call("GET", "/cluster").get("feature_level", 0) >= 4:
+        # Level 4 comes last, because it records the list of all lanes.
+        if has_level(5):
+            expected["level_5"] = write_level_5()
+            forget_node(programs, directory, sql)
+        if has_level(4):
             expected["level_4"] = write_level_4()
         write_jobs("-2")
         expected["repeats"] = write_repeats()
@@ -376,29 +490,56 @@ def record_with_postgres(commit: str, programs: Path, directory: Path) -> None:
         try:
             connection = f"Host=127.0.0.1;Port={POSTGRES_PORT};Username=tm;Database=postgres"
             sql = ["--Sql:Provider=postgresql", f"--Sql:ConnectionString={connection}"]
-            record_cluster(commit, programs, directory, sql)
-            dump = ["pg_dump", "-h", home, "-p", str(POSTGRES_PORT), "-U", "tm", "--inserts", "--no-owner", "postgres"]
+            database = ["-h", home, "-p", str(POSTGRES_PORT), "-U", "tm", "postgres"]
+            set_test_keys = partial(subprocess.check_call, ["psql", "-qX", "-c", SET_TEST_KEYS, *database])
+            record_cluster(commit, programs, directory, sql, set_test_keys)
+            dump = ["pg_dump", "--inserts", "--no-owner", *database]
             lines = subprocess.check_output(dump, text=True).splitlines(keepends=True)
             (directory / "cluster.sql").write_text("".join(line for line in lines if not line.startswith("\\")))
         finally:
             subprocess.run([*control, "stop"], cwd=home, check=True)
 
 
-def record_entries(checkout: Path, directory: Path, target: Path) -> None:
-    shutil.copy(HERE / FORMAT_1 / "RecordEntries.cs", directory)
+def build_program(source: Path, libraries: list[Path], directory: Path) -> list[str]:
+    """Compiles a source file against libraries of the release, and returns the command that runs it."""
+    shutil.copy(source, directory)
+    references = "".join(f'<Reference Include="{library}" />' for library in libraries)
     (directory / "Record.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
         <PropertyGroup>
           <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
         </PropertyGroup>
-        <ItemGroup>
-          <Reference Include="{checkout}/artifacts/bin/TimeMachine.Silo/release/TimeMachine.Core.dll" />
-          <Reference Include="{checkout}/artifacts/bin/TimeMachine.Silo/release/System.IO.Hashing.dll" />
-        </ItemGroup>
+        <ItemGroup><FrameworkReference Include="Microsoft.AspNetCore.App" />{references}</ItemGroup>
         </Project>""")
-    subprocess.run(["dotnet", "run", "--", str(target)], cwd=directory, check=True)
+    subprocess.run(["dotnet", "build", "-v", "q", "-o", "bin"], cwd=directory, check=True)
+    return ["dotnet", str(directory / "bin/Record.dll")]
+
+
+def record_entries(programs: Path, project: Path, target: Path) -> None:
+    libraries = [programs / "TimeMachine.Core.dll", programs / "System.IO.Hashing.dll"]
+    program = build_program(HERE / FORMAT_1 / "RecordEntries.cs", libraries, project)
+    subprocess.run([*program, target], check=True)
+
+
+def record_local(checkout: Path, programs: Path, project: Path, directory: Path) -> None:
+    local = checkout / "artifacts/bin/TimeMachine.Local/release/TimeMachine.Local.dll"
+    libraries = [local, programs / "TimeMachine.Client.dll", programs / "System.IO.Hashing.dll"]
+    application = build_program(HERE / "LocalRecorder.cs", libraries, project)
+    (project / "bin/time-machine-node").mkdir()
+    (project / "bin/time-machine-node/portable").symlink_to(programs)
+
+    # The release writes its own files. Only their random keys are replaced.
+    subprocess.run([*application, directory], check=True)
+    set_sqlite_keys(directory)
+    for file in (directory / "key", directory / "encryption.key"):
+        text = file.read_text()
+        file.write_text(text.replace(text.split()[-1], TEST_KEY))
+    subprocess.run([*application, directory, "write"], check=True)
 
 
 def pack(directory: Path, target: Path) -> None:
+    for path in directory.rglob("*"):
+        if path.is_file() and directory.parent.name.encode() in path.read_bytes():
+            raise RuntimeError(f"{path} contains a path of this machine")
     with gzip.open(target, "wb") as packed, tarfile.open(fileobj=packed, mode="w") as archive:
         for path in sorted(directory.iterdir()):
             archive.add(path, path.name)
@@ -416,11 +557,17 @@ def main(commit: str, built: str = "") -> None:
             subprocess.run(["git", "clone", "-q", "--no-checkout", HERE.parent.parent, checkout], check=True)
             subprocess.run(["git", "checkout", "-q", commit], cwd=checkout, check=True)
             subprocess.run(["dotnet", "build", "-c", "Release", project], cwd=checkout, check=True)
+            if (checkout / LOCAL_PROJECT).exists():
+                subprocess.run(["dotnet", "build", "-c", "Release", LOCAL_PROJECT], cwd=checkout, check=True)
         programs = checkout / f"artifacts/bin/TimeMachine.{name}/release"
-        sqlite, postgres, entries = (Path(tempfile.mkdtemp(dir=scratch)) for _ in range(3))
+        sqlite, postgres, local, recorder = (Path(tempfile.mkdtemp(dir=scratch)) for _ in range(4))
         if commit == FORMAT_1:
-            record_entries(checkout, entries, target / "entries.gz")
-        record_cluster(commit, programs, sqlite, ["--Sql:ConnectionString=Data Source=cluster.db"])
+            record_entries(programs, recorder, target / "entries.gz")
+        if (checkout / LOCAL_PROJECT).exists():
+            record_local(checkout, programs, recorder, local)
+            pack(local, target / "local.tar.gz")
+        sql = ["--Sql:ConnectionString=Data Source=cluster.db"]
+        record_cluster(commit, programs, sqlite, sql, partial(set_sqlite_keys, sqlite))
         pack(sqlite, target / "sqlite.tar.gz")
         record_with_postgres(commit, programs, postgres)
         pack(postgres, target / "postgresql.tar.gz")

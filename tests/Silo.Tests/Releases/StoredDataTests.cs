@@ -48,6 +48,12 @@ public sealed class StoredDataTests(PostgresServer postgres)
             await AssertLevel4Async(level4, cluster.Nodes[2]);
         }
 
+        if (cluster.Expected["level_5"] is { } level5)
+        {
+            await AssertLevel5Async(level5["upgraded"]!, cluster.Nodes[2]);
+            await AssertForgottenAsync(cluster);
+        }
+
         // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
         await RedirectAsync(cluster.Nodes[0], recipient.Url, "later", "silent");
         Assert.Equal((string)cluster.Expected["open_webhook_id"]!, (await WebhookOfAsync("open")).Id);
@@ -100,6 +106,11 @@ public sealed class StoredDataTests(PostgresServer postgres)
         if (cluster.Expected["level_4"] is { } level4)
         {
             await AssertFieldsAsync(level4["restored"]!, node);
+        }
+
+        if (cluster.Expected["level_5"] is { } level5)
+        {
+            await AssertLevel5Async(level5["restored"]!, node);
         }
 
         await RedirectAsync(node, recipient.Url, "paused");
@@ -173,6 +184,30 @@ public sealed class StoredDataTests(PostgresServer postgres)
 
         await AssertFieldsAsync(expected["settled"]!, node);
         await node.Probe.WaitForAsync("/job/shop/flow/%7Blane%7D12", static () => false, "\"blocked_by\":\"{lane}1\"");
+    }
+
+    /// <summary>Also uncovers what no read shows: a successor's content, and the limits that fixed ones hide.</summary>
+    private static async Task AssertLevel5Async(JsonNode reads, RunningNode node)
+    {
+        await AssertFieldsAsync(reads, node);
+
+        await SendAsync(node, HttpMethod.Post, "/job/shop/flow/followed/give-up", null);
+        var successor = await SendAsync(node, HttpMethod.Get, "/job/shop/flow/followed", null);
+        Assert.Equal(2, (int)successor["meta"]!);
+
+        var lane = await SendAsync(node, HttpMethod.Delete, "/lane/shop/flow/fixed", null);
+        Assert.Equal(3, (int)lane["concurrency"]!);
+    }
+
+    private static async Task AssertForgottenAsync(RecordedCluster cluster)
+    {
+        using var place = new NodePlace("node4");
+        Directory.Move(cluster.PathOf(place.Name), Path.Combine(place.Path, place.Name));
+
+        await using var node = new RunningNode(place, cluster.TimeAfter(Minute), cluster.Sql);
+
+        Assert.NotEqual(0, await node.StatusAsync());
+        Assert.Contains(node.Log.Lines, static line => line.Contains("forgotten", StringComparison.Ordinal));
     }
 
     private static async Task AssertFieldsAsync(JsonNode reads, RunningNode node)
