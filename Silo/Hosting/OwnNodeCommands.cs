@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using TimeMachine.Silo.Configuration;
 
@@ -48,7 +49,7 @@ public sealed class OwnNodeCommands(IReadOnlyList<string> args, TextWriter outpu
             return SiloProcess.Stopped;
         }
         catch (Exception error) when (error is BadSettingsException or IOException or UnauthorizedAccessException
-            or HttpRequestException or TaskCanceledException)
+            or HttpRequestException or SocketException or TaskCanceledException)
         {
             await errors.WriteLineAsync(error.Message);
             return SiloProcess.Failed;

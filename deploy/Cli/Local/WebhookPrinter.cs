@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -132,10 +133,10 @@ internal sealed class WebhookPrinter(Session session, WebhookVerifier? verifier,
             var reason = response.IsSuccessStatusCode ? [] : await response.Content.ReadAsByteArrayAsync();
             return ($"{http.Response.StatusCode}", [.. reason.Take(ReasonBytesMax)]);
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        catch (Exception error) when (error is HttpRequestException or SocketException or OperationCanceledException)
         {
             http.Response.StatusCode = StatusCodes.Status502BadGateway;
-            var cause = error is HttpRequestException ? error.Message : "no response in time";
+            var cause = error is OperationCanceledException ? "no response in time" : error.Message;
             return (cause, Encoding.UTF8.GetBytes(cause));
         }
     }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using TimeMachine.Chaos.Http;
 
 namespace TimeMachine.Chaos.Routines;
@@ -20,7 +21,7 @@ internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
             await node.AskAsync("POST", $"/operation/{db}", """{"action":"cancel","filter":{"route":"work"}}""");
             return null;
         }
-        catch (Exception error) when (error is HttpRequestException or TimeoutException)
+        catch (Exception error) when (error is HttpRequestException or SocketException or TimeoutException)
         {
             return $"{node.Name}: {error.Message}";
         }

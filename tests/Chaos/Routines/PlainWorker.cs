@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using TimeMachine.Chaos.Http;
 
@@ -61,7 +62,7 @@ internal sealed class PlainWorker(NodeProcess node, string route, Action<JsonNod
         {
             return await asked.AskAsync("POST", $"/route/{RunJobs.Database}/{route}/{operation}", body);
         }
-        catch (HttpRequestException)
+        catch (Exception error) when (error is HttpRequestException or SocketException)
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -64,7 +65,7 @@ internal sealed class FaultProxy : IAsyncDisposable
             request.Fault = await _choose(request);
             await RespondAsync(context, request, body, ended.Token);
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        catch (Exception error) when (error is HttpRequestException or SocketException or OperationCanceledException)
         {
             // The node is down, or the worker has given up.
             context.Abort();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using static TimeMachine.Clients.Tests.Client.ScriptedNodes;
 
 namespace TimeMachine.Clients.Tests.Client;
@@ -54,6 +55,18 @@ public sealed class RetryTests
 
         Assert.Equal((TimeSpan.FromSeconds(31), false), (error.RetryAfter, error.MayHaveTakenEffect));
         Assert.Single(nodes.Seen);
+    }
+
+    [Fact]
+    public async Task A_reset_just_after_the_connect_is_repeated()
+    {
+        using var nodes = new ScriptedNodes(
+            static () => throw new SocketException((int)SocketError.NotConnected), Responds(201, Change));
+        using var client = nodes.Connect();
+
+        await client.Jobs("c").CreateAsync(Job);
+
+        Assert.Equal(["a", "b"], nodes.Seen.Select(request => request.Url.Host));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Reflection;
 using System.Text;
 
@@ -113,6 +114,11 @@ internal sealed class RestConnection : IDisposable
             {
                 MayHaveTakenEffect = !isUnsent,
             });
+        }
+        catch (SocketException error)
+        {
+            // HttpClient does not wrap this error if the connection is reset just after it was made.
+            return (null, NoResponse(url, error.Message, error));
         }
         catch (IOException error) when (completion == HttpCompletionOption.ResponseHeadersRead)
         {

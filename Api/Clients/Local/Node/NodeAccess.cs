@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace TimeMachine.Local;
 
 /// <summary>The address of a running node, and its API key.</summary>
@@ -43,8 +45,8 @@ internal sealed class NodeAccess(string url, string key)
             var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
             return (response.IsSuccessStatusCode, body);
         }
-        catch (Exception error) when (
-            error is HttpRequestException or OperationCanceledException && !token.IsCancellationRequested)
+        catch (Exception error) when (!token.IsCancellationRequested
+            && error is HttpRequestException or SocketException or OperationCanceledException)
         {
             return (false, $"The node does not respond: {error.Message}");
         }
