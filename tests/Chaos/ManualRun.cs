@@ -12,6 +12,8 @@ internal sealed class ManualRun(ManualShell shell, TextWriter output)
     /// <summary>The name of the run.</summary>
     public const string Name = "manual";
 
+    private const string StopCommand = "deploy/stop-cluster.sh";
+
     private static readonly TimeSpan CommandTimeMax = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan EndlessTime = TimeSpan.FromSeconds(20);
 
@@ -42,7 +44,7 @@ internal sealed class ManualRun(ManualShell shell, TextWriter output)
         }
         finally
         {
-            await run.CheckAsync(new(Name, "deploy/stop-cluster.sh"));
+            await run.CheckAsync(new(Name, StopCommand));
         }
 
         return await run._report.WriteAsync(output);
@@ -78,15 +80,29 @@ internal sealed class ManualRun(ManualShell shell, TextWriter output)
         using var session = new Session(Terminal.OfProcess());
         var tm = Tm.CreateRoot(session);
         var toRun = commands.FindAll(command => !command.IsInline || command.IsCurl || !IsName(tm, command.Text));
-        foreach (var command in toRun)
+        foreach (var page in toRun.GroupBy(static command => command.Page))
         {
-            await CheckAsync(command);
+            await CheckPageAsync([.. page]);
         }
 
         var requestCount = toRun.Count(static command => command.IsCurl);
         _report.Require(requestCount > 0, "the pages have no requests");
         _report.Say($"{toRun.Count} commands were run, {requestCount} of them with curl");
         _report.Say($"{commands.Count - toRun.Count} names of commands within sentences exist in tm");
+    }
+
+    private async Task CheckPageAsync(List<ManualCommand> commands)
+    {
+        foreach (var command in commands)
+        {
+            await CheckAsync(command);
+        }
+
+        // A page that replaces the cluster also stops the demo's recipient, which later pages need.
+        if (commands.Exists(static command => command.Text == StopCommand))
+        {
+            await CheckAsync(new(Name, "deploy/demo.sh"));
+        }
     }
 
     private async Task<bool> CheckAsync(ManualCommand command)
