@@ -54,7 +54,8 @@ internal static class LatenessMutants
     ];
 
     /// <summary>Makes the last check before a request delay some webhooks by three seconds.</summary>
-    private static Mutant Late(string name, string condition, string rule) => new(
+    /// <summary>Delays the webhooks that meet a condition by three seconds.</summary>
+    public static Mutant Late(string name, string condition, string rule) => new(
         name,
         "SendCheck.cs",
         "claim.Due, time, context.Now)",

@@ -32,5 +32,6 @@ internal static class TogetherMutants
             Project = MutatedProject.Grains,
             Rule = "together-order",
         },
+        LatenessMutants.Late("reports-three-seconds-late", "claim.Key.Id.Contains(\"{report}@\")", "together-late"),
     ];
 }

@@ -53,6 +53,15 @@ internal sealed class Timeline(World world)
     /// <summary>Returns the last moment until now at which the clocks may have shown a time.</summary>
     public long LastUsOf(long wallMs) => Math.Min(world.NowUs, Before(wallMs).Last().ToUs);
 
+    /// <summary>If the clocks have stepped over a time, returns when they stepped back before it; otherwise 0.
+    /// A schedule skips such a time, and plans it again after the step back.</summary>
+    public long ReturnUsOf(long wallMs)
+    {
+        var passedUs = After(wallMs).First().FromUs;
+        var wasSteppedOver = _clocks.Exists(clock => clock.During.FromUs == passedUs);
+        return wasSteppedOver ? Before(wallMs).FirstOrDefault(period => period.FromUs > passedUs).FromUs : 0;
+    }
+
     private IEnumerable<long> OffsetsAt(long atUs) => _clocks
         .Where(clock => clock.During.Overlaps(new Period(atUs - CommonClock.FollowUs, atUs)))
         .Select(static clock => clock.OffsetMs);
