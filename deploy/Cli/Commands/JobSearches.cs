@@ -78,7 +78,24 @@ internal sealed class JobSearches(Session session, Symbols shared)
             session.ListAsync(path, "jobs", limit, JobFilters.QueryOf(_filters.Read())).Take(limit),
             ["collection", "id", "state", "next_attempt_at", "finished_at", "route", Output.LastError]);
         session.Note(count == limit ? "There may be more jobs. --limit 0 shows all." : null);
+        session.Note(count == 0 ? await ExplainNoJobsAsync() : null);
         return ExitStatus.Done;
+    }
+
+    /// <summary>A database needs no creation, so a wrong name causes no error.</summary>
+    private async Task<string?> ExplainNoJobsAsync()
+    {
+        try
+        {
+            var hasJobs = await session.ListAsync($"{CountPath}/routes", "groups", itemsNeeded: 1, []).AnyAsync();
+            return hasJobs
+                ? null
+                : $"The database '{session.Get(shared.Database)}' has no jobs. Check its name with 'tm database list'.";
+        }
+        catch (TimeMachineException failure)
+        {
+            return $"No job matches. It is unknown whether the database has others: {failure.Message}";
+        }
     }
 
     private async Task<int> CountAsync()
@@ -117,6 +134,7 @@ internal sealed class JobSearches(Session session, Symbols shared)
         await session.Output.WriteListAsync(counts.GetProperty("reasons"), "states.dead", "states.unknown", "reason");
         var otherCount = counts.GetProperty("other").GetInt64();
         session.Note(otherCount == 0 ? null : $"The list leaves out {Plural.Of(otherCount, "job")} with rare reasons.");
+        session.Note(counts.GetProperty("reasons").GetArrayLength() == 0 ? await ExplainNoJobsAsync() : null);
         return ExitStatus.Done;
     }
 

@@ -140,6 +140,20 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
         Assert.Equal("a", (string?)JsonNode.Parse(lines)!["id"]);
     }
 
+    [Theory]
+    [InlineData("search")]
+    [InlineData("reasons")]
+    public async Task An_empty_result_says_if_the_whole_database_is_empty(string command)
+    {
+        await _tm.OutputAsync("job create shop hints --route one --in 1d --meta 1");
+
+        var mistyped = await _tm.RunAsync($"job {command} shpo");
+        var filtered = await _tm.RunAsync($"job {command} shop hints --state dead");
+
+        Assert.Contains("The database 'shpo' has no jobs.", mistyped.Errors, StringComparison.Ordinal);
+        Assert.Equal((0, 0, ""), (mistyped.Status, filtered.Status, filtered.Errors));
+    }
+
     [Fact]
     public async Task A_limit_of_a_database_is_set_without_resetting_the_others()
     {
