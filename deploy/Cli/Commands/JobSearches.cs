@@ -82,7 +82,7 @@ internal sealed class JobSearches(Session session, Symbols shared)
         return ExitStatus.Done;
     }
 
-    /// <summary>A database needs no creation, so a wrong name causes no error.</summary>
+    /// <summary>Databases are created implicitly, so a mistyped name causes no error.</summary>
     private async Task<string?> ExplainNoJobsAsync()
     {
         try

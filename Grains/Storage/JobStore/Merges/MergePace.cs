@@ -7,7 +7,7 @@ internal sealed class MergePace(StoreResources shared)
     /// <summary>New ids cause few searches, so a node that is only being filled merges at full speed.</summary>
     private const int BusySearchesPerSecond = 2_000;
 
-    /// <summary>On a busy node, a compaction sleeps this many times as long as it works.</summary>
+    /// <summary>The ratio of a compaction's sleep time to its work time on a busy node.</summary>
     private const int RestFactor = 15;
 
     private const int RowsPerClockReading = 64;
