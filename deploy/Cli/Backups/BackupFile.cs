@@ -35,9 +35,6 @@ internal sealed class BackupFile
     /// <summary>When the unfinished jobs are due, in ms since 1970, ascending.</summary>
     public IReadOnlyList<long> Due => _due;
 
-    /// <summary>The routes that were not paused.</summary>
-    public IReadOnlyList<(string Db, string Id)> ActiveRoutes => _activeRoutes;
-
     /// <summary>Reads all of a file, and checks that it is complete and unchanged.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     public static async Task<BackupFile> CheckAsync(Stream content, string path)
@@ -52,6 +49,10 @@ internal sealed class BackupFile
         file._due.Sort();
         return file;
     }
+
+    /// <summary>Returns the routes that were not paused, of one database or, for null, of all.</summary>
+    public IReadOnlyList<(string Db, string Id)> ActiveRoutesOf(string? database) =>
+        _activeRoutes.FindAll(route => database is null || route.Db == database);
 
     /// <summary>Reads the data of the pages of some kind.</summary>
     public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)

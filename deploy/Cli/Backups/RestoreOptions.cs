@@ -16,6 +16,9 @@ internal sealed record RestoreOptions(string Path, string? Database)
     /// <summary>Whether the operator knows that the backup's paused routes have sent nothing since it began.</summary>
     public bool HaveStayedPaused { get; init; }
 
+    /// <summary>Whether the operator knows that no route has sent anything since the backup began.</summary>
+    public bool HasStayedStopped { get; init; }
+
     /// <summary>Whether a cluster that is in use takes more than the limits of its databases allow.</summary>
     public bool IgnoresLimits { get; init; }
 

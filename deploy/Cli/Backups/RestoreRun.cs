@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
@@ -11,9 +10,6 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     /// <summary>A node takes a higher offset only with the statement that the backup was verified.</summary>
     private const long UnverifiedOffsetMax = 1L << 36;
 
-    /// <summary>The most paused routes that a request can name.</summary>
-    private const int StayedPausedMax = 1_000;
-
     /// <summary>How often a page is sent while its outcome stays unknown.</summary>
     private const int CallsMax = 4;
 
@@ -23,7 +19,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         Routes, schedules and jobs that were deleted after the backup come back. New versions are much higher.
         """;
 
-    private readonly ConcurrentQueue<JsonElement> _pausedRoutes = [];
+    private readonly SilentRoutes _silentRoutes = new(options);
     private readonly long _nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Checks the file, asks what to do with overdue jobs, and restores all or one database.</summary>
@@ -33,7 +29,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         await using var content = BackupDirectory.OpenFile(options.Path);
         var file = await CheckAsync(content);
         var overdueCount = file.Due.TakeWhile(due => due <= _nowMs).Count();
-        session.Note(overdueCount > 0 && file.PausedRouteCount > 0 ? AboutPausedRoutes(file) : null);
+        session.Note(overdueCount > 0 ? _silentRoutes.NoteAbout(file) : null);
         if (options.IsDryRun)
         {
             session.Output.WriteResult(
@@ -81,7 +77,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     {
         await using var content = BackupDirectory.OpenFile(options.Path);
         var file = await CheckAsync(content);
-        var routes = file.ActiveRoutes.Where(route => (options.Database ?? route.Db) == route.Db).ToList();
+        var routes = file.ActiveRoutesOf(options.Database);
         if (options.Database is not null && routes.Count == 0)
         {
             throw new InvalidDataException($"The backup has no active route of a database '{options.Database}'.");
@@ -114,16 +110,6 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             : file;
     }
 
-    /// <summary>No file can show what happened after it was written, so only the operator can tell.</summary>
-    private string AboutPausedRoutes(BackupFile file)
-    {
-        var begun = Output.TextOfTime(file.BegunAt.ToUnixTimeMilliseconds());
-        return $"{file.PausedRouteCount:N0} routes are paused in the backup. " + (options.HaveStayedPaused
-            ? $"You state that they have sent nothing since {begun}, so their jobs do not count as attempted."
-            : "They may have been resumed later, so their overdue jobs count as attempted, and at-most-once jobs "
-                + $"become unknown.\nIf they have been paused ever since {begun}, add --stayed-paused.");
-    }
-
     private async Task RestoreAsync(Restore restore, bool withKeys)
     {
         await SendAsync(restore, data: null);
@@ -143,7 +129,8 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             : $"{limits.Restored} databases got the limits of the backup. "
                 + $"{limits.Skipped} databases keep their current limits.");
         var routes = await RestoreAsync(restore, "routes");
-        var jobs = await RestoreAsync(options.HaveStayedPaused ? WithPausedRoutes(restore) : restore, "jobs");
+        var fieldsForJobs = _silentRoutes.AddedTo(restore.Common, restore.File);
+        var jobs = await RestoreAsync(restore with { Common = fieldsForJobs }, "jobs");
         var schedules = await RestoreAsync(restore, "schedules");
         if (options.Database is { } name && (limits, routes, jobs, schedules) == default)
         {
@@ -167,25 +154,11 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             }));
     }
 
-    /// <summary>Adds the paused routes, which the nodes have decoded from the pages of routes.</summary>
-    private Restore WithPausedRoutes(Restore restore)
-    {
-        if (_pausedRoutes.Count > StayedPausedMax)
-        {
-            throw new InvalidDataException(
-                $"--stayed-paused covers at most {StayedPausedMax:N0} routes, and {_pausedRoutes.Count:N0} are paused. "
-                + "No job was restored. Restore one database at a time with --db, or add --merge without this option.");
-        }
-
-        var common = restore.Common.DeepClone().AsObject();
-        common["stayed_paused"] = new JsonArray([.. _pausedRoutes.Select(static route => JsonObject.Create(route))]);
-        return restore with { Common = common };
-    }
-
     private long? AskAboutOverdue(BackupFile file, int overdueCount)
     {
         session.Note($"{overdueCount} of {file.JobCount} jobs in the backup are overdue, the oldest since "
-            + $"{Output.TextOfTime(file.Due[0])}.\nThe old cluster may have sent some of them after the backup.");
+            + $"{Output.TextOfTime(file.Due[0])}.");
+        session.Note(options.HasStayedStopped ? null : "The old cluster may have sent some of them after the backup.");
         if (options.Overdue is null)
         {
             session.Note("Type 'send' to send all of them, 'expire' for none, or a time to send those due after it:");
@@ -213,7 +186,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
                 report(pageRestored + pageSkipped);
                 if (page.TryGetProperty("paused_routes", out var paused))
                 {
-                    paused.EnumerateArray().ToList().ForEach(_pausedRoutes.Enqueue);
+                    _silentRoutes.AddPaused(paused);
                 }
             }));
         return (restored, skipped);

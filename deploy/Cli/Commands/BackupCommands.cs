@@ -26,6 +26,11 @@ internal static class BackupCommands
             Description = "States that the backup's paused routes have sent nothing since it began. "
                 + "Their overdue jobs then do not count as attempted",
         };
+        var stayedStopped = new Option<bool>("--stayed-stopped")
+        {
+            Description = "States that the old nodes have sent nothing since the backup began, as in a move from a "
+                + "stopped local node. Overdue jobs then do not count as attempted",
+        };
         var ignoreLimits = new Option<bool>("--ignore-limits")
         {
             Description = "Restores everything, even beyond the limits of a database. An empty cluster always does",
@@ -38,7 +43,7 @@ internal static class BackupCommands
             session.Command(
                 "restore",
                 "Restore a backup. The restored routes are paused until 'tm backup resume'",
-                [source, database, overdue, merge, cancelled, stayedPaused, ignoreLimits, dryRun],
+                [source, database, overdue, merge, cancelled, stayedPaused, stayedStopped, ignoreLimits, dryRun],
                 () => new RestoreRun(session, Options()).RunAsync()),
             session.Command(
                 "resume",
@@ -52,6 +57,7 @@ internal static class BackupCommands
             MayMerge = session.Get(merge),
             RestoresCancelled = session.Get(cancelled),
             HaveStayedPaused = session.Get(stayedPaused),
+            HasStayedStopped = session.Get(stayedStopped),
             IgnoresLimits = session.Get(ignoreLimits),
             IsDryRun = session.Get(dryRun),
         };

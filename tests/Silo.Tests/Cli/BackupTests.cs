@@ -123,6 +123,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     [Theory]
     [InlineData("unsure", "", "unknown", 1)]
     [InlineData("sure", "--stayed-paused", "scheduled", 0)]
+    [InlineData("stopped", "--stayed-stopped", "scheduled", 0)]
     public async Task The_operator_decides_whether_the_jobs_of_a_paused_route_count_as_attempted(
         string db, string option, string state, int attemptCount)
     {

@@ -28,7 +28,8 @@ public sealed partial class MoveToClusterTests : IDisposable
                 new Greeting("Grace"), new() { Cron = "0 0 29 2 *" }, id: "grace", cancellationToken: Token);
             await local.Client.Routes("other").PutAsync("work", RouteSpec.ForWorkers, cancellationToken: Token);
             await local.Client.Jobs("orders", "other").CreateAsync(
-                new() { Route = "work", Delay = TimeSpan.Zero, Meta = "42" }, cancellationToken: Token);
+                new() { Id = "a", Route = "work", Delay = TimeSpan.Zero, Meta = "42", Mode = DeliveryMode.AtMostOnce },
+                cancellationToken: Token);
         }
 
         await using var cluster = new ThreeNodes();
@@ -52,6 +53,8 @@ public sealed partial class MoveToClusterTests : IDisposable
         await moved.WaitForGreetingAsync("Ada");
         Assert.Equal("grace", Assert.Single(await moved.Client.ListSchedulesAsync(null, Token).ToListAsync(Token)).Id);
         Assert.Equal(1, (await moved.Client.CountAsync(database: "other", cancellationToken: Token)).Total);
+        var due = await moved.Client.Jobs("orders", "other").GetAsync("a", cancellationToken: Token);
+        Assert.Equal((JobState.Scheduled, 0), (due!.State, due.AttemptCount));
     }
 
     [Fact]

@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Backups;
+
+/// <summary>The routes that have sent nothing since a backup began. Their overdue jobs do not count as attempted.
+/// No file can show what happened after it was written, so only the operator can tell.</summary>
+internal sealed class SilentRoutes(RestoreOptions options)
+{
+    /// <summary>The most routes that a request can name.</summary>
+    private const int CountMax = 1_000;
+
+    private readonly ConcurrentQueue<JsonElement> _paused = [];
+
+    /// <summary>Explains what the options mean for overdue jobs; null if there is nothing to explain.</summary>
+    public string? NoteAbout(BackupFile file)
+    {
+        var begun = Output.TextOfTime(file.BegunAt.ToUnixTimeMilliseconds());
+        if (options.HasStayedStopped)
+        {
+            return $"You state that no job was sent since {begun}, so overdue jobs do not count as attempted.";
+        }
+
+        if (file.PausedRouteCount == 0)
+        {
+            return null;
+        }
+
+        return $"{file.PausedRouteCount:N0} routes are paused in the backup. " + (options.HaveStayedPaused
+            ? $"You state that they have sent nothing since {begun}, so their jobs do not count as attempted."
+            : "They may have been resumed later, so their overdue jobs count as attempted, and at-most-once jobs "
+                + $"become unknown.\nIf they have been paused ever since {begun}, add --stayed-paused.");
+    }
+
+    /// <summary>Takes the paused routes that a node has decoded from a page of routes.</summary>
+    public void AddPaused(JsonElement routes)
+    {
+        foreach (var route in routes.EnumerateArray())
+        {
+            _paused.Enqueue(route);
+        }
+    }
+
+    /// <summary>Returns the fields of a request, with the routes that the options cover.</summary>
+    /// <exception cref="InvalidDataException">A request cannot name that many routes.</exception>
+    public JsonObject AddedTo(JsonObject fields, BackupFile file)
+    {
+        if (!options.HaveStayedPaused && !options.HasStayedStopped)
+        {
+            return fields;
+        }
+
+        var routes = _paused.Select(static route => JsonObject.Create(route)).ToList();
+        if (options.HasStayedStopped)
+        {
+            var active = file.ActiveRoutesOf(options.Database);
+            routes.AddRange(active.Select(static route => new JsonObject { ["db"] = route.Db, ["id"] = route.Id }));
+        }
+
+        if (routes.Count > CountMax)
+        {
+            var option = options.HasStayedStopped ? "--stayed-stopped" : "--stayed-paused";
+            throw new InvalidDataException(
+                $"{option} covers at most {CountMax:N0} routes, not {routes.Count:N0}. No job was restored. "
+                + "Restore one database at a time with --db, or add --merge without this option.");
+        }
+
+        var withRoutes = fields.DeepClone().AsObject();
+        withRoutes["stayed_paused"] = new JsonArray([.. routes]);
+        return withRoutes;
+    }
+}
