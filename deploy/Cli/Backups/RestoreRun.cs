@@ -28,6 +28,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         _ = options.Overdue is null ? null : RestoreOptions.ExpireBefore(options.Overdue, _nowMs);
         await using var content = BackupDirectory.OpenFile(options.Path);
         var file = await CheckAsync(content);
+        _silentRoutes.Check(file);
         var overdueCount = file.Due.TakeWhile(due => due <= _nowMs).Count();
         session.Note(overdueCount > 0 ? _silentRoutes.NoteAbout(file) : null);
         if (options.IsDryRun)

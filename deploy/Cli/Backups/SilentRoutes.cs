@@ -12,13 +12,25 @@ internal sealed class SilentRoutes(RestoreOptions options)
 
     private readonly ConcurrentQueue<JsonElement> _paused = [];
 
+    private bool IsStated => options.HaveStayedPaused || options.HasStayedStopped;
+
+    /// <summary>Counts the routes before anything is written. The file does not say to which database a paused route
+    /// belongs, so those of a single database are counted only by <see cref="AddedTo"/>.</summary>
+    /// <exception cref="InvalidDataException">A request cannot name that many routes.</exception>
+    public void Check(BackupFile file)
+    {
+        var pausedCount = options.Database is null ? file.PausedRouteCount : 0;
+        var activeCount = options.HasStayedStopped ? file.ActiveRoutesOf(options.Database).Count : 0;
+        CheckCount(pausedCount + activeCount);
+    }
+
     /// <summary>Explains what the options mean for overdue jobs; null if there is nothing to explain.</summary>
     public string? NoteAbout(BackupFile file)
     {
         var begun = Output.TextOfTime(file.BegunAt.ToUnixTimeMilliseconds());
         if (options.HasStayedStopped)
         {
-            return $"You state that no job was sent since {begun}, so overdue jobs do not count as attempted.";
+            return $"You state that no job was sent since {begun}, so only jobs that were running count as attempted.";
         }
 
         if (file.PausedRouteCount == 0)
@@ -45,7 +57,7 @@ internal sealed class SilentRoutes(RestoreOptions options)
     /// <exception cref="InvalidDataException">A request cannot name that many routes.</exception>
     public JsonObject AddedTo(JsonObject fields, BackupFile file)
     {
-        if (!options.HaveStayedPaused && !options.HasStayedStopped)
+        if (!IsStated)
         {
             return fields;
         }
@@ -57,16 +69,20 @@ internal sealed class SilentRoutes(RestoreOptions options)
             routes.AddRange(active.Select(static route => new JsonObject { ["db"] = route.Db, ["id"] = route.Id }));
         }
 
-        if (routes.Count > CountMax)
-        {
-            var option = options.HasStayedStopped ? "--stayed-stopped" : "--stayed-paused";
-            throw new InvalidDataException(
-                $"{option} covers at most {CountMax:N0} routes, not {routes.Count:N0}. No job was restored. "
-                + "Restore one database at a time with --db, or add --merge without this option.");
-        }
-
+        CheckCount(routes.Count);
         var withRoutes = fields.DeepClone().AsObject();
         withRoutes["stayed_paused"] = new JsonArray([.. routes]);
         return withRoutes;
+    }
+
+    private void CheckCount(long count)
+    {
+        if (IsStated && count > CountMax)
+        {
+            var option = options.HasStayedStopped ? "--stayed-stopped" : "--stayed-paused";
+            throw new InvalidDataException(
+                $"{option} covers at most {CountMax:N0} routes, not {count:N0}. No job was restored. "
+                + "Restore one database at a time with --db, or leave out this option.");
+        }
     }
 }

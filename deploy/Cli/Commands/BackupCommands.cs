@@ -29,7 +29,7 @@ internal static class BackupCommands
         var stayedStopped = new Option<bool>("--stayed-stopped")
         {
             Description = "States that the old nodes have sent nothing since the backup began, as in a move from a "
-                + "stopped local node. Overdue jobs then do not count as attempted",
+                + "stopped local node. Only jobs that were running then count as attempted",
         };
         var ignoreLimits = new Option<bool>("--ignore-limits")
         {

@@ -126,6 +126,20 @@ public sealed class BackupFileTests : IDisposable
         AssertRefused(await CheckAsync(Changed(1, "db", "\"shop\""), "--db other"), "only the database 'shop'");
     }
 
+    [Fact]
+    public async Task Too_many_silent_routes_are_refused_before_anything_is_written()
+    {
+        var lines = File.ReadLines(Sample).ToList();
+        lines.InsertRange(RoutesLine, Enumerable.Repeat(lines[RoutesLine - 1], 1_000));
+        var end = JsonNode.Parse(lines[^1])!;
+        end["routes"] = 1_001 * (int)end["routes"]!;
+        lines[^1] = end.ToJsonString();
+        var content = WithChecksum([.. lines]);
+
+        Assert.Equal(0, (await CheckAsync(content)).Status);
+        AssertRefused(await CheckAsync(content, "--stayed-stopped"), "at most 1,000 routes");
+    }
+
     private static void AssertRefused(TmResult result, params string[] parts)
     {
         Assert.Equal((1, ""), (result.Status, result.Output));
@@ -142,6 +156,11 @@ public sealed class BackupFileTests : IDisposable
         line[field] = Placeholder;
         _ = json is null && line.Remove(field);
         lines[number - 1] = line.ToJsonString().Replace($"\"{Placeholder}\"", json, StringComparison.Ordinal);
+        return WithChecksum(lines);
+    }
+
+    private static byte[] WithChecksum(string[] lines)
+    {
         var covered = Encoding.UTF8.GetBytes(string.Concat(lines[..^1].Select(text => text + "\n")));
         var stale = (string)JsonNode.Parse(File.ReadLines(Sample).Last())!["sha256"]!;
         var last = lines[^1].Replace(

@@ -139,6 +139,22 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
         Assert.Equal(option == "", restore.Errors.Contains("add --stayed-paused", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("active", "--stayed-paused", "unknown")]
+    [InlineData("moved", "--stayed-stopped", "scheduled")]
+    public async Task The_jobs_of_an_active_route_count_as_attempted_unless_the_nodes_stayed_stopped(
+        string db, string option, string state)
+    {
+        await _tm.OutputAsync($"route set {db} once --pull --mode at_most_once");
+        await _tm.OutputAsync($"job create {db} orders --id a --route once --at -1h");
+        await _tm.OutputAsync($"backup create ~/backup --db {db}");
+        await _tm.OutputAsync($"job delete {db} orders --all --yes");
+
+        await _tm.OutputAsync($"backup restore ~/backup --db {db} --overdue send {option}");
+
+        Assert.Equal(state, (string?)(await ReadAsync($"job get {db} orders a"))["state"]);
+    }
+
     [Fact]
     public async Task A_new_backup_shows_a_change_of_any_character_of_its_last_line()
     {

@@ -81,14 +81,13 @@ public sealed partial class MoveToClusterTests : IDisposable
         var guide = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "local-node.md"));
         var commands = Command().Matches(guide).Select(static found => found.Groups["line"].Value).ToList();
         Assert.Equal(3, commands.Count);
+        Directory.Move(Data, Data + ".moved");
         foreach (var command in commands)
         {
             // The application has already used the cluster.
             var merge = command.StartsWith("backup restore", StringComparison.Ordinal) ? " --merge" : "";
             await _tm.OutputAsync(command.Replace("data/jobs", Data).Replace("move.backup", "~/move.backup") + merge);
         }
-
-        Directory.Move(Data, Data + ".moved");
     }
 
     [GeneratedRegex(@"^ +tm (?<line>.*move\.backup.*)$", RegexOptions.Multiline)]
