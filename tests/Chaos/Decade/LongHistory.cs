@@ -41,7 +41,8 @@ internal sealed class LongHistory(AgingCluster aging, DecadeFaults faults, Repor
         {
             var rows = Enumerable.Range(page * PageJobs, PageJobs).Select(minute => RowOf(model, minute)).ToList();
             var data = Convert.ToBase64String(BackupPage.Encode(rows));
-            await aging.AskAsync("POST", "/restore", $$"""{"offset":{{offset}},"data":"{{data}}"}""");
+            var request = new RestRequest(HttpMethod.Post, "/restore", $$"""{"offset":{{offset}},"data":"{{data}}"}""");
+            await aging.Cluster.Client.SendAsync(request with { ExtraTime = Cli.Backups.BackupRun.PageTime }, token);
         }
     }
 
