@@ -1,2 +1,2 @@
 // `npm version` writes this file.
-export const version = '0.3.2-dev';
+export const version = '0.4.0';
