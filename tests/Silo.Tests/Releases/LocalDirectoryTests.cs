@@ -1,0 +1,81 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using TimeMachine.Cli.Local;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Local;
+
+namespace TimeMachine.Silo.Tests.Releases;
+
+/// <summary>The directory of a local node opens after an update of the package. LocalRecorder.cs has written it.
+/// </summary>
+[Extended]
+public sealed class LocalDirectoryTests : IDisposable
+{
+    private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Releases");
+    private readonly TmShell _tm = new();
+
+    public static TheoryData<string> Releases =>
+    [
+        .. Directory.GetDirectories(Folder).Select(static path => Path.GetFileName(path))
+            .Where(static release => File.Exists(ArchiveOf(release))).Order(StringComparer.Ordinal),
+    ];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _tm.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task An_application_keeps_the_jobs_schedules_and_keys_of_a_release(string release)
+    {
+        var directory = Unpack(release);
+        var key = await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token);
+        await using var application = new LocalApplication(directory, "LocalNode:Webhooks:AllowLoopback=true");
+
+        await application.StartAsync();
+        await application.Jobs.RunAsync<Greeting>("ada", Token);
+        await application.Jobs.SchedulesOf<Greeting>().RunAsync("grace", cancellationToken: Token);
+
+        await application.WaitForGreetingAsync("Ada");
+        await application.WaitForGreetingAsync("Grace");
+        Assert.Equal("a token", await ReceiveCredentialAsync(application.Client));
+        Assert.Equal(key, await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token));
+    }
+
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Tm_opens_the_directory_of_a_release_with_its_settings(string release)
+    {
+        var directory = Unpack(release);
+
+        var database = await _tm.OutputAsync($"database get default --local '{directory}' -o json");
+
+        Assert.Contains("777777", database, StringComparison.Ordinal);
+    }
+
+    private static string ArchiveOf(string release) => Path.Combine(Folder, release, "data", "local.tar.gz");
+
+    private static async Task<string?> ReceiveCredentialAsync(TimeMachineClient client)
+    {
+        var header = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var recipient = await Recipient.StartAsync(port: 0, http =>
+        {
+            header.TrySetResult(http.Request.Headers["X-Token"]);
+            return Task.CompletedTask;
+        });
+        var change = $$"""{"webhook_url":"{{recipient.Url}}"}""";
+        await client.SendAsync(new RestRequest(HttpMethod.Patch, "/route/default/hook", change), Token);
+        var job = new JobSpec { Route = "hook", Meta = "1", Delay = TimeSpan.Zero };
+        await client.Jobs("hooks").CreateAsync(job, cancellationToken: Token);
+        return await header.Task.WaitAsync(TimeSpan.FromMinutes(5), Token);
+    }
+
+    private string Unpack(string release)
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(_tm.Directory, "jobs")).FullName;
+        using var tar = new GZipStream(File.OpenRead(ArchiveOf(release)), CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(tar, directory, overwriteFiles: false);
+        return directory;
+    }
+}
