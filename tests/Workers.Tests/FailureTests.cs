@@ -94,7 +94,9 @@ public sealed class FailureTests(SharedNode node)
     {
         const int Count = 750;
         await using var run = await node.BeginAsync(kind, OneAttempt);
-        run.Faults = request => request.IsSettle ? Fault.Html(502) : null;
+
+        // A worker that is short of CPU may release all jobs before one begins. They must return.
+        run.Faults = request => request.Outcomes.Any(outcome => outcome != "release") ? Fault.Html(502) : null;
         await run.Jobs.CreateManyAsync("job", Count, "loud");
         run.Start(run.Usual with { Slots = Count });
         await run.WaitForEventAsync(Began);

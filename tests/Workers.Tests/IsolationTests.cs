@@ -54,11 +54,11 @@ public sealed class IsolationTests(SharedNode node)
     public async Task A_handler_that_has_ended_is_not_told_to_stop(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
-        run.Faults = request => request.IsSettle ? Fault.Html(502) : null;
-        await run.Jobs.CreateAsync("ended", kind == Python ? "listen" : "pass");
+        run.Faults = request => request.Outcomes.Contains("done") ? Fault.Html(502) : null;
         await run.Jobs.CreateAsync("running", "wait:gate");
         var worker = run.Start(run.Usual with { StopWithinSeconds = 1 });
         await run.WaitForEventAsync(Began, "running");
+        await run.Jobs.CreateAsync("ended", kind == Python ? "listen" : "pass");
         await run.WaitForRequestsAsync("reports", request => request.Outcomes.Contains("done"));
 
         await worker.SignalAsync("TERM");
