@@ -95,7 +95,7 @@ public sealed class FailureTests(SharedNode node)
         const int Count = 750;
         await using var run = await node.BeginAsync(kind, OneAttempt);
 
-        // A worker that is short of CPU may release all jobs before one begins. They must return.
+        // A worker that is short of CPU may release all jobs before one begins, so the proxy passes releases on.
         run.Faults = request => request.Outcomes.Any(outcome => outcome != "release") ? Fault.Html(502) : null;
         await run.Jobs.CreateManyAsync("job", Count, "loud");
         run.Start(run.Usual with { Slots = Count });

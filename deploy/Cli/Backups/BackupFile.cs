@@ -50,7 +50,7 @@ internal sealed class BackupFile
         return file;
     }
 
-    /// <summary>Returns the routes that were not paused, of one database or, for null, of all.</summary>
+    /// <summary>Returns a database's routes that were not paused. Null selects all databases.</summary>
     public IReadOnlyList<(string Db, string Id)> ActiveRoutesOf(string? database) =>
         _activeRoutes.FindAll(route => database is null || route.Db == database);
 

@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
 
-/// <summary>The routes that have sent nothing since a backup began. Their overdue jobs do not count as attempted.
-/// No file can show what happened after it was written, so only the operator can tell.</summary>
+/// <summary>Collects the routes that have sent nothing since a backup began. Their overdue jobs do not count as
+/// attempted. No file can show what happened after it was written, so only the operator can tell.</summary>
 internal sealed class SilentRoutes(RestoreOptions options)
 {
-    /// <summary>The most routes that a request can name.</summary>
+    /// <summary>A request can name at most this many routes.</summary>
     private const int CountMax = 1_000;
 
     private readonly ConcurrentQueue<JsonElement> _paused = [];
@@ -24,7 +24,7 @@ internal sealed class SilentRoutes(RestoreOptions options)
         CheckCount(pausedCount + activeCount);
     }
 
-    /// <summary>Explains what the options mean for overdue jobs; null if there is nothing to explain.</summary>
+    /// <summary>Explains what the options mean for overdue jobs. Returns null if no note is needed.</summary>
     public string? NoteAbout(BackupFile file)
     {
         var begun = Output.TextOfTime(file.BegunAt.ToUnixTimeMilliseconds());
@@ -44,7 +44,7 @@ internal sealed class SilentRoutes(RestoreOptions options)
                 + $"become unknown.\nIf they have been paused ever since {begun}, add --stayed-paused.");
     }
 
-    /// <summary>Takes the paused routes that a node has decoded from a page of routes.</summary>
+    /// <summary>Adds the paused routes that a node has decoded from a page of routes.</summary>
     public void AddPaused(JsonElement routes)
     {
         foreach (var route in routes.EnumerateArray())
