@@ -48,9 +48,12 @@ public sealed class LocalNodeTests : IDisposable
         Assert.Contains($"{application.Url}/console", application.Log.All);
         Assert.DoesNotContain(
             (await File.ReadAllTextAsync($"{Data}/key", Token)).Split(' ')[2].Trim(), application.Log.All);
-        Assert.All(
-            Directory.GetFileSystemEntries(Data).Append(Data),
-            static path => Assert.Equal(0, (int)File.GetUnixFileMode(path) & 0b000_111_111));
+
+        // SQLite deletes two of its files whenever its last connection closes. Exists also reads and keeps the mode.
+        var folder = new DirectoryInfo(Data);
+        var entries = folder.GetFileSystemInfos().Append(folder).Where(static entry => entry.Exists).ToList();
+        Assert.Contains(entries, static entry => entry.Name == "cluster.db");
+        Assert.All(entries, static entry => Assert.Equal(0, (int)entry.UnixFileMode & 0b000_111_111));
 
         using var stranger = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var response = await stranger.GetAsync(new Uri($"{application.Url}/route/default"), Token);
