@@ -41,7 +41,7 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         End = 6,
     }
 
-    private int BacklogCount => BacklogSeconds * options.TriggersPerSecond;
+    private int BacklogCount => options.Jobs ?? BacklogSeconds * options.TriggersPerSecond;
 
     private int HangingCount => options.TriggersPerSecond * options.Seconds / HangingPart;
 

@@ -23,8 +23,8 @@ const string Usage = """
       disk     lets the disk of a log hang, then the disk of job stores (needs a C compiler)
     and looks whether each acknowledged job came, none early, and how long nothing came. Or it looks what comes
       limits   of a route with one slot and of one with a rate, while nodes that hold shares of them are killed
-      hang     of a healthy load (two fifths of the usual one), while a route with a long backlog is paused and its
-               jobs are cancelled, and while another recipient falls silent
+      hang     of a healthy load (two fifths of the usual one), while a route with a long backlog (--jobs) is paused
+               and its jobs are cancelled, and while another recipient falls silent
       closes   of claims whose connections the recipient closes before or after it takes the request
       slow     of 12,000 due jobs whose recipient needs 2 s for each
       silent   of a healthy load, while 200 routes of another database have a silent recipient

@@ -16,6 +16,11 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
     private const int RepeatsPerFaultMax = 512;
 
     private const int UsualP99MsMax = 100;
+    private const int UsualCheckpointSeconds = 180;
+
+    /// <summary>Each checkpoint adds files until a merge removes them. A quarter of the run must contain this whole
+    /// cycle, or it looks like growth.</summary>
+    private const int CheckpointsMin = 20;
 
     private readonly SoakLedger _ledger = new();
     private readonly Report _report = new(Name);
@@ -23,12 +28,16 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
 
     private long LengthMs => options.SoakSeconds * 1_000L;
 
-    /// <summary>Gives the nodes a key and the shortest retention.</summary>
-    public static ChaosOptions Adapt(ChaosOptions options) => options with
+    /// <summary>Gives the nodes a key, the shortest retention, and in a short run more frequent checkpoints.</summary>
+    public static ChaosOptions Adapt(ChaosOptions options)
     {
-        ApiKey = RandomNumberGenerator.GetHexString(48),
-        Settings = ["--DatabaseDefaults:FinishedRetentionMinutes=1"],
-    };
+        var ageSeconds = Math.Clamp(options.SoakSeconds / CheckpointsMin, 1, UsualCheckpointSeconds);
+        return options with
+        {
+            ApiKey = RandomNumberGenerator.GetHexString(48),
+            Settings = ["--DatabaseDefaults:FinishedRetentionMinutes=1", $"--Checkpoints:AgeSecondsMax={ageSeconds}"],
+        };
+    }
 
     /// <summary>Performs the run.</summary>
     /// <returns>Whether all checks passed.</returns>
