@@ -48,6 +48,10 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// them.</summary>
     public Dictionary<JobKey, CommandNumber> GoneSinceScan { get; } = [];
 
+    /// <summary>The jobs that moved to a backlog while a scan was in progress. A scan of the due index may still return
+    /// them.</summary>
+    public HashSet<JobKey> SpilledSinceScan { get; } = [];
+
     public int ScansUnderWay { get; set; }
 
     /// <summary>Commands that wait for the end of the turn.</summary>
@@ -126,6 +130,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         if (--ScansUnderWay == 0)
         {
             GoneSinceScan.Clear();
+            SpilledSinceScan.Clear();
         }
     }
 

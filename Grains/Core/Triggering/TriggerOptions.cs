@@ -160,7 +160,8 @@ public sealed record TriggerOptions
     /// <summary>A route's due jobs move to its backlog after it has been blocked for this time, in ms.</summary>
     public int RefileAfterMs { get; init; } = 1_000;
 
-    /// <summary>The maximum number of jobs that one turn moves to backlogs or ends without an attempt.</summary>
+    /// <summary>The maximum number of jobs that one turn moves to backlogs or ends without an attempt.
+    /// <see cref="HerdPace.RoomToLeave"/> also uses it as a limit on such uncommitted commands.</summary>
     public int RefileBatch { get; init; } = 256;
 
     /// <summary>A blocked route is checked again after this time, in ms, unless an event unblocks it earlier.</summary>

@@ -21,6 +21,11 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     /// <summary>Called after a committed command has moved a job to its route's backlog.</summary>
     public void OnSpilled(LedGroup group, in DueJob job)
     {
+        if (group.ScansUnderWay > 0)
+        {
+            group.SpilledSinceScan.Add(job.Key);
+        }
+
         if (waiting.TryFind(group, job.Key, out var id))
         {
             if (waiting[id].InBacklog && waiting[id].Version == job.Version)
@@ -161,11 +166,19 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
             return false;
         }
 
+        var isUrgent = queue.WaitsFor != LateReason.Paused;
+        var room = Math.Min(buffer.MaintenanceLeft, waiting.RoomToLeave(queue, isUrgent));
+        if (room <= 0)
+        {
+            // Only a route that waits for its own commits tries again at once.
+            return buffer.MaintenanceLeft > 0;
+        }
+
         _leaving.Clear();
         var untriedLeft = queue.Window.Overtaking.IsOn ? Math.Min(keep, OvertakersKept) : 0;
         foreach (var queued in queue.Jobs.Reverse())
         {
-            var isDone = _leaving.Count >= buffer.MaintenanceLeft || _leaving.Count >= queue.Jobs.Count - keep;
+            var isDone = _leaving.Count >= room || _leaving.Count >= queue.Jobs.Count - keep;
             if (isDone)
             {
                 break;
@@ -187,7 +200,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     }
 
     /// <summary>Moves one job to its backlog, or else postpones it, so that later jobs can go first.</summary>
-    /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
+    /// <returns>False if the job must wait for a later turn.</returns>
     public bool TrySetAside(int id)
     {
         if (!MaySpill(waiting[id]))
@@ -196,7 +209,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
             return true;
         }
 
-        if (buffer.MaintenanceLeft <= 0)
+        if (buffer.MaintenanceLeft <= 0 || waiting.RoomToLeave(waiting[id].Queue) <= 0)
         {
             return false;
         }

@@ -65,6 +65,7 @@ internal sealed class DueJobs
             Bytes = effect.Bytes,
         };
         group.GoneSinceScan.Remove(effect.Key);
+        group.SpilledSinceScan.Remove(effect.Key);
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
         {
             claim.Unclaimed = new UnclaimedJob(job, effect.InBacklog, IsConfirmed: true);

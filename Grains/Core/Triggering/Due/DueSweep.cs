@@ -184,7 +184,7 @@ internal sealed class DueSweep(
             return;
         }
 
-        if (waiting.IsKnown(group, job) || waiting.IsFull || !waiting.TrySupersede(group, job))
+        if (waiting.IsKnownOrSpilled(group, job) || waiting.IsFull || !waiting.TrySupersede(group, job))
         {
             return;
         }

@@ -78,7 +78,7 @@ internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, Waiti
                 break;
             }
 
-            if (!waiting.IsKnown(group, job) && waiting.TrySupersede(group, job))
+            if (!waiting.IsKnownOrSpilled(group, job) && waiting.TrySupersede(group, job))
             {
                 overflows.AddOrOverflow(group, job);
             }

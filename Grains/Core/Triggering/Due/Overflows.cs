@@ -99,7 +99,7 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
                 break;
             }
 
-            if (job.Route == overflow.Queue.Key && !waiting.IsKnown(overflow.Group, job)
+            if (job.Route == overflow.Queue.Key && !waiting.IsKnownOrSpilled(overflow.Group, job)
                 && waiting.TrySupersede(overflow.Group, job))
             {
                 waiting.Add(overflow.Group, job, inBacklog: false);

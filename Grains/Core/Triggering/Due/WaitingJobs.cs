@@ -56,6 +56,10 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         return _pending.TryFind(group, job.Key, out var id) && _pending[id].Version >= job.Version;
     }
 
+    /// <summary>Returns whether a job from a scan of the due index can be ignored.</summary>
+    public bool IsKnownOrSpilled(LedGroup group, in DueJob job) =>
+        group.SpilledSinceScan.Contains(job.Key) || IsKnown(group, job);
+
     /// <summary>Returns whether a job is in memory but neither in the wheel nor in a queue, which is a bug.</summary>
     public bool IsOverlooked(LedGroup group, in DueJob job, out int id) =>
         _pending.TryFind(group, job.Key, out id) && _pending[id].Version == job.Version
@@ -105,6 +109,11 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     {
         Dequeue(id);
         _wheel.Cancel(id);
+        if (_pending[id].RemovalPostedAt != default)
+        {
+            _pending[id].Queue.Leaving.Remove(_pending[id].RemovalPostedAt);
+        }
+
         _pending[id].Queue.PendingCount--;
         _pending.Remove(id);
     }
@@ -219,7 +228,16 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     }
 
     /// <summary>Keeps a job out of its queue while the command that removes it passes through the log.</summary>
-    public void AwaitRemoval(int id) => Postpone(id, LeavingMs);
+    public void AwaitRemoval(int id)
+    {
+        _pending[id].RemovalPostedAt = context.Now;
+        _pending[id].Queue.Leaving.Add(1, context.Now);
+        Postpone(id, LeavingMs);
+    }
+
+    /// <summary>Returns <see cref="HerdPace.RoomToLeave"/>. While memory is short, freeing it is urgent.</summary>
+    public long RoomToLeave(RouteQueue queue, bool isUrgent = true) =>
+        queues.Pace.RoomToLeave(queue, isUrgent || IsMemoryShort, Count - QueuedCount);
 
     /// <summary>Returns a claim step shortly before the due time. The jobs of one step share a log entry.</summary>
     private UnixMs QueueTimeOf(UnixMs due)

@@ -341,10 +341,10 @@ internal sealed class Admission(
     }
 
     /// <summary>Proposes to end a job without an attempt. The job stays in memory until that is applied.</summary>
-    /// <returns>False if this turn has already ended or spilled the maximum number of jobs.</returns>
+    /// <returns>False if the job must wait for a later turn.</returns>
     private bool TryEnd(int id, JobCommandKind kind)
     {
-        if (buffer.MaintenanceLeft <= 0)
+        if (buffer.MaintenanceLeft <= 0 || due.Waiting.RoomToLeave(due.Waiting[id].Queue) <= 0)
         {
             return false;
         }

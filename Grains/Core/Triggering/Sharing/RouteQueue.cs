@@ -68,6 +68,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public RecentCommands Uncommitted { get; } = new();
 
+    /// <summary>The uncommitted commands that move its jobs to a backlog, or end them without an attempt.</summary>
+    public RecentCommands Leaving { get; } = new();
+
     public RouteStanding Standing { get; } = new(options);
 
     /// <summary>The number of the route's waiting jobs in memory.</summary>

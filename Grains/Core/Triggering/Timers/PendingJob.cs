@@ -19,6 +19,10 @@ internal struct PendingJob
     public CommandNumber Supersedes;
 
     public MonoMs QueuedAt;
+
+    /// <summary>When a command was last posted that ends the job or moves it to a backlog; default for never.</summary>
+    public MonoMs RemovalPostedAt;
+
     public int AttemptCount;
 
     /// <summary>The size of the job's meta, which is not in memory.</summary>
