@@ -113,7 +113,7 @@ public sealed partial class SimNode
         CacheEntries = 16,
         EntryBytesMax = Reads.EntryBytesMax,
         CacheBytes = 4 * 1024,
-        ChunkBytes = _run.Swarm.CheckpointDisk.IsSlow ? 32 * 1024 : 4 * 1024,
+        ChunkBytes = _run.Swarm.CheckpointDisk.IsSlow || _run.Swarm.HasLargeHerd ? 32 * 1024 : 4 * 1024,
         ChunkRetryMs = 500,
         ChunkTriesMax = 3,
     };
