@@ -15,7 +15,6 @@ public sealed class LeavingHerdTests
     public void A_paused_herd_gives_way_while_it_moves_to_its_backlog()
     {
         CreatePausedHerd();
-        _rig.Create("soon", 30_000, "other");
 
         Assert.Equal(Options.HerdCommandsMin, MostInOneCommit(() => _rig.Engine.Counters.JobsRefiled));
     }
@@ -24,9 +23,8 @@ public sealed class LeavingHerdTests
     public void A_herd_gives_way_while_it_expires()
     {
         CreatePausedHerd(expireAfterMs: 1_000);
-        _rig.Create("soon", 30_000, "other");
 
-        Assert.Equal(Options.RefileBatch, MostInOneCommit(() => HerdCount + 1 - _rig.Machine.LiveCount));
+        Assert.Equal(Options.RefileBatch, MostInOneCommit(() => HerdCount - _rig.Machine.LiveCount));
     }
 
     [Fact]
@@ -34,11 +32,10 @@ public sealed class LeavingHerdTests
     {
         CreatePausedHerd(expireAfterMs: 1_000);
         _rig.Create("stays", DueMs - 500, "herd");
-        _rig.Create("soon", 30_000, "other");
 
         _rig.RunTo(DueMs + 2_000);
 
-        Assert.Equal(2, _rig.Machine.LiveCount);
+        Assert.Equal(1, _rig.Machine.LiveCount);
     }
 
     [Fact]
@@ -46,17 +43,19 @@ public sealed class LeavingHerdTests
     {
         CreatePausedHerd();
         _rig.RemoveRoute("herd");
-        _rig.Create("soon", 30_000, "other");
 
-        Assert.Equal(Options.RefileBatch, MostInOneCommit(() => HerdCount + 1 - _rig.Machine.LiveCount));
+        Assert.Equal(Options.RefileBatch, MostInOneCommit(() => HerdCount - _rig.Machine.LiveCount));
     }
 
     [Fact]
-    public void A_herd_that_is_alone_moves_at_full_speed()
+    public void The_commands_of_a_paused_herd_do_not_pile_up_in_a_slow_vnode()
     {
         CreatePausedHerd();
+        _rig.CommitMs = static () => 1_900;
 
-        Assert.InRange(MostInOneCommit(() => _rig.Engine.Counters.JobsRefiled), 2 * Options.RefileBatch, HerdCount);
+        _rig.RunTo(3_500);
+
+        Assert.Equal(Options.HerdCommandsMin, _rig.Engine.Counters.JobsRefiled);
     }
 
     [Fact]
@@ -64,7 +63,15 @@ public sealed class LeavingHerdTests
     {
         _rig = new(options: Options with { QueuedMax = HerdCount / 2 });
         CreatePausedHerd();
-        _rig.Create("soon", 30_000, "other");
+
+        Assert.Equal(Options.RefileBatch, MostInOneCommit(() => _rig.Engine.Counters.JobsRefiled));
+    }
+
+    [Fact]
+    public void A_herd_moves_faster_once_its_overflow_is_late()
+    {
+        _rig = new(options: Options with { RouteArmedMax = 256, RefileOverflowAfterMs = 1_200 });
+        CreatePausedHerd();
 
         Assert.Equal(Options.RefileBatch, MostInOneCommit(() => _rig.Engine.Counters.JobsRefiled));
     }
@@ -73,12 +80,11 @@ public sealed class LeavingHerdTests
     public void A_herd_expires_although_its_first_commands_are_refused()
     {
         CreatePausedHerd(expireAfterMs: 1_000);
-        _rig.Create("soon", 30_000, "other");
         _rig.IsRefused = () => _rig.Now is > 2_000 and < 2_300;
 
         _rig.RunTo(5_000);
 
-        Assert.Equal(1, _rig.Machine.LiveCount);
+        Assert.Equal(0, _rig.Machine.LiveCount);
     }
 
     [Fact]

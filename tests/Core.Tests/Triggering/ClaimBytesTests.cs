@@ -8,7 +8,7 @@ public sealed class ClaimBytesTests
 {
     private const int BytesMax = 16 << 20;
     private const int Large = 200_000;
-    private readonly TriggerRig _rig = new(options: new TriggerOptions { ClaimBytesMax = BytesMax });
+    private TriggerRig _rig = new(options: new TriggerOptions { ClaimBytesMax = BytesMax });
 
     public ClaimBytesTests()
     {
@@ -54,6 +54,9 @@ public sealed class ClaimBytesTests
     [InlineData(Large, 5)]
     public void The_refiles_of_large_jobs_are_split_into_several_entries(int metaBytes, int expectedCount)
     {
+        _rig = new(options: new TriggerOptions { HerdCommandsMin = 100 });
+        _rig.RunTo(2);
+        _rig.Elect(0);
         Create("shop/paused", count: 100, metaBytes, dueAt: 1_000);
         _rig.PutRoute("shop/paused", static route => route with { IsPaused = true });
         var entryCount = 0;

@@ -157,7 +157,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
 
     /// <summary>Moves jobs from the end of a queue to the backlogs, if the route is blocked, its overflow is late, or
     /// memory is short.</summary>
-    /// <returns>Whether more jobs should follow in the next turn.</returns>
+    /// <returns>Whether more jobs should follow soon.</returns>
     public bool Spill(RouteQueue queue)
     {
         var keep = CountToKeep(queue);
@@ -166,11 +166,12 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
             return false;
         }
 
-        var isUrgent = queue.WaitsFor != LateReason.Paused;
+        // A new leader must scan past an overflow, so even that of a paused route may not stay for long.
+        var isUrgent = queue.WaitsFor != LateReason.Paused || queue.OverflowLateMs >= Options.RefileOverflowAfterMs;
         var room = Math.Min(buffer.MaintenanceLeft, waiting.RoomToLeave(queue, isUrgent));
         if (room <= 0)
         {
-            // Only a route that waits for its own commits tries again at once.
+            // Only a route that waits for its own commits tries again soon.
             return buffer.MaintenanceLeft > 0;
         }
 

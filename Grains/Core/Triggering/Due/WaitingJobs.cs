@@ -12,9 +12,6 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// <summary>The voters' clocks differ slightly, so only a step larger than this moves the wheel back.</summary>
     private const int StandBackMs = 50;
 
-    /// <summary>How long to wait for a command that removes a job, in ms. The job is then queued again.</summary>
-    private const int LeavingMs = 2_000;
-
     /// <summary>The longest wait for a group's clock before a job is checked again, in ms.</summary>
     private const int ClockWaitMsMax = 500;
 
@@ -232,12 +229,12 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     {
         _pending[id].RemovalPostedAt = context.Now;
         _pending[id].Queue.Leaving.Add(1, context.Now);
-        Postpone(id, LeavingMs);
+        Postpone(id, RouteQueue.LeavingMs);
     }
 
     /// <summary>Returns <see cref="HerdPace.RoomToLeave"/>. While memory is short, freeing it is urgent.</summary>
     public long RoomToLeave(RouteQueue queue, bool isUrgent = true) =>
-        queues.Pace.RoomToLeave(queue, isUrgent || IsMemoryShort, Count - QueuedCount);
+        queues.Pace.RoomToLeave(queue, isUrgent || IsMemoryShort);
 
     /// <summary>Returns a claim step shortly before the due time. The jobs of one step share a log entry.</summary>
     private UnixMs QueueTimeOf(UnixMs due)

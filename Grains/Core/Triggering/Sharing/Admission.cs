@@ -23,6 +23,9 @@ internal sealed class Admission(
     /// <summary>How often a route that has just begun to wait for a trial checks the reserve, in ms.</summary>
     private const int ReserveRetryMs = 50;
 
+    /// <summary>The interval at which a paused or closed route moves jobs to its backlogs, in ms.</summary>
+    private const int PausedSpillMs = 10;
+
     private int _claimsLeft;
     private int _nextToRelieve;
     private MonoMs _reserveRetryAt = MonoMs.Never;
@@ -289,7 +292,8 @@ internal sealed class Admission(
             LateReason.Held => Math.Min(queue.UntilNextProbeMs(context.Now), Options.BlockedRetryMs),
             _ => Options.BlockedRetryMs,
         };
-        queues.Block(queue, hasMore ? 1 : retryMs);
+        var spillMs = reason == LateReason.Paused ? PausedSpillMs : 1;
+        queues.Block(queue, hasMore ? spillMs : retryMs);
     }
 
     /// <summary>The claims of other routes do not unblock a route when they end. So it checks again soon at first, and

@@ -43,22 +43,17 @@ internal sealed class HerdPace(TriggerContext context)
     /// <param name="comingCount">The node's jobs in memory that are not due yet.</param>
     public bool MustYield(RouteQueue queue, long lateMs, int comingCount) =>
         lateMs >= BehindMs && queue.Uncommitted.CountAt(context.Now, CountedMs) >= OpenMax
-        && CanDelayOthers(queue, comingCount);
+        && (comingCount > queue.PendingCount - queue.Jobs.Count
+            || context.Now < OthersActiveUntil(queue));
 
     /// <summary>Returns how many more jobs of a route may move to a backlog, or end without an attempt.</summary>
     /// <param name="queue">The route.</param>
-    /// <param name="isUrgent">Whether other jobs may be waiting for these to leave.</param>
-    /// <param name="comingCount">The node's jobs in memory that are not due yet.</param>
-    public long RoomToLeave(RouteQueue queue, bool isUrgent, int comingCount)
-    {
-        if (!CanDelayOthers(queue, comingCount))
-        {
-            return long.MaxValue;
-        }
-
-        var limit = isUrgent ? Math.Max(OpenMax, context.Options.RefileBatch) : OpenMax;
-        return limit - queue.Leaving.CountAt(context.Now, CountedMs);
-    }
+    /// <param name="isUrgent">Whether other jobs may be waiting for these to leave. If not, the route also waits for a
+    /// slow vnode, whose clients would otherwise queue behind all its commands.</param>
+    /// <returns>Zero or less if the route must wait.</returns>
+    public long RoomToLeave(RouteQueue queue, bool isUrgent) => isUrgent
+        ? Math.Max(OpenMax, context.Options.RefileBatch) - queue.Leaving.CountAt(context.Now, CountedMs)
+        : OpenMax - queue.Leaving.CountAt(context.Now, RouteQueue.LeavingMs);
 
     public void OnAdmitted(RouteQueue queue, long lateMs)
     {
@@ -82,9 +77,6 @@ internal sealed class HerdPace(TriggerContext context)
         var fastestMs = Math.Min(_fastestMs.Now.Value, _fastestMs.Before ?? durationMs);
         _pipeCount = context.Options.HerdCommandsMin * Math.Max(fastestMs, QuickCommitMs) / QuickCommitMs;
     }
-
-    private bool CanDelayOthers(RouteQueue queue, int comingCount) =>
-        comingCount > queue.PendingCount - queue.Jobs.Count || context.Now < OthersActiveUntil(queue);
 
     private MonoMs OthersActiveUntil(RouteQueue queue) => _punctual.Queue == queue ? _otherUntil : _punctual.Until;
 }

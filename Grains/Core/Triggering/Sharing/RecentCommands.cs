@@ -2,7 +2,8 @@ namespace TimeMachine.Core.Triggering;
 
 /// <summary>Counts the commands that were proposed recently, and are not committed yet.</summary>
 /// <remarks>Older ones do not count, or a vnode without a majority would hold up the work of all others.</remarks>
-internal sealed class RecentCommands
+/// <param name="keptMs">The longest time for which a caller counts a command.</param>
+internal sealed class RecentCommands(int keptMs = RecentCommands.CountedMsMax)
 {
     public const int CountedMs = 20;
 
@@ -25,7 +26,7 @@ internal sealed class RecentCommands
 
     public void Add(int count, MonoMs now)
     {
-        while (_proposed is [var oldest, ..] && now - oldest.At >= CountedMsMax)
+        while (_proposed is [var oldest, ..] && now - oldest.At >= keptMs)
         {
             _proposed.RemoveAt(0);
         }

@@ -5,6 +5,9 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>The due jobs of one route across all groups on this node, and the route's send limits.</summary>
 internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOptions options)
 {
+    /// <summary>How long to wait for a command that removes a job, in ms. The job is then queued again.</summary>
+    public const int LeavingMs = 2_000;
+
     public RouteKey Key { get; } = key;
 
     public DatabaseShare Database { get; } = database;
@@ -69,7 +72,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     public RecentCommands Uncommitted { get; } = new();
 
     /// <summary>The uncommitted commands that move its jobs to a backlog, or end them without an attempt.</summary>
-    public RecentCommands Leaving { get; } = new();
+    public RecentCommands Leaving { get; } = new(LeavingMs);
 
     public RouteStanding Standing { get; } = new(options);
 
