@@ -232,7 +232,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         Postpone(id, RouteQueue.LeavingMs);
     }
 
-    /// <summary>Returns <see cref="HerdPace.RoomToLeave"/>. While memory is short, freeing it is urgent.</summary>
+    /// <summary>Returns how many more jobs may leave a route's queue. A shortage of memory raises the limit.</summary>
     public long RoomToLeave(RouteQueue queue, bool isUrgent = true) =>
         queues.Pace.RoomToLeave(queue, isUrgent || IsMemoryShort);
 

@@ -20,7 +20,7 @@ internal struct PendingJob
 
     public MonoMs QueuedAt;
 
-    /// <summary>When a command was last posted that ends the job or moves it to a backlog; default for never.</summary>
+    /// <summary>The time of the last command to end the job or move it to a backlog; zero if there was none.</summary>
     public MonoMs RemovalPostedAt;
 
     public int AttemptCount;
