@@ -24,6 +24,56 @@ public sealed class CommonStepTests
     }
 
     [Theory]
+    [InlineData(0, 0, -400)]
+    [InlineData(0, 0, 400)]
+    [InlineData(-500, 0, 500)]
+    [InlineData(-400, -200, 0, 200, 400)]
+    public void Nodes_whose_clocks_are_slightly_off_follow_any_common_step(params int[] errorsMs)
+    {
+        for (var stepMs = -2_000L; stepMs <= 2_000; stepMs += 25)
+        {
+            var clocks = Clocks.OffBy(errorsMs);
+            clocks.Run(1_000);
+
+            clocks.Step(stepMs, errorsMs.Length);
+            clocks.Run(2 * HeartbeatMs);
+
+            Assert.Equal(errorsMs.Select(errorMs => errorMs + stepMs), clocks.ErrorsMs);
+        }
+    }
+
+    [Theory]
+    [InlineData(3_600_000)]
+    [InlineData(-3_600_000)]
+    [InlineData(-700)]
+    public void A_node_that_is_slightly_behind_follows_a_step_while_another_is_cut_off(long stepMs)
+    {
+        var clocks = Clocks.OffBy(-400, 0, 0);
+        clocks.Run(1_000);
+
+        clocks.CutOff = 2;
+        clocks.Run(3_000);
+        clocks.Step(stepMs, count: 3);
+        clocks.Run(2 * HeartbeatMs);
+
+        Assert.Equal([stepMs - 400, stepMs, 0], clocks.ErrorsMs);
+    }
+
+    [Theory]
+    [InlineData(501)]
+    [InlineData(-501)]
+    public void A_step_of_one_clock_by_over_half_a_second_is_not_followed(long stepMs)
+    {
+        var clocks = new Clocks(3);
+        clocks.Run(1_000);
+
+        clocks.Step(stepMs, count: 1);
+        clocks.Run(10_000);
+
+        Assert.Equal([0, 0, 0], clocks.ErrorsMs);
+    }
+
+    [Theory]
     [InlineData(3, 1)]
     [InlineData(5, 2)]
     public void A_step_of_a_minority_is_never_followed(int nodes, int stepped)
@@ -113,6 +163,13 @@ public sealed class CommonStepTests
 
         /// <summary>How far each due clock is ahead of true time.</summary>
         public long[] ErrorsMs => [.. _clocks.Select(clock => clock.Own(new MonoMs(_nowMs)).Value - BaseMs - _nowMs)];
+
+        public static Clocks OffBy(params int[] errorsMs)
+        {
+            var clocks = new Clocks(errorsMs.Length);
+            errorsMs.CopyTo(clocks._stepsMs, 0);
+            return clocks;
+        }
 
         public void Step(long stepMs, int count)
         {

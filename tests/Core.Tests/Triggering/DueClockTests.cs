@@ -37,8 +37,10 @@ public sealed class DueClockTests
     [Theory]
     [InlineData(-400, true)]
     [InlineData(-600, false)]
-    [InlineData(150, false)]
-    public void Clocks_agree_although_a_slow_link_makes_them_look_late(long seenMs, bool isAdopted)
+    [InlineData(150, true)]
+    [InlineData(500, true)]
+    [InlineData(501, false)]
+    public void After_a_large_step_clocks_agree_if_they_seem_at_most_half_a_second_apart(long seenMs, bool isAdopted)
     {
         var clock = AClock();
         Hear(clock, 0, 400_000 + seenMs, 400_000 + seenMs);

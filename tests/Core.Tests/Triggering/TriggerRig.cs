@@ -96,6 +96,8 @@ internal sealed class TriggerRig
     /// <summary>The time from a scan's reading to its answer.</summary>
     public Func<long> ScanMs { get; set; } = static () => 1;
 
+    public Action<ScanRequest>? OnScan { get; set; }
+
     public static JobKey Key(string id) => JobKey.Of("db", "jobs", id);
 
     /// <summary>A route of the database "db", or of another one as "database/id".</summary>
@@ -263,6 +265,7 @@ internal sealed class TriggerRig
 
         foreach (var scan in node.Output.Scans)
         {
+            OnScan?.Invoke(scan);
             ReadFor(node, scan);
         }
 

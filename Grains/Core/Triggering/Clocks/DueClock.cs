@@ -164,7 +164,7 @@ public sealed class DueClock(NodeId self, DueClockOptions options)
         {
             all += mono - peer.ReceivedAt <= options.RememberMs ? 1 : 0;
             var apartMs = mono.Value + peer.WallOffsetMs - wall.Value;
-            near += IsFresh(peer, mono) && apartMs <= options.AgreeMs && apartMs >= -options.AgreeLateMs ? 1 : 0;
+            near += IsFresh(peer, mono) && Math.Abs(apartMs) <= options.LeadSkewMs ? 1 : 0;
         }
 
         return near * 2 > all && (near > 1 || _peers.Count == 0);
