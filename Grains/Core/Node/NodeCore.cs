@@ -54,14 +54,15 @@ public sealed partial class NodeCore
         _memoryWaits = new MemoryWaits(_node);
         _blockedLanes = new BlockedLanes(_node);
         _comparisons = new Comparisons(_node);
-        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits);
+        var waitSweeps = new WaitSweeps(_node);
+        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitSweeps);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
         // The duties get each event in this order.
         _duties.Start(
             new Schedules(_node),
             new LaneRounds(_node),
-            new WaitSweeps(_node),
+            waitSweeps,
             _blockedLanes,
             _triggers,
             _leases,

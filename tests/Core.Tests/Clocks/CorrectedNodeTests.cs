@@ -67,13 +67,29 @@ public sealed class CorrectedNodeTests
     [Fact]
     public void A_schedule_continues_once_the_clocks_are_corrected()
     {
-        var put = LimitedWorld.Schedule("s", cron: "* * * * * *");
-        _pull.Leader.Core.Call(500_000, PullWorld.Group, put, World.Now, _pull.Leader.Output);
-        Assert.True(World.Answer(500_000).IsOk);
+        Assert.True(PutSchedule(500_000, "* * * * * *").IsOk);
         StepTo(YearMs);
         StepTo(0);
         var count = Machine.LiveCount;
 
+        World.Run(3_000);
+
+        Assert.Equal(count + 3, Machine.LiveCount);
+    }
+
+    [Fact]
+    public void A_new_timing_right_after_the_correction_begins_at_the_corrected_time()
+    {
+        Assert.True(PutSchedule(500_000, "*/2 * * * * *").IsOk);
+        StepTo(YearMs);
+        var wrongTime = _pull.Leader.Core.Clock.Own(World.Now);
+        World.Nodes.ForEach(static node => node.WallErrorMs = 0);
+        World.RunUntil(() => World.Nodes.TrueForAll(node => node.Core.Clock.Highest(World.Now) < wrongTime - HourMs));
+
+        var token = 500_000UL;
+        World.RunUntil(() => PutSchedule(++token, "* * * * * *").IsOk);
+        World.Run(2_500);
+        var count = Machine.LiveCount;
         World.Run(3_000);
 
         Assert.Equal(count + 3, Machine.LiveCount);
@@ -112,6 +128,13 @@ public sealed class CorrectedNodeTests
 
         var core = _pull.Leader.Core;
         Assert.InRange(core.Clock.Own(World.Now) - core.Trigger.AcceptedSentAt(NodeWorld.Mail), 0, 1_000);
+    }
+
+    private JobAnswer PutSchedule(ulong token, string cron)
+    {
+        var put = LimitedWorld.Schedule("s", cron: cron);
+        _pull.Leader.Core.Call(token, PullWorld.Group, put, World.Now, _pull.Leader.Output);
+        return World.Answer(token);
     }
 
     private LeaseStatus StatusOf(PulledJob job) => Assert.IsType<LeaseView>(_pull.Extend(job).Body).Status;

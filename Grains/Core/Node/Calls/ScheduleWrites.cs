@@ -6,8 +6,8 @@ using TimeMachine.Core.Jobs.Schedules;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Turns a client's change of a schedule into a timestamped command.</summary>
-internal sealed class ScheduleWrites(NodeContext node, KeyReads reads, RouteWaits routeWaits, LimitedWrites limited)
-    : IWriteOwner
+internal sealed class ScheduleWrites(
+    NodeContext node, KeyReads reads, RouteWaits routeWaits, LimitedWrites limited, WaitSweeps sweeps) : IWriteOwner
 {
     public void Serve(ulong token, GroupId group, KeyedCall request, MonoMs now, NodeOutput output)
     {
@@ -41,6 +41,13 @@ internal sealed class ScheduleWrites(NodeContext node, KeyReads reads, RouteWait
             }
 
             var stored = found.Body as ScheduleView;
+            if (stored is not null && sweeps.WillRewind(group, stored.Row, time))
+            {
+                // The cursor is still in the future, and a new timetable would begin there. The router retries.
+                OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
+                return;
+            }
+
             var (timetable, zones) = (put.Definition.Timetable, node.Options.TimeZones);
             command = put with { Switch = TimetableSwitch.Of(put.Key, stored?.Row, timetable, zones, time) };
         }

@@ -18,7 +18,13 @@ internal sealed class VNodeCalls : IWriteOwner
     private readonly ColdCalls _coldCalls;
     private readonly MemoryWaits _memoryWaits;
 
-    public VNodeCalls(NodeContext node, RouteWaits routeWaits, LimitedWrites limited, Leases leases, MemoryWaits memory)
+    public VNodeCalls(
+        NodeContext node,
+        RouteWaits routeWaits,
+        LimitedWrites limited,
+        Leases leases,
+        MemoryWaits memory,
+        WaitSweeps sweeps)
     {
         _node = node;
         _memoryWaits = memory;
@@ -26,7 +32,7 @@ internal sealed class VNodeCalls : IWriteOwner
         _coldCalls = new ColdCalls(node, this);
         _keyReads = new KeyReads(node);
         _jobWrites = new JobWrites(node, _keyReads, routeWaits, limited);
-        _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited);
+        _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited, sweeps);
         _operationWrites = new OperationWrites(node);
         _longReads = new LongReads(node);
         _restoreWrites = new RestoreWrites(node, limited);

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 
@@ -71,6 +72,13 @@ internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
         sweep.Sweeper = new WaitSweeper(sweep.VNode);
         sweep.IsRunning = false;
     }
+
+    /// <summary>Returns whether a schedule is ahead of a corrected clock, and a sweep is about to rewind it.</summary>
+    public bool WillRewind(GroupId group, ScheduleRow row, UnixMs time) =>
+        node.Engine.Level >= FeatureLevel.Corrections
+        && ScheduleRewind.IsNeeded(row with { IsWaiting = false }, time)
+        && _led.Find(each => each.Replica.Group == group) is { } sweep
+        && (sweep.IsRunning || sweep.Sweeper.IsNeeded(time));
 
     private void End(GroupReplica replica)
     {
