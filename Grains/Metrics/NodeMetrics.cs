@@ -39,7 +39,7 @@ internal sealed class NodeMetrics
             "lateness_seconds", "s", "Time from when an attempt was due to its start.", advice: Buckets);
         _duration = _meter.CreateHistogram("attempt_seconds", "s", "Duration of attempts.", advice: Buckets);
         Gauge("ready", "1 if the node can send all jobs that it leads.", static now => now.IsReady ? 1 : 0);
-        Gauge("oldest_due_unsent_seconds", "How late the oldest due job is that another node could send sooner.",
+        Gauge("oldest_due_unsent_seconds", "The longest current delay of a job that the node itself has caused.",
             static now => now.Late.OldestOfNodeMs / MsPerSecond);
         Gauge("held_routes", "Routes whose recipients accept nothing at the moment: their jobs wait.",
             static now => now.Late.HeldRoutes);

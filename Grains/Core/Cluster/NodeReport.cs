@@ -42,7 +42,7 @@ public sealed record NodeReport
     /// <summary>The committed entries that the node has not applied yet, in all its groups.</summary>
     public long UnappliedEntries { get; init; }
 
-    /// <summary>The lateness of the oldest due job that waits only for this node, in ms.</summary>
+    /// <summary>The longest time for which this node has delayed a job that still waits for it, in ms.</summary>
     public long LatenessMs { get; init; }
 
     /// <summary>The running nodes to which the node has no working link.</summary>

@@ -53,12 +53,13 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         if (queue.Jobs.Count > 0)
         {
             var lateMs = Math.Max(LateMsOf(queue.Jobs.Min.Id), LateMsOf(queue.Jobs.Max.Id));
-            Add(late, queue, reason, queue.Jobs.Count, lateMs);
+            Add(late, queue, BlameFor(reason, queue, waiting[queue.Jobs.Min.Id].Group), queue.Jobs.Count, lateMs);
         }
 
         foreach (var overflow in queue.Overflows.Values)
         {
-            Add(late, queue, reason, overflow.DueCount, overflow.LateMs);
+            var blame = WithSlowRead(BlameFor(reason, queue, overflow.Group), overflow.Cursor);
+            Add(late, queue, blame, overflow.DueCount, overflow.LateMs);
         }
 
         foreach (var backlog in queue.Backlogs)
@@ -69,23 +70,45 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
                 var due = backlog.Cursor.Position.Due;
                 var lateMs = backlog.Group.Clock.Now - (due == default ? unreadDue : due);
                 var isFull = reason == LateReason.NoWorker && queue.FullVNodes.Contains(backlog.Group.Id);
-                var cause = isFull ? LateReason.DatabaseShare : reason;
-                Add(late, queue, cause, Math.Max(1, backlog.FiledCount), lateMs);
+                var blame = BlameFor(isFull ? LateReason.DatabaseShare : reason, queue, backlog.Group);
+                Add(late, queue, WithSlowRead(blame, backlog.Cursor), Math.Max(1, backlog.FiledCount), lateMs);
             }
         }
     }
 
     /// <summary>The jobs of a closed route are not late. After an opening, lateness counts from there.</summary>
-    private void Add(LateJobs late, RouteQueue queue, LateReason reason, long count, long lateMs)
+    private void Add(LateJobs late, RouteQueue queue, Blame blame, long count, long lateMs)
     {
+        var (reason, delayMsMax) = blame;
         if (queue.Hours is not { IsZoneKnown: true } hours)
         {
-            late.Add(queue.Key, reason, count, lateMs);
+            late.Add(queue.Key, reason, count, lateMs, delayMsMax);
         }
         else if (hours.At(context.DueNow) is { IsOpen: true } open)
         {
-            late.Add(queue.Key, reason, count, Math.Min(lateMs, context.DueNow - open.Start));
+            late.Add(queue.Key, reason, count, Math.Min(lateMs, context.DueNow - open.Start), delayMsMax);
         }
+    }
+
+    /// <summary>Limits this node's share of a job's lateness, which may include a pause or another leader's term.
+    /// Less than a second always counts, because it may come from a slow turn.</summary>
+    private Blame BlameFor(LateReason reason, RouteQueue queue, LedGroup group)
+    {
+        var ownMs = reason switch
+        {
+            LateReason.None => Math.Min(context.Now - queue.UnblockedAt, context.Now - group.LedSince),
+            LateReason.Log => context.Now - group.RefusedSince,
+            _ => long.MaxValue,
+        };
+        return new Blame(reason, Math.Max(ownMs, LateJobs.LateAfterMs - 1));
+    }
+
+    /// <summary>A slow read is this node's delay, whatever the route's other jobs wait for.</summary>
+    private Blame WithSlowRead(Blame usual, ScanCursor cursor)
+    {
+        var readMs = cursor.UnansweredMs(context.Now);
+        var isCounted = LateJobs.IsOfNode(usual.Reason) && usual.DelayMsMax >= readMs;
+        return readMs < LateJobs.LateAfterMs || isCounted ? usual : new Blame(LateReason.None, readMs);
     }
 
     private long LateMsOf(int id)
@@ -125,8 +148,12 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         {
             if (!waiting[id].IsQueued)
             {
-                Add(late, waiting[id].Queue, reason, 1, now - waiting[id].Due);
+                var queue = waiting[id].Queue;
+                Add(late, queue, BlameFor(reason, queue, group), 1, now - waiting[id].Due);
             }
         }
     }
+
+    /// <summary>Why jobs are late, and how much of their lateness may count against this node.</summary>
+    private readonly record struct Blame(LateReason Reason, long DelayMsMax);
 }

@@ -30,13 +30,14 @@ public sealed class LateJobs
     /// <summary>The lateness of the oldest job that is late for a reason, in ms; 0 if there is none.</summary>
     public long OldestMsOf(LateReason reason) => _figures[(int)reason].OldestMs;
 
-    /// <summary>The lateness of the oldest job that another node could send sooner, in ms.</summary>
-    public long OldestOfNodeMs => Math.Max(
-        Math.Max(OldestMsOf(LateReason.None), OldestMsOf(LateReason.Log)),
-        Math.Max(OldestMsOf(LateReason.Clock), OldestMsOf(LateReason.RoutesUnconfirmed)));
+    /// <summary><see cref="DelayMs"/> if that makes a job late; otherwise 0.</summary>
+    public long OldestOfNodeMs => DelayMs >= LateAfterMs ? DelayMs : 0;
 
-    /// <summary>The lateness of the oldest job that waits only for this node, however small, in ms.</summary>
+    /// <summary>The longest time for which this node has delayed a job that still waits for it, in ms.</summary>
     public long DelayMs { get; private set; }
+
+    internal static bool IsOfNode(LateReason reason) =>
+        reason is LateReason.None or LateReason.Log or LateReason.Clock or LateReason.RoutesUnconfirmed;
 
     internal void AddHeld(in HeldRoute route)
     {
@@ -47,21 +48,20 @@ public sealed class LateJobs
         }
     }
 
-    internal void Add(RouteKey route, LateReason reason, long count, long lateMs)
+    internal void Add(RouteKey route, LateReason reason, long count, long lateMs, long delayMsMax)
     {
-        Add(reason, count, lateMs);
+        Add(reason, count, lateMs, delayMsMax);
         if (lateMs >= 0 && count > 0)
         {
             _byRoute[route] = _byRoute.GetValueOrDefault(route).Plus(new RouteLag(count, lateMs));
         }
     }
 
-    internal void Add(LateReason reason, long count, long lateMs)
+    internal void Add(LateReason reason, long count, long lateMs, long delayMsMax = long.MaxValue)
     {
-        var isOfNode = reason is LateReason.None or LateReason.Log or LateReason.Clock or LateReason.RoutesUnconfirmed;
-        if (count > 0 && isOfNode)
+        if (count > 0 && IsOfNode(reason))
         {
-            DelayMs = Math.Max(DelayMs, lateMs);
+            DelayMs = Math.Max(DelayMs, Math.Min(lateMs, delayMsMax));
         }
 
         if (lateMs >= LateAfterMs && count > 0)

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>Why a due job has not been sent yet.</summary>
 public enum LateReason : byte
 {
-    /// <summary>Nothing blocks the job. It only waits for its turn.</summary>
+    /// <summary>Nothing blocks the job. It only waits for its turn, or to be read from disk.</summary>
     None = 0,
 
     /// <summary>Its route is paused or closed. The jobs of a closed route do not count as late.</summary>

@@ -1,10 +1,16 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>A node's state for one group that it leads. Each term has a new instance.</summary>
 internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs dueFloor)
 {
+    /// <summary>Refusals that are further apart than this belong to different series, in ms.</summary>
+    private const int RefusalGapMsMax = 5_000;
+
+    private MonoMs? _refusedAt;
+
     public GroupId Id { get; } = id;
 
     public Term Term { get; } = term;
@@ -26,6 +32,12 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <summary>After a refused proposal, no claims are made until this time; null if claims are allowed.</summary>
     public MonoMs? HeldUntil { get; set; }
 
+    /// <summary>When the latest series of refused proposals began.</summary>
+    public MonoMs RefusedSince { get; private set; }
+
+    /// <summary>When the leadership began.</summary>
+    public MonoMs LedSince { get; init; }
+
     /// <summary>The head of the linked list of the group's waiting jobs in memory.</summary>
     public int FirstPending { get; set; } = PendingJobs.None;
 
@@ -44,15 +56,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// <summary>The newest claim of each job.</summary>
     public Dictionary<JobKey, ClaimRecord> ClaimsByKey { get; } = [];
 
-    /// <summary>The versions that stopped waiting while a scan was in progress. The scan's result may still contain
-    /// them.</summary>
-    public Dictionary<JobKey, CommandNumber> GoneSinceScan { get; } = [];
-
-    /// <summary>The jobs that moved to a backlog while a scan was in progress. A scan of the due index may still return
-    /// them.</summary>
-    public HashSet<JobKey> SpilledSinceScan { get; } = [];
-
-    public int ScansUnderWay { get; set; }
+    public OpenScans Scans { get; } = new();
 
     /// <summary>Commands that wait for the end of the turn.</summary>
     public List<(JobCommand Command, ClaimRecord? Claim, int RowBytes)> Posted { get; } = [];
@@ -125,13 +129,14 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
         Window.Lower(due, key);
     }
 
-    public void EndScan()
+    public void NoteRefusal(MonoMs now)
     {
-        if (--ScansUnderWay == 0)
+        if (_refusedAt is not { } last || now - last > RefusalGapMsMax)
         {
-            GoneSinceScan.Clear();
-            SpilledSinceScan.Clear();
+            RefusedSince = now;
         }
+
+        _refusedAt = now;
     }
 
     /// <summary>Unlinks a claim from the claims of its job, and returns the newest one that remains.</summary>

@@ -15,7 +15,7 @@ internal sealed class LedGroups(TriggerContext context)
 
     public LedGroup Add(GroupId id, Term term, ReadOnlySpan<NodeId> voterNodes, UnixMs dueFloor)
     {
-        var group = new LedGroup(id, term, ViewOf(voterNodes), dueFloor);
+        var group = new LedGroup(id, term, ViewOf(voterNodes), dueFloor) { LedSince = context.Now };
         _led.Add(id, group);
         context.LedCount = _led.Count;
         return group;

@@ -53,7 +53,7 @@ internal sealed class TurnBuffer(TriggerContext context)
 
     public void Scan(LedGroup group, in ScanRequest request)
     {
-        group.ScansUnderWay++;
+        group.Scans.Begin(request.Id);
         _scans.Add(request);
     }
 

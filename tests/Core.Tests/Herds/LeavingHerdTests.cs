@@ -109,6 +109,28 @@ public sealed class LeavingHerdTests
         Assert.Equal(HerdCount + 1, _rig.Arrivals.Count);
     }
 
+    [Fact]
+    public void A_lost_scan_of_the_backlog_is_given_up_although_its_route_is_paused_again()
+    {
+        var scans = new List<ScanRequest>();
+        CreatePausedHerd();
+        _rig.RunTo(5_000);
+        _rig.OnScan = scans.Add;
+        _rig.ScanMs = static () => 600_000;
+        _rig.PutRoute("herd", static route => route with { IsPaused = false });
+        _rig.RunTo(6_000);
+        var lost = Assert.Single(scans, scan => scan.Kind == ScanKind.Backlog);
+
+        _rig.ScanMs = static () => 1;
+        _rig.PutRoute("herd", static route => route with { IsPaused = true });
+        _rig.RunTo(20_000);
+
+        Assert.False(_rig.Engine.IsAwaited(lost));
+        _rig.PutRoute("herd", static route => route with { IsPaused = false });
+        _rig.RunTo(30_000);
+        Assert.Equal(HerdCount, _rig.Arrivals.Count);
+    }
+
     private void CreatePausedHerd(long expireAfterMs = 0)
     {
         _rig.PutRoute("herd", static route => route with { IsPaused = true });

@@ -21,11 +21,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     /// <summary>Called after a committed command has moved a job to its route's backlog.</summary>
     public void OnSpilled(LedGroup group, in DueJob job)
     {
-        if (group.ScansUnderWay > 0)
-        {
-            group.SpilledSinceScan.Add(job.Key);
-        }
-
+        group.Scans.OnSpilled(job.Key, job.Version);
         if (waiting.TryFind(group, job.Key, out var id))
         {
             if (waiting[id].InBacklog && waiting[id].Version == job.Version)
@@ -110,17 +106,24 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
         var isLong = queue.Jobs.Count > Options.RouteQueueKeep;
         foreach (var backlog in queue.Backlogs)
         {
-            if (backlog.Cursor.ScanId != 0 && context.Now - backlog.Cursor.ScanSince >= Options.ScanLostMs)
-            {
-                _backlogScans.Remove(backlog.Cursor.ScanId);
-                backlog.Cursor.GiveUpScan();
-                backlog.Group.EndScan();
-            }
-
             var isAhead = isLong && backlog.Cursor.Position.Due >= waiting[queue.Jobs.Min.Id].Due;
             if (queue.IsOpen(backlog) && !isAhead && backlog.Cursor.ScanId == 0)
             {
                 ReadPage(queue, backlog);
+            }
+        }
+    }
+
+    /// <summary>Gives up a group's scans that have timed out, including those of routes that no longer read.</summary>
+    public void GiveUpLostScans(LedGroup group)
+    {
+        foreach (var (id, (_, backlog)) in _backlogScans)
+        {
+            if (backlog.Group == group && context.Now - backlog.Cursor.ScanSince >= Options.ScanLostMs)
+            {
+                _backlogScans.Remove(id);
+                group.Scans.End(id);
+                backlog.Cursor.GiveUpScan(context.Now);
             }
         }
     }

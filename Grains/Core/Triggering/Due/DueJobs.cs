@@ -64,8 +64,7 @@ internal sealed class DueJobs
         {
             Bytes = effect.Bytes,
         };
-        group.GoneSinceScan.Remove(effect.Key);
-        group.SpilledSinceScan.Remove(effect.Key);
+        group.Scans.OnWaiting(effect.Key);
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
         {
             claim.Unclaimed = new UnclaimedJob(job, effect.InBacklog, IsConfirmed: true);
@@ -89,12 +88,7 @@ internal sealed class DueJobs
     public void OnGone(LedGroup group, in JobEffect effect)
     {
         group.HasDoneSinceFloor = true;
-        if (group.ScansUnderWay > 0)
-        {
-            // A running scan may have read the job while it still waited.
-            group.GoneSinceScan[effect.Key] = effect.Version;
-        }
-
+        group.Scans.OnGone(effect.Key, effect.Version);
         if (Waiting.TryFind(group, effect.Key, out var id) && Waiting[id].Version <= effect.Version)
         {
             Waiting.Remove(id);
@@ -124,6 +118,7 @@ internal sealed class DueJobs
     /// propose and be refused in an endless loop.</summary>
     public void SuspendClaims(LedGroup group)
     {
+        group.NoteRefusal(_context.Now);
         group.HeldUntil = _context.Now + Options.ProposeAgainMs;
         _groups.HastenTimer(group, group.HeldUntil.Value);
     }
@@ -135,6 +130,7 @@ internal sealed class DueJobs
         while (_groups.TakeExpired() is { } group)
         {
             ResumeClaimsIfDue(group);
+            Backlogs.GiveUpLostScans(group);
 
             // Timers are aligned to multiples of SweepMs, so that one turn handles all idle groups.
             var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
@@ -170,7 +166,7 @@ internal sealed class DueJobs
             _overflows.OnScanned(answer);
         }
 
-        group.EndScan();
+        group.Scans.End(answer.Id);
     }
 
     private void ResumeClaimsIfDue(LedGroup group)

@@ -60,8 +60,8 @@ internal sealed class DueSweep(
                 return sweep.ScanSince + Options.ScanLostMs;
             }
 
+            group.Scans.End(sweep.ScanId);
             sweep.ScanId = 0;
-            group.EndScan();
         }
 
         if (context.Now < sweep.NextAt)

@@ -40,8 +40,8 @@ internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, Waiti
                 return window.ScanSince + Options.ScanLostMs;
             }
 
-            window.GiveUpScan();
-            group.EndScan();
+            group.Scans.End(window.ScanId);
+            window.GiveUpScan(context.Now);
         }
 
         if (!group.Clock.IsValid)

@@ -181,8 +181,8 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
             if (cursor.ScanId != 0 && context.Now - cursor.ScanSince >= Options.ScanLostMs)
             {
                 _overflowScans.Remove(cursor.ScanId);
-                cursor.GiveUpScan();
-                group.EndScan();
+                group.Scans.End(cursor.ScanId);
+                cursor.GiveUpScan(context.Now);
             }
 
             scanCount += cursor.ScanId == 0 ? 0 : 1;

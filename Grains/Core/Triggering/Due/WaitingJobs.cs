@@ -40,7 +40,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
     /// claimed or finished.</summary>
     public bool IsKnown(LedGroup group, in DueJob job)
     {
-        if (group.GoneSinceScan.TryGetValue(job.Key, out var gone) && gone >= job.Version)
+        if (group.Scans.IsGone(job.Key, job.Version))
         {
             return true;
         }
@@ -55,7 +55,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
 
     /// <summary>Returns whether a job from a scan of the due index can be ignored.</summary>
     public bool IsKnownOrSpilled(LedGroup group, in DueJob job) =>
-        group.SpilledSinceScan.Contains(job.Key) || IsKnown(group, job);
+        group.Scans.IsSpilled(job.Key, job.Version) || IsKnown(group, job);
 
     /// <summary>Returns whether a job is in memory but neither in the wheel nor in a queue, which is a bug.</summary>
     public bool IsOverlooked(LedGroup group, in DueJob job, out int id) =>

@@ -97,6 +97,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>Since when the route has been unable to admit a job; null if it is able to.</summary>
     public MonoMs? BlockedSince { get; set; }
 
+    /// <summary>When the route last waited for something other than this node, such as the end of a pause.</summary>
+    public MonoMs UnblockedAt { get; set; }
+
     /// <summary>Why the first job could not be sent at the last check.</summary>
     public LateReason WaitsFor { get; set; }
 

@@ -75,6 +75,11 @@ internal sealed class RouteQueues(TriggerContext context)
 
     public void Activate(RouteQueue queue)
     {
+        if (queue.RetryAt is not null && queue.BlockedSince is not null)
+        {
+            queue.UnblockedAt = context.Now;
+        }
+
         queue.RetryAt = null;
         if (queue.IsActive)
         {
