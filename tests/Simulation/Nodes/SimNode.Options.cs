@@ -65,7 +65,7 @@ public sealed partial class SimNode
                     DrawnAgeMs = JobCheckOptions.DrawnAgeMs,
                     LevelMax = LevelMax,
                     ClaimsMax = _run.Swarm.VNodeClaimsMax,
-                    SearchRowsMax = Id.Value % 2 == 0 ? 32 : 16,
+                    SearchRowsMax = SearchRowsMaxOf(),
                     RecentMinutesMax = Id.Value % 3,
                 },
             },
@@ -74,6 +74,13 @@ public sealed partial class SimNode
             Generations = _plan.Generations,
             Seed = _run.World.Draws.Nodes.Next(),
         };
+    }
+
+    /// <summary>Small pages give an operation many steps. With a large herd, those would outlast the run.</summary>
+    private int SearchRowsMaxOf()
+    {
+        var rows = _run.Swarm.HasLargeHerd ? 64 : 16;
+        return Id.Value % 2 == 0 ? 2 * rows : rows;
     }
 
     private TriggerOptions TriggerOptionsOf()

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Triggering;
 using TimeMachine.Simulation.Recipients;
 
 namespace TimeMachine.Simulation.Checkers.Jobs;
@@ -11,6 +12,8 @@ public sealed class HoldChecker
 
     /// <summary>A recipient that accepted so many jobs since is a usual one again.</summary>
     private const int AcceptedMax = 9;
+
+    private static readonly long SendWithinUs = 1_000L * new TriggerOptions().SendWithinMs;
 
     private readonly Dictionary<(NodeId Node, string Route), Hold> _holds = [];
     private readonly Dictionary<(NodeId Node, string Route, string Lane), Hold> _lanes = [];
@@ -37,6 +40,12 @@ public sealed class HoldChecker
                 + $"{(hold.UntilUs - send.StartUs) / 1_000} ms before the time that its recipient asked for is over");
         }
 
+        if (hold.UnwrittenMax > 0 && send.StartUs - hold.RefusedUs <= SendWithinUs)
+        {
+            hold.UnwrittenMax--;
+            return;
+        }
+
         hold.Open.RemoveWhere(open => open.EndUs != long.MaxValue);
         hold.Open.Add(send);
         if (hold.Open.Count > Math.Max(1, hold.AcceptedCount) + 1)
@@ -58,7 +67,7 @@ public sealed class HoldChecker
 
         if (send.SawStatus is 429 or 503)
         {
-            Refused(info.Node, info.Route);
+            Refused(info.Node, info.Route, nowUs);
         }
 
         if (send.SawStatus != 429 || send.Plan.RetryAfterSeconds == 0)
@@ -80,7 +89,16 @@ public sealed class HoldChecker
     }
 
     /// <summary>Forgets the open requests: a refusal can begin a new hold, whose probes do not wait for them.</summary>
-    public void Refused(NodeId node, string route) => _holds.GetValueOrDefault((node, route))?.Open.Clear();
+    /// <remarks>Once the recipient has accepted a job, other attempts may have begun before the refusal.</remarks>
+    public void Refused(NodeId node, string route, long nowUs)
+    {
+        if (_holds.TryGetValue((node, route), out var hold))
+        {
+            hold.RefusedUs = nowUs;
+            hold.UnwrittenMax = hold.AcceptedCount;
+            hold.Open.Clear();
+        }
+    }
 
     /// <summary>A node's process ended, and its memory with it.</summary>
     public void Forget(NodeId node)
@@ -119,6 +137,11 @@ public sealed class HoldChecker
         public long UntilUs { get; } = untilUs;
 
         public int AcceptedCount { get; set; }
+
+        public long RefusedUs { get; set; }
+
+        /// <summary>How many attempts from before the last refusal may still write their requests.</summary>
+        public int UnwrittenMax { get; set; }
 
         public HashSet<SendRecord> Open { get; } = [];
     }

@@ -61,7 +61,7 @@ public sealed partial class JobChecker : ISendObserver
     public void SendAnswered(SendRecord send) => _holds.Answered(send, _violations.NowUs);
 
     /// <summary>A recipient refused a node's connection.</summary>
-    public void ConnectionRefused(NodeId node, string route) => _holds.Refused(node, route);
+    public void ConnectionRefused(NodeId node, string route) => _holds.Refused(node, route, _violations.NowUs);
 
     /// <summary>A node's process ended: what it knew of the recipients is lost.</summary>
     public void NodeCrashed(NodeId node) => _holds.Forget(node);

@@ -140,7 +140,10 @@ public sealed partial class OperationChecker
                 IsStopped = isCancel && job.State is JobState.Claimed or JobState.Retrying,
             },
         });
-        if (job.Content.Nominal != default && !isCancel)
+
+        // Schedules use the trigger time of a job. Running a retry early does not change that time.
+        var isEarlierRetry = kind == JobActionKind.RunNow && job.State == JobState.Retrying;
+        if (job.Content.Nominal != default && !isCancel && !isEarlierRetry)
         {
             jobs.Schedules.JobRescheduled(job.Key.ToString(), next.Due, isRedriven: JobOracle.IsFinished(job));
         }

@@ -172,9 +172,16 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
             return failures.Where(static each => each.Number == 1).Select(static each => each.During);
         }
 
-        return failures.Concat(own.Where(MayLeaveRouteHeld))
-            .Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs });
+        var held = own.FindAll(MayLeaveRouteHeld);
+        return failures.Concat(held)
+            .Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs })
+            .Concat(held.SelectMany(UntilHoldEndsAgain));
     }
+
+    /// <summary>The hold is part of the job's due time, so a step back prolongs it as it does a backoff.</summary>
+    private IEnumerable<Period> UntilHoldEndsAgain(Arrival failure) => Timeline
+        .Before(Timeline.WallMsMaxAt(failure.During.ToUs) + (HoldUs / 1_000))
+        .Where(period => period.FromUs > failure.During.ToUs);
 
     /// <summary>Returns whether the route may be on hold after a failure. A hold lasts until a later job from the same
     /// node succeeds, so it can delay a retry long after the other jobs have failed.</summary>
