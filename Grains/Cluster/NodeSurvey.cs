@@ -13,33 +13,41 @@ internal sealed partial class NodeSurvey(
 
     /// <summary>Collects the reports of the plan's nodes.</summary>
     public async Task<ClusterReports> ReportsAsync(ClusterPlan plan) => new(await AskAllAsync(
-        plan, static async node => await node.ReportAsync() is { } bytes ? Decode(bytes) : null));
+        plan, static async (node, id) => await node.ReportAsync() is { } bytes ? Decode(bytes, id) : null));
 
-    public Task<List<DescribedNode>> DescribeAsync(ClusterPlan plan) => AskAllAsync(plan, static async node =>
-        await node.DescribeAsync() is { } found ? new DescribedNode(Decode(found.Report), found) : null);
+    public Task<List<DescribedNode>> DescribeAsync(ClusterPlan plan) => AskAllAsync(plan, static async (node, id) =>
+        await node.DescribeAsync() is { } found ? new DescribedNode(Decode(found.Report, id), found) : null);
 
     public Task DrainAsync(string node, TimeSpan duration) => grains.Node(node).DrainAsync(duration);
 
-    private static NodeReport Decode(byte[] bytes) =>
-        NodeReport.Decode(bytes) ?? throw new InvalidDataException("This version cannot read the node's report.");
+    private static NodeReport Decode(byte[] bytes, NodeId planned)
+    {
+        var report = NodeReport.Decode(bytes)
+            ?? throw new InvalidDataException("This version cannot read the node's report.");
 
-    private async Task<List<T>> AskAllAsync<T>(ClusterPlan plan, Func<INodeGrain, Task<T?>> ask)
+        // A node that has registered in an older copy of the SQL database can have the id of another node.
+        return report.Node == planned
+            ? report
+            : throw new InvalidDataException($"It has the id {report.Node.Value}, but the plan has {planned.Value}.");
+    }
+
+    private async Task<List<T>> AskAllAsync<T>(ClusterPlan plan, Func<INodeGrain, NodeId, Task<T?>> ask)
         where T : class
     {
         var active = plan.Nodes.Where(node => local.NameOfActive(new NodeId(node.Id)) is not null);
-        return [.. (await Task.WhenAll(active.Select(node => TryAskAsync(node.Name, ask)))).OfType<T>()];
+        return [.. (await Task.WhenAll(active.Select(node => TryAskAsync(node, ask)))).OfType<T>()];
     }
 
-    private async Task<T?> TryAskAsync<T>(string node, Func<INodeGrain, Task<T?>> ask)
+    private async Task<T?> TryAskAsync<T>(PlannedNode node, Func<INodeGrain, NodeId, Task<T?>> ask)
         where T : class
     {
         try
         {
-            return await ask(grains.Node(node)).WaitAsync(Wait, time);
+            return await ask(grains.Node(node.Name), new NodeId(node.Id)).WaitAsync(Wait, time);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            LogNoReport(node, error.Message);
+            LogNoReport(node.Name, error.Message);
             return null;
         }
     }

@@ -34,6 +34,19 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task A_node_applies_the_networks_that_a_database_allows()
+    {
+        await using var cluster = await SiloCluster.StartAsync(nodeCount: 1);
+        var database = new DatabaseSpec { Name = "shop", AllowNetworks = ["10.1.0.0/16"] };
+        (await cluster.Client.Databases().PutAsync(database)).OrThrow();
+
+        var refusal = await Assert.ThrowsAsync<TimeMachineException>(
+            () => PutRouteAsync(cluster, "http://127.0.0.1:9/"));
+
+        Assert.Contains("allow_networks", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_client_cannot_call_what_is_for_nodes_only()
     {
         await using var cluster = await SiloCluster.StartAsync(nodeCount: 1);
