@@ -41,6 +41,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         TimeProvider time,
         Action<Exception> fail)
     {
+        ArgumentNullException.ThrowIfNull(sender);
         _peers = peers;
         _sender = sender;
         _time = time;
@@ -49,6 +50,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         Polls = new HostPolls(_machine, time, BeginCall);
         Replicas = new ReplicaHandles(this);
         Replicas.Follow(_machine.Loop.Core.Replicas);
+        sender.Follow(Routes.Databases);
         _thread = new Thread(Run) { Name = $"node {options.Self}" };
         _thread.Start();
     }

@@ -45,6 +45,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private readonly int _claimStepMs;
     private long _syncCount;
     private int _inlineWriteCount;
+    private bool _hasTurned;
     private volatile bool _mayOutcomesWait;
     private volatile bool _maySyncWait;
     private MonoMs _turnDueAt = MonoMs.Never;
@@ -140,7 +141,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         var (begun, pausedBefore) = (Loop.Now, PausedMs);
         var lateMs = Math.Max(0, begun - _turnDueAt);
         _inlineWriteCount = 0;
-        var left = InputsMax;
+
+        // Inputs may read the due clock, which the first turn sets. So that turn takes no inputs.
+        var left = _hasTurned ? InputsMax : 0;
+        _hasTurned = true;
         TakeInputs(ref left);
         if (Loop.Now - begun >= SlowInputsMs)
         {

@@ -18,9 +18,6 @@ internal sealed class LocalAttempts(
     /// <summary>Returns the sender for the node's host. It records each attempt.</summary>
     public IAttemptSender CreateSender() => new MeasuredSender(senders, metrics, recent, time);
 
-    /// <summary>Makes the sender obey the databases' rules for addresses.</summary>
-    public void Follow(NodeHost host) => senders.Follow(host.Routes.Databases);
-
     /// <inheritdoc cref="RecentAttempts.Read(string, int)"/>
     public NodeActivity Read(string database, int lastMinute)
     {

@@ -60,7 +60,6 @@ internal sealed partial class NodeOpener(
             }
 
             await CheckKnownAsync(host, plan);
-            attempts.Follow(host);
             opened = new JobRouter(local, peers, self, grains, PlanChange.MapOf(plan), time)
             {
                 WaitingBytesMax = memory.BytesOf(MemoryPart.Requests),

@@ -23,9 +23,14 @@ public sealed class LoneWebhookTests
         time.Advance(TimeSpan.FromMilliseconds(pauseMs));
         var link = new ThreadLink();
 
+        // A connect begins with a new timer. If the connection opens quickly, either thread may ask for the write.
+        bool? connectsOnPool = null;
+        time.OnNewTimer = () => connectsOnPool ??= Thread.CurrentThread.IsThreadPoolThread;
+
         new Thread(() => bench.Sender.Send(SenderBench.AttemptOf(route, "{}", mode), link)).Start();
 
-        Assert.Equal(needsPool, await link.IsAskedByPool.WaitAsync(Patience, TestContext.Current.CancellationToken));
+        var isAskedByPool = await link.IsAskedByPool.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        Assert.Equal(needsPool, mode == DeliveryMode.AtMostOnce ? connectsOnPool : isAskedByPool);
     }
 
     /// <summary>Notes the thread that asks for the write, and refuses.</summary>

@@ -20,6 +20,7 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
     private readonly TaskCompletionSource<SendRequest> _sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeHost _host;
     private ulong _request;
+    private DatabaseTable? _databasesOfSender;
 
     public NodeHostTests()
     {
@@ -78,6 +79,10 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
 
         Assert.Equal(created.Version, sent.Version);
     }
+
+    [Fact]
+    public void The_sender_has_the_rules_of_the_databases_from_the_start() =>
+        Assert.Same(_host.Routes.Databases, _databasesOfSender);
 
     [Fact]
     public async Task A_question_that_fails_fails_its_caller_and_not_the_node()
@@ -165,6 +170,8 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
     void IPeerLinks.SendReply(NodeId node, ReadOnlySpan<byte> reply) => Assert.Fail("it is alone");
 
     void IAttemptSender.Send(in SendRequest attempt, IAttemptLink link) => _ = SendAsync(attempt, link);
+
+    void IAttemptSender.Follow(DatabaseTable databases) => _databasesOfSender = databases;
 
     private async Task SendAsync(SendRequest attempt, IAttemptLink link)
     {

@@ -1,5 +1,8 @@
+using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
@@ -23,6 +26,20 @@ public sealed class NodeMachineTests : IDisposable
         Assert.True(_cluster[1].Loop.Identity.IsFormed);
         Assert.Equal(created.Version, found.Version);
         Assert.Equal(JobState.Scheduled, found.State);
+    }
+
+    [Fact]
+    public void Reports_and_metrics_that_are_asked_for_before_the_first_turn_are_answered()
+    {
+        var node = _cluster.Start(1, forms: true);
+        NodeReport? report = null;
+        double[] values = [];
+
+        node.Machine.Post(loop => report = NodeReports.Of(loop, isStopping: false));
+        node.Machine.Post(loop => values = [.. NodeInstrument.All.Select(instrument => instrument.Read(loop))]);
+        _cluster.RunUntil(() => values.Length > 0);
+
+        Assert.Equal(0, report!.ClockSkewMs);
     }
 
     [Fact]
