@@ -18,8 +18,7 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
     private const int UsualP99MsMax = 100;
     private const int UsualCheckpointSeconds = 180;
 
-    /// <summary>Each checkpoint adds files until a merge removes them. A quarter of the run must contain this whole
-    /// cycle, or it looks like growth.</summary>
+    /// <summary>Even a short run has this many checkpoints, so that a leak in them becomes visible.</summary>
     private const int CheckpointsMin = 20;
 
     private readonly SoakLedger _ledger = new();
