@@ -96,6 +96,12 @@ install_beside_templates() (
     local usings
     usings=$(cat SwaggerTests/obj/*/*/*.GlobalUsings.g.cs)
     [[ $usings != *Orleans* ]] || fail 'TimeMachine.Testing imports namespaces of Orleans'
+)
+
+# The test runner gives its host 90 s to start. That is too little during 'install', which may get only leftover CPU.
+test_beside_templates() (
+    cd templates
+    use_cache file
     dotnet test all.slnx --no-build --nologo -v quiet -- RunConfiguration.TreatNoTestsAsError=true
 )
 
@@ -148,6 +154,7 @@ run_worker() {
 
 use() {
     trap 'jobs -pr | xargs -r kill; wait' EXIT
+    test_beside_templates
     "$root/tests/Platforms/first-job.sh" use first-job
     start_dev 19100 tool/tm
     export TimeMachine__Urls=$TIME_MACHINE_URLS TimeMachine__ApiKey=$TIME_MACHINE_KEY
