@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json.Nodes;
 
 namespace TimeMachine.Chaos.Routines;
 
@@ -50,12 +49,18 @@ internal static class NodeRoutines
         routine.Report.Say(FormattableString.Invariant($"{node.Name} was ready after {seconds:F1} s"));
     }
 
-    /// <summary>Counts by the node's own report, because a leader may be missing while the leadership moves.</summary>
+    /// <summary>Counts by the node's own report, because a leader may be missing while the leadership moves. The
+    /// first report counts: a later one could hide that the node was ready too early.</summary>
     private static async Task<int> CountVotesAsync(ChaosCluster cluster, NodeProcess node)
     {
-        var response = await cluster.Client.SendAsync(new RestRequest(HttpMethod.Get, "/cluster"));
-        return JsonNode.Parse(response.Body)!["replicas"]!.AsArray().Count(replica =>
-            (string?)replica!["node"] == node.Name && replica["vnode"] is not null
-            && (string?)replica["role"] != "learner");
+        IReadOnlyList<ReplicaDetails> replicas = [];
+        await ChaosCluster.WaitUntilAsync($"a report of {node.Name}", async () =>
+        {
+            var view = await cluster.Client.GetClusterAsync();
+            replicas = view.Replicas ?? [];
+            return view.Find(node.Name) is { IsAlive: true };
+        });
+        return replicas.Count(replica =>
+            replica.Node == node.Name && replica.VNode is not null && replica.Role != "learner");
     }
 }
