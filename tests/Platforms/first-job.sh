@@ -70,7 +70,7 @@ use() {
     cd published
     if unshare --map-root-user --mount true; then
         refuses ro 'Read-only file system'
-        refuses size=30m 'The disk is full'
+        refuses size=30m 'The disk is full.* has ended with status 5'
     else
         echo 'SKIPPED: a read-only and a full directory need a mount namespace'
     fi
