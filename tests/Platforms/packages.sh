@@ -23,7 +23,7 @@ pack_files() {
         echo "<Project Path=\"$project\" />"
     done | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx
     # Compiling the framework's generics for the local node would take minutes.
-    # With one process, the order is fixed: other projects query the node's project before it is published.
+    # With one process, the order is fixed: Aspire.Hosting queries the node's project before Local publishes it.
     dotnet pack all.slnx --no-build -m:1 -c Release -o file/packages "-p:PackageVersion=$version" \
         -p:PublishReadyToRunCrossgen2ExtraArgs= "${quiet[@]}"
     npm pack --silent --ignore-scripts "$clients/TypeScript"

@@ -9,18 +9,21 @@ internal static class NodeRoutines
     public const string Disks = "disks";
     public const string Addresses = "addresses";
 
+    private const int ReportTriesMax = 3;
+    private static readonly TimeSpan ReportPause = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Starts each node with empty directories. Once ready, it must vote in all vnodes that it had.</summary>
     public static async Task ReplaceDisksAsync(Routine routine)
     {
         foreach (var node in routine.Cluster.Nodes)
         {
-            var before = await CountVotesAsync(routine.Cluster, node);
+            var before = await CountVotesAsync(routine, node);
             await RestartAsync(routine, node, () =>
             {
                 Directory.Delete(Path.Combine(node.Directory, "data"), recursive: true);
                 Directory.Delete(Path.Combine(node.Directory, "raft"), recursive: true);
             });
-            var after = await CountVotesAsync(routine.Cluster, node);
+            var after = await CountVotesAsync(routine, node);
             routine.Report.Require(after >= before, $"{node.Name} was ready with {after} of {before} votes");
         }
     }
@@ -49,18 +52,24 @@ internal static class NodeRoutines
         routine.Report.Say(FormattableString.Invariant($"{node.Name} was ready after {seconds:F1} s"));
     }
 
-    /// <summary>Counts by the node's own report, because a leader may be missing while the leadership moves. The
-    /// first report counts: a later one could hide that the node was ready too early.</summary>
-    private static async Task<int> CountVotesAsync(ChaosCluster cluster, NodeProcess node)
+    /// <summary>Counts by the node's own report, because a leader may be missing while the leadership moves.</summary>
+    /// <remarks>A busy node can miss a request. The tries are few, because a node that was ready too early gains its
+    /// votes meanwhile.</remarks>
+    private static async Task<int> CountVotesAsync(Routine routine, NodeProcess node)
     {
-        IReadOnlyList<ReplicaDetails> replicas = [];
-        await ChaosCluster.WaitUntilAsync($"a report of {node.Name}", async () =>
+        for (var tryCount = 0; tryCount < ReportTriesMax; tryCount++)
         {
-            var view = await cluster.Client.GetClusterAsync();
-            replicas = view.Replicas ?? [];
-            return view.Find(node.Name) is { IsAlive: true };
-        });
-        return replicas.Count(replica =>
-            replica.Node == node.Name && replica.VNode is not null && replica.Role != "learner");
+            var view = await routine.Cluster.Client.GetClusterAsync();
+            if (view.Find(node.Name) is { IsAlive: true })
+            {
+                return view.Replicas!.Count(replica =>
+                    replica.Node == node.Name && replica.VNode is not null && replica.Role != "learner");
+            }
+
+            routine.Report.Say($"{node.Name} gave no report");
+            await Task.Delay(ReportPause);
+        }
+
+        throw new TimeoutException($"{node.Name} was ready, but gave no report in {ReportTriesMax} tries");
     }
 }
