@@ -98,15 +98,31 @@ public sealed class FailureTests(SharedNode node)
         // A worker that is short of CPU may release all jobs before one begins, so the proxy passes releases on.
         run.Faults = request => request.Outcomes.Any(outcome => outcome != "release") ? Fault.Html(502) : null;
         await run.Jobs.CreateManyAsync("job", Count, "loud");
-        run.Start(run.Usual with { Slots = Count });
-        await run.WaitForEventAsync(Began);
+        var createdCount = Count;
+        var worker = run.Start(run.Usual with { Slots = Count });
+        await run.WaitAsync("a job to begin", HasBegunAsync);
         await run.WaitForLastPullAsync();
 
         run.Faults = _ => null;
 
-        await run.WaitAsync("all reports", async () => await run.Jobs.CountAsync(JobState.Dead) == Count);
-        Assert.Equal("worker", Assert.Single((await run.Jobs.GetAsync($"job{Count}")).Errors).Error);
+        await run.WaitAsync("all reports", AreAllDeadAsync);
+        var last = await run.Jobs.GetAsync(worker.Events.Last(one => one.Name == Began).Job);
+        Assert.Equal("worker", Assert.Single(last.Errors).Error);
         Assert.All(run.Requests, request => Assert.InRange(request.BodyBytes, 0, 4 << 20));
+
+        async Task<bool> AreAllDeadAsync() => await run.Jobs.CountAsync(JobState.Dead) == createdCount;
+
+        // On a slow machine, so large a pull can time out. On an older node, its jobs then lose their only attempt.
+        async Task<bool> HasBegunAsync()
+        {
+            if (await AreAllDeadAsync())
+            {
+                await run.Jobs.CreateManyAsync($"after{createdCount}-", Count, "loud");
+                createdCount += Count;
+            }
+
+            return worker.Count(Began) > 0;
+        }
     }
 
     [Theory, On(Python)]

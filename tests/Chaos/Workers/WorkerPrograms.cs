@@ -9,6 +9,9 @@ internal static class WorkerPrograms
     private const int PostponeStatus = 75;
     private static readonly DirectoryInfo Output = new(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
 
+    /// <summary>If the tests run under <c>nohup</c>, their children would ignore SIGHUP too.</summary>
+    private static readonly string[] WithHangups = OperatingSystem.IsLinux() ? ["env", "--default-signal=HUP"] : [];
+
     /// <summary>The built checkout whose workers run.</summary>
     public static string Tree { get; } =
         Path.GetFullPath(Environment.GetEnvironmentVariable("WORKER_TREE") ?? "../../../..", Output.FullName);
@@ -60,7 +63,7 @@ internal static class WorkerPrograms
         WorkerKind.Python or WorkerKind.PythonEmbedded or WorkerKind.PythonAsync => ["python3", Script("worker.py")],
         WorkerKind.Tm =>
         [
-            "dotnet", Built("TimeMachine.Cli"), "work", worker.Database, worker.Routes.Single(),
+            .. WithHangups, "dotnet", Built("TimeMachine.Cli"), "work", worker.Database, worker.Routes.Single(),
             "--name", worker.Name, "--slots", $"{worker.Slots}", "--stop-within", $"{worker.StopWithinSeconds}s",
             "--decline-on", $"{DeclineStatus}", "--postpone-on", $"{PostponeStatus}", "--postpone-for", "1s",
             "--", "sh", Script("job.sh"),
