@@ -15,9 +15,9 @@ internal sealed class JobStage
     private long _index;
     private ulong _request;
 
-    public JobStage()
+    public JobStage(JobCheckOptions? options = null)
     {
-        Observer = new SimObserver(1, new JobCheckOptions(), () => NowMs * 1_000);
+        Observer = new SimObserver(1, options ?? new JobCheckOptions(), () => NowMs * 1_000);
         var fresh = new RecoveredReplica { Replica = new ReplicaId(1) };
         _replica = Observer.Raft.Open(new NodeId(1), RaftStage.Group, fresh);
     }

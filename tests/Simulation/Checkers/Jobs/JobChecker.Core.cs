@@ -168,7 +168,8 @@ public sealed partial class JobChecker
                 break;
             case EndJob end:
                 var kind = end is ExpireJob ? JobActionKind.Expire : JobActionKind.RouteGone;
-                SystemCommitted(new SystemFact(group, number, end.Key.ToString(), end.Version, kind, answer.IsOk));
+                var fact = new SystemFact(group, number, end.Key.ToString(), end.Version, kind, answer.IsOk);
+                SystemCommitted(fact with { Term = term });
                 break;
             case RefileJob refile:
                 _reach.Hit(Reach.RefiledToBacklog, answer.IsOk && refile.ToBacklog ? 1 : 0);

@@ -170,7 +170,8 @@ public sealed partial class JobChecker
 
         _reach.Hit(Reach.Expired);
         var isKnown = _versions.TryGetValue((fact.Key, fact.Version), out var version);
-        var nowUs = _violations.NowUs + ClockRangeUs(AppendedUs(fact.Group, fact.Number)).MostUs;
+        var decidedUs = Proposals.Find(fact.Group, fact.Term, fact.Number.Index) ?? AppendedUs(fact.Group, fact.Number);
+        var nowUs = _violations.NowUs + ClockRangeUs(decidedUs).MostUs;
         var earlyUs = isKnown ? (version!.ExpiresAtMs * 1_000) - _options.ClockErrorUs - nowUs : 0;
         if (earlyUs > 0)
         {

@@ -13,4 +13,8 @@ public sealed record SystemFact(
     string Key,
     CommandNumber Version,
     JobActionKind Kind,
-    bool TookEffect);
+    bool TookEffect)
+{
+    /// <summary>The term of its entry.</summary>
+    public Term Term { get; init; }
+}
