@@ -19,4 +19,14 @@ public sealed class MonthsTests
 
         long CountOf(string name) => result.Counters[CounterCatalog.All.Single(counter => counter.Name == name)];
     }
+
+    [Fact]
+    public void Erasures_end_in_time_although_checkpoints_are_slow()
+    {
+        const ulong SeedWithSlowCheckpoints = 2027170029;
+
+        var result = SeedRunner.RunOne(SeedWithSlowCheckpoints, new MonthsSetup());
+
+        Assert.Empty(result.Violations);
+    }
 }

@@ -66,6 +66,7 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
         yield return [Responses()];
         while (World.NowUs < MonthsSetup.SpanUs)
         {
+            yield return [IdleStores()];
             yield return Sleep();
             yield return [Healthy()];
             if (_faults.TryStrike())
@@ -106,6 +107,10 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
             World.Violate("erasure-late", $"the last erasure of node {node.Name} began {passes.ErasureAgeMs} ms ago");
         }
     }
+
+    /// <summary>An erasure waits only minutes for a checkpoint, and a slow one would stand still in each skip.
+    /// </summary>
+    private Wait IdleStores() => new("idle stores", () => !nodes.Exists(static node => node.Background.WritesStores));
 
     private Wait Responses() => new("the responses", () => jobs.IsIdle);
 

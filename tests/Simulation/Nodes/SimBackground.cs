@@ -33,6 +33,9 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     /// <summary>Whether background work is running.</summary>
     public bool IsWorking { get; private set; }
 
+    /// <summary>Whether a checkpoint or a merge is running or queued.</summary>
+    public bool WritesStores => _checkpoints.Work.Count > 0;
+
     /// <summary>Whether a slow disk is writing a part of a snapshot.</summary>
     public bool WritesSnapshotSlowly => _snapshots.Work.Count > 0
         && (run.Swarm.CheckpointDisk.IsSlow || IsSlow(BackgroundLane.Snapshots, run.World));
