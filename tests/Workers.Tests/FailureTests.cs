@@ -112,7 +112,8 @@ public sealed class FailureTests(SharedNode node)
 
         async Task<bool> AreAllDeadAsync() => await run.Jobs.CountAsync(JobState.Dead) == createdCount;
 
-        // On a slow machine, so large a pull can time out. On an older node, its jobs then lose their only attempt.
+        // A pull of this size can time out on a slow machine. An older node then counts an attempt for each job,
+        // so all of them die, and the test needs new ones.
         async Task<bool> HasBegunAsync()
         {
             if (await AreAllDeadAsync())

@@ -9,7 +9,7 @@ internal static class WorkerPrograms
     private const int PostponeStatus = 75;
     private static readonly DirectoryInfo Output = new(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
 
-    /// <summary>If the tests run under <c>nohup</c>, their children would ignore SIGHUP too.</summary>
+    /// <summary>Restores the default handling of SIGHUP, which a program under <c>nohup</c> ignores.</summary>
     private static readonly string[] WithHangups = OperatingSystem.IsLinux() ? ["env", "--default-signal=HUP"] : [];
 
     /// <summary>The built checkout whose workers run.</summary>

@@ -108,7 +108,7 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
         }
     }
 
-    /// <summary>An erasure waits only minutes for a checkpoint, and a slow one would stand still in each skip.
+    /// <summary>A checkpoint makes no progress while its node is frozen. An erasure that waits for it would time out.
     /// </summary>
     private Wait IdleStores() => new("idle stores", () => !nodes.Exists(static node => node.Background.WritesStores));
 
