@@ -198,8 +198,18 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Nodes report their workers to each other. Below this level the list of workers is refused.</summary>
     public static readonly FeatureLevel WorkerLists = new(5);
 
+    /// <summary>The attempts of a pull route can run without a time limit. Below this level that is refused.</summary>
+    public static readonly FeatureLevel UnlimitedAttempts = new(6);
+
+    /// <summary>A schedule's newer run can replace one that waits for a retry. Below this level that is refused.
+    /// </summary>
+    public static readonly FeatureLevel ReplacedRuns = new(6);
+
+    /// <summary>A schedule's jobs can run in a lane. Below this level that is refused.</summary>
+    public static readonly FeatureLevel ScheduleLanes = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
-    public static readonly FeatureLevel Newest = new(5);
+    public static readonly FeatureLevel Newest = new(6);
 
     /// <summary>Returns the higher of this level and that of a feature, if the feature is used.</summary>
     public FeatureLevel With(FeatureLevel feature, bool isUsed) => isUsed && feature > this ? feature : this;
