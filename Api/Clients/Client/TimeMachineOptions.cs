@@ -36,6 +36,10 @@ public sealed class TimeMachineOptions
     /// route for webhooks.</summary>
     public bool? ReportExceptions { get; set; }
 
+    /// <summary>Whether this instance of an application runs its workers, and declares its routes and schedules. Set it
+    /// to false for an instance that only schedules jobs. Default: true.</summary>
+    public bool RunsJobs { get; set; } = true;
+
     /// <summary>How long a failing request is repeated: 0 to 1 day, 30 s by default. With 0 it is sent once.
     /// Otherwise each address is tried at least once, even if that takes longer.</summary>
     /// <remarks>A change that may already have taken effect is repeated for at most 45 s, because the cluster
@@ -84,6 +88,7 @@ public sealed class TimeMachineOptions
         Proxy = section[nameof(Proxy)] ?? Proxy;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
         Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;
+        RunsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? RunsJobs;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
         TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
     }
