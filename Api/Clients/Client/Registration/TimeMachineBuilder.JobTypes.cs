@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -99,7 +98,7 @@ public sealed partial class TimeMachineBuilder
     [RequiresDynamicCode(HandlerMethod.UsesReflection)]
     private void AddJobs<TJob>(string name, JobTypeOptions<TJob> options)
     {
-        var json = (JsonTypeInfo<TJob>)JsonSerializerOptions.Web.GetTypeInfo(typeof(TJob));
+        var json = JsonOf<TJob>();
         Add(new JobType<TJob>(name, name, json, options.Tags)
         {
             Losses = TypeLosses.Find(json),

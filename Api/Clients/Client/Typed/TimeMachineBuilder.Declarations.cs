@@ -25,50 +25,6 @@ public sealed partial class TimeMachineBuilder
         return DeclareRoute(id, route, keepsDelivered: false);
     }
 
-    /// <summary>Declares a schedule with a cron expression in UTC. See
-    /// <see cref="AddSchedule{T}(T, Recurrence, string)"/>.</summary>
-    public TimeMachineBuilder AddSchedule<T>(T job, string cron, string id) =>
-        AddSchedule(job, new Recurrence { Cron = cron, TimeZone = "UTC" }, id);
-
-    /// <summary>Declares a schedule that sends this object at each of its times. Each start creates it, or sets the
-    /// properties that are not null. The other properties, a pause and the history stay as they are. The schedule
-    /// gets the tags of the type and of the recurrence. If both have a tag, the recurrence's value is used.</summary>
-    /// <exception cref="ArgumentException">The schedule is already declared.</exception>
-    /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
-    public TimeMachineBuilder AddSchedule<T>(T job, Recurrence recurrence, string id)
-    {
-        ArgumentNullException.ThrowIfNull(recurrence);
-        var type = new JobTypes(Registered<JobType>()).Of<T>();
-        var spec = type.SpecOf(job);
-        var tags = spec.WithTags(recurrence.Tags).Tags;
-        var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
-        return Declare(Declaration.OfSchedule(type.Collection, schedule) with
-        {
-            WithTypes = type.FormatOf is null ? null : WithFinalMeta,
-            WarningsOf = FindWarnings,
-        });
-
-        IEnumerable<string> FindWarnings(JobTypes types)
-        {
-            if (types.Of<T>().LaneOf?.Invoke(job) is not null)
-            {
-                yield return ScheduleWarnings.NoLane(typeof(T));
-            }
-
-            if (Services.Any(static service => service.ServiceType == typeof(ISchedulingMiddleware)))
-            {
-                yield return ScheduleWarnings.NoMiddleware(typeof(T));
-            }
-        }
-
-        Declaration WithFinalMeta(JobTypes types) =>
-            Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) }) with
-            {
-                CheckAsync = (client, token) =>
-                    new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
-            };
-    }
-
     private TimeMachineBuilder DeclareRoute(string id, RouteSpec route, bool keepsDelivered)
     {
         if (route.Type != "pull")

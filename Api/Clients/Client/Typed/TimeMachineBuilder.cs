@@ -44,7 +44,7 @@ public sealed partial class TimeMachineBuilder
     [RequiresDynamicCode(UsesReflection)]
     public TimeMachineBuilder AddJob<T>(
         string collection, string route, Func<T, Dictionary<string, string>>? tags = null) =>
-        AddJob(collection, route, (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)), tags);
+        AddJob(collection, route, JsonOf<T>(), tags);
 
     /// <summary>Registers a job type with its own serialization. This overload works with trimming and Native AOT.
     /// </summary>
