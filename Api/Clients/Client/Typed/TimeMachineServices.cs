@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -30,6 +31,7 @@ public static class TimeMachineServices
     {
         services.AddOptions<TimeMachineOptions>().Configure(configure).ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TimeMachineOptions>, Validator>());
+        AddStart(services);
         services.TryAddSingleton(static provider =>
             new TimeMachineClient(
                 provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value,
@@ -49,12 +51,21 @@ public static class TimeMachineServices
     }
 
     /// <summary>Adds the client with settings from a section of the configuration: <c>Urls</c>, <c>ApiKey</c>,
-    /// <c>Database</c>, <c>WebhookSecrets</c>, <c>ReportExceptions</c>, <c>Gather</c>, <c>Proxy</c>, <c>RetryFor</c>
-    /// and <c>TryTimeout</c>.</summary>
+    /// <c>Database</c>, <c>WebhookSecrets</c>, <c>ReportExceptions</c>, <c>Gather</c>, <c>Proxy</c>, <c>RunsJobs</c>,
+    /// <c>RetryFor</c> and <c>TryTimeout</c>.</summary>
     public static TimeMachineBuilder AddTimeMachine(this IServiceCollection services, IConfiguration section)
     {
         ArgumentNullException.ThrowIfNull(section);
         return services.AddTimeMachine(options => options.Read(section));
+    }
+
+    private static void AddStart(IServiceCollection services)
+    {
+        services.TryAddSingleton(provider => new HostPurpose(services, provider.GetService<IHostEnvironment>()));
+        services.TryAddSingleton<ApplicationStart>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
+        services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>());
     }
 
     private sealed class Validator : IValidateOptions<TimeMachineOptions>

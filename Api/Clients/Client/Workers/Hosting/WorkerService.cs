@@ -1,9 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
-/// <summary>Runs a registered worker with the application's host, and never stops that host.</summary>
+/// <summary>Runs a registered worker once the application's host has started, and never stops that host.</summary>
 /// <remarks>A host stops its services one after the other. So the worker's stop begins at the first sign of a shutdown,
 /// together with that of all other workers, and <see cref="StopAsync"/> only waits for it.</remarks>
 internal sealed class WorkerService(RegisteredWorker registered, IServiceProvider services)
@@ -16,15 +17,31 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
     private JobWorker? _worker;
     private Task _run = Task.CompletedTask;
 
-    public IEnumerable<WorkerProblem> FindProblems() => _run.Exception is { } crash
-        ? [new(registered.Route, ErrorText.Of("The worker has ended", crash), IsSevere: true)]
-        : _worker?.FindProblems() ?? [];
+    private ApplicationStart Start => field ??= services.GetRequiredService<ApplicationStart>();
+
+    public IEnumerable<WorkerProblem> FindProblems()
+    {
+        if (_run.Exception is { } crash)
+        {
+            return [new(registered.Route, ErrorText.Of("The worker has ended", crash), IsSevere: true)];
+        }
+
+        if (_worker is null)
+        {
+            return [];
+        }
+
+        return Start.HasStarted
+            ? _worker.FindProblems()
+            : [new(registered.Route, "The worker waits for the application's start.", IsSevere: false)];
+    }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        if (services.GetService<SteppedWorkers>() is null)
+        var runsJobs = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs;
+        if (runsJobs && services.GetService<SteppedWorkers>() is null)
         {
             var (worker, handler) = registered.Create(services);
             var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
@@ -71,6 +88,7 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
     {
         try
         {
+            await Start.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await worker.RunAsync(handler, _stop.Token, _hurry.Token).ConfigureAwait(false);
         }
         catch (Exception error)
