@@ -5,7 +5,9 @@ namespace TimeMachine.Client;
 /// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJobType</c> or <c>AddJob</c>, which
 /// give it a collection and a route. An id is unique within its type.</summary>
 /// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails, and
-/// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now.</remarks>
+/// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now. If the
+/// static type of an object is not registered, such as an interface, the type that it has at run time is used.
+/// </remarks>
 public interface IJobScheduler
 {
     /// <summary>Schedules a job that is due after a delay. If <paramref name="id"/> is null, the cluster chooses one.

@@ -10,7 +10,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         ScheduleAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
 
     public Task<JobChange> ScheduleAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken) =>
-        Of<T>().CreateAsync(specs.Create(job, options), cancellationToken);
+        Of(job).CreateAsync(specs.Create(job, options), cancellationToken);
 
     public async Task<bool> ScheduleOnceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
@@ -26,9 +26,28 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         }
     }
 
-    public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
-        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) =>
-        Of<T>().CreateManyAsync([.. jobs.Select(job => specs.Create(job.Data, job.ToOptions()))], cancellationToken);
+    public async Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
+        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken)
+    {
+        // All jobs are built first, so that none is stored if one cannot be built.
+        var built = jobs
+            .Select(job => (Type: specs.TypeOf(job.Data), Spec: specs.Create(job.Data, job.ToOptions())))
+            .ToList();
+        var results = new BatchResult[built.Count];
+        foreach (var group in built.Index().GroupBy(static job => job.Item.Type))
+        {
+            var ofType = group.Select(static job => job.Item.Spec).ToList();
+            var sent = await Stored(group.Key).CreateManyAsync(ofType, cancellationToken).ConfigureAwait(false);
+            foreach (var (job, result) in group.Zip(sent))
+            {
+                results[job.Index] = result;
+            }
+        }
+
+        return Array.Exists(results, static result => result.Error is not null)
+            ? throw new JobBatchException(results)
+            : Array.ConvertAll(results, static result => result.Job!);
+    }
 
     public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
         ReplaceAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);
@@ -39,7 +58,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
         var spec = specs.Create(job, options);
-        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, cancellationToken), cancellationToken);
+        return Of(job).ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, cancellationToken), cancellationToken);
     }
 
     public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -75,7 +94,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
         var spec = specs.Create(job, options);
-        return Of<T>().ChangeAsync(spec.Id, jobs => jobs.SetAsync(spec, cancellationToken), cancellationToken);
+        return Of(job).ChangeAsync(spec.Id, jobs => jobs.SetAsync(spec, cancellationToken), cancellationToken);
     }
 
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -97,7 +116,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     public Task<JobChange> DebounceAsync<T>(
         T job, TimeSpan after, string id, TimeSpan? waitMax, CancellationToken cancellationToken) =>
-        id is ['{', ..] && types.Of<T>().LaneOf?.Invoke(job) is null
+        id is ['{', ..] && specs.LaneOf(job) is null
             ? throw new ArgumentException(
                 "The id has a key in braces, and the job would leave its lane. Pass NewJobOptions with its Lane.",
                 nameof(id))
@@ -108,7 +127,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     {
         ArgumentException.ThrowIfNullOrEmpty(options?.Id);
         var spec = specs.Create(job, options);
-        return Of<T>().ChangeAsync(
+        return Of(job).ChangeAsync(
             spec.Id, jobs => jobs.DebounceAsync(spec, waitMax, null, cancellationToken), cancellationToken);
     }
 
@@ -117,11 +136,15 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken) =>
-        Of<T>().RepeatAsync(specs.CreateSchedule(job, recurrence, id, client.Warnings), cancellationToken);
+        Of(job).RepeatAsync(specs.CreateSchedule(job, recurrence, id, client.Warnings), cancellationToken);
 
     public SchedulesClient SchedulesOf<T>() => client.Schedules(types.Of<T>().Collection);
 
     private StoredJobs<T> Of<T>() => new(client, types.Of<T>());
+
+    private IStoredJobs Of<T>(T job) => Stored(specs.TypeOf(job));
+
+    private IStoredJobs Stored(JobType type) => type.Accept(new StoredJobsOfType(client));
 
     private TypeSearches Searches<T>() => new(client, types.Of<T>());
 }

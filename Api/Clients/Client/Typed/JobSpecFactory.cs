@@ -4,8 +4,20 @@ namespace TimeMachine.Client;
 /// <see cref="IJobScheduler"/> and of an outbox is built here. It is a transient service.</summary>
 public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddleware> middleware)
 {
+    /// <summary>Returns the type by which an object is scheduled: <typeparamref name="T"/> if that is registered, and
+    /// otherwise the type that the object has at run time.</summary>
+    /// <exception cref="InvalidOperationException">Neither type is registered.</exception>
+    public JobType TypeOf<T>(T job)
+    {
+        ArgumentNullException.ThrowIfNull(job);
+        var actual = job.GetType();
+        return Find(typeof(T)) ?? Find(actual) ?? throw new InvalidOperationException(
+            $"{actual.Name} is not a job type. After AddTimeMachine(...), call AddJobType with its handler, or "
+            + $"AddJob<{actual.Name}>(...).");
+    }
+
     /// <summary>Returns the job for an object, without storing it. It belongs into the collection that
-    /// <see cref="JobType.CollectionOf"/> returns for its id.</summary>
+    /// <see cref="JobType.CollectionOf"/> of <see cref="TypeOf"/> returns for its id.</summary>
     /// <exception cref="ArgumentException">The options have both a delay and a time, or the id does not fit the lane.
     /// </exception>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
@@ -17,8 +29,8 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
             throw new ArgumentException("Set either After or At, but not both.", nameof(options));
         }
 
-        var type = types.Of<T>();
-        var ofType = type.SpecOf(job);
+        var type = TypeOf(job);
+        var ofType = type.Accept(new SpecOfObject(job!));
         var spec = ofType.WithTags(options.Tags) with
         {
             Id = options.Id,
@@ -36,7 +48,8 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
     internal ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id, WarningLog warnings)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
-        var ofType = types.Of<T>().SpecOf(job);
+        var type = TypeOf(job);
+        var ofType = type.Accept(new SpecOfObject(job!));
         var first = ofType.WithTags(recurrence.Tags) with
         {
             Id = id,
@@ -51,18 +64,18 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
 
         if (ofType.Lane is not null)
         {
-            warnings.Note(id, ScheduleWarnings.NoLane(typeof(T)));
+            warnings.Note(id, ScheduleWarnings.NoLane(type.DataType));
         }
 
         if (spec is not { TriggerTime: null, Delay: null })
         {
-            warnings.Note(id, ScheduleWarnings.NoTime(typeof(T)));
+            warnings.Note(id, ScheduleWarnings.NoTime(type.DataType));
         }
 
         // Earlier releases left the type's tags out, and a schedule that they stored must not be refused now.
         if (ofType.Tags is { Count: > 0 } && !JobSpecTags.AreValid(spec.Tags))
         {
-            warnings.Note(id, ScheduleWarnings.NoTags(typeof(T)));
+            warnings.Note(id, ScheduleWarnings.NoTags(type.DataType));
             var onlyOfType = ofType.Tags.Where(tag => recurrence.Tags?.ContainsKey(tag.Key) != true);
             spec = spec with { Tags = spec.Tags!.Except(onlyOfType).ToDictionary() };
         }
@@ -78,7 +91,12 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
         };
     }
 
+    /// <summary>Returns the lane that an object gets from its type; null for none.</summary>
+    internal JobLane? LaneOf<T>(T job) => TypeOf(job).Accept(new SpecOfObject(job!)).Lane;
+
     internal static TimeSpan NotNegative(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
+
+    private JobType? Find(Type dataType) => types.All.FirstOrDefault(type => type.DataType == dataType);
 
     private JobSpec Prepare(JobSpec spec, object data)
     {
@@ -89,5 +107,10 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
         }
 
         return spec;
+    }
+
+    private sealed class SpecOfObject(object job) : IJobTypeVisitor<JobSpec>
+    {
+        JobSpec IJobTypeVisitor<JobSpec>.Visit<T>(JobType<T> type) => type.SpecOf((T)job);
     }
 }

@@ -4,7 +4,7 @@ namespace TimeMachine.Client;
 
 /// <summary>The stored jobs of one type. They may be in a former collection, have the plain meta of an earlier release,
 /// share their collection with another service, or share a lane with other types.</summary>
-internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
+internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) : IStoredJobs
 {
     private IEnumerable<JobsClient> OwnCollections =>
         type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name));
@@ -24,7 +24,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
         }
     }
 
-    public async Task<IReadOnlyList<JobChange>> CreateManyAsync(List<JobSpec> jobs, CancellationToken token)
+    public async Task<BatchResult[]> CreateManyAsync(List<JobSpec> jobs, CancellationToken token)
     {
         var results = new BatchResult[jobs.Count];
         foreach (var group in jobs.Index().GroupBy(job => type.CollectionOf(job.Item.Id)))
@@ -39,9 +39,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type)
             }
         }
 
-        return Array.Exists(results, static result => result.Error is not null)
-            ? throw new JobBatchException(results)
-            : Array.ConvertAll(results, static result => result.Job!);
+        return results;
     }
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token)

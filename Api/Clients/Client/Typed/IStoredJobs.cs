@@ -1,0 +1,21 @@
+namespace TimeMachine.Client;
+
+/// <summary>The writes of <see cref="StoredJobs{T}"/>, for a type that is known only at run time.</summary>
+internal interface IStoredJobs
+{
+    public Task<JobChange> CreateAsync(JobSpec job, CancellationToken token);
+
+    /// <summary>Returns one result for each job, in the same order.</summary>
+    public Task<BatchResult[]> CreateManyAsync(List<JobSpec> jobs, CancellationToken token);
+
+    public Task<TResult> ChangeAsync<TResult>(
+        string? id, Func<JobsClient, Task<TResult>> change, CancellationToken token);
+
+    public Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token);
+}
+
+/// <summary>Returns the stored jobs of the type that it visits.</summary>
+internal sealed class StoredJobsOfType(TimeMachineClient client) : IJobTypeVisitor<IStoredJobs>
+{
+    IStoredJobs IJobTypeVisitor<IStoredJobs>.Visit<T>(JobType<T> type) => new StoredJobs<T>(client, type);
+}
