@@ -201,6 +201,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>The attempts of a pull route can run without a time limit. Below this level that is refused.</summary>
     public static readonly FeatureLevel UnlimitedAttempts = new(6);
 
+    /// <summary>A claim names the process of its worker on a local node. Below this level it is left out.</summary>
+    public static readonly FeatureLevel WorkerProcesses = new(6);
+
     /// <summary>A schedule's newer run can replace one that waits for a retry. Below this level that is refused.
     /// </summary>
     public static readonly FeatureLevel ReplacedRuns = new(6);
