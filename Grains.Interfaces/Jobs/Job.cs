@@ -132,4 +132,9 @@ public sealed record Job
     /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
     [Id(29)]
     public Attempt? LastAttempt { get; init; }
+
+    /// <summary>When the attempt under way began, in ms since 1970. Null if there is none, and below feature level 6.
+    /// </summary>
+    [Id(30)]
+    public long? StartedAtMs { get; init; }
 }

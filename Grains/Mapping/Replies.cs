@@ -130,6 +130,7 @@ internal static class Replies
         DueMs = view.Due.Value,
         NominalTimeMs = TimingMapper.OrNull(view.Content.Nominal.Value),
         Tags = SearchMapper.TagsOf(view.Content.Tags),
+        StartedAtMs = TimingMapper.OrNull(view.StartedAt.Value),
         FinishedAtMs = TimingMapper.OrNull(view.EndedAt.Value),
         Progress = view.Content.Progress,
         Worker = view.Worker,

@@ -56,6 +56,10 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool) : IVersioned
     /// <summary>When the job was created, in milliseconds since 1970.</summary>
     public long CreatedAt => job.CreatedAtMs;
 
+    /// <summary>When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below
+    /// feature level 6.</summary>
+    public long? StartedAt => isForOlderTool ? null : job.StartedAtMs;
+
     /// <summary>When the job finished, in milliseconds since 1970. Absent if it is unfinished.</summary>
     public long? FinishedAt => job.FinishedAtMs;
 

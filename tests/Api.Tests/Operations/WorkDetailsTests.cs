@@ -33,6 +33,23 @@ public sealed class WorkDetailsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_running_job_shows_when_its_attempt_began()
+    {
+        await NextAsync();
+        var second = await NextAsync();
+        var startedAt = _host.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        var read = await SendAsync("GET", Job);
+        var listed = (await SendAsync("GET", ApiHost.Collection))["jobs"]![0]!;
+        var found = (await SendAsync("GET", "/job/shop"))["jobs"]![0]!;
+        await SettleAsync(second, "done");
+
+        Assert.All([read, listed, found], job => Assert.Equal(startedAt, (long?)job["started_at"]));
+        Assert.Null((await SendAsync("GET", Job))["started_at"]);
+    }
+
+    [Fact]
     public async Task A_lapse_names_the_worker_and_passes_its_progress_on()
     {
         await ReportProgressAsync(await NextAsync(), sequence: 1, "\"page 7\"");

@@ -127,7 +127,7 @@ public sealed partial class LevelGateTests
           HasSameContent UnfinishedCount RestoredCount Body IsDeletePending HasChanged FilledCount FilledThrough
           Warning
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
-          Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor
+          Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor StartedAt
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs IsParked Debounce ArmedAt

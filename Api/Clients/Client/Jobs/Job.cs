@@ -96,6 +96,9 @@ public sealed record Job
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Progress { get; init; }
 
+    /// <summary>When the attempt under way began. Null if there is none, and below feature level 6.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
+
     /// <summary>The name of the worker that is running it; otherwise null.</summary>
     public string? Worker { get; init; }
 

@@ -713,6 +713,9 @@ class Job(TypedDict):
     """The tags of the job. Absent if it has none."""
     created_at: 'int'
     """When the job was created, in milliseconds since 1970."""
+    started_at: NotRequired['int | None']
+    """When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below feature
+    level 6."""
     finished_at: NotRequired['int | None']
     """When the job finished, in milliseconds since 1970. Absent if it is unfinished."""
     attempt_count: 'int'
@@ -3725,7 +3728,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_attempt", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_attempt", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "started_at", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],

@@ -2564,6 +2564,11 @@ export interface components {
             created_at: number;
             /**
              * Format: int64
+             * @description When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below feature level 6.
+             */
+            started_at?: number | null;
+            /**
+             * Format: int64
              * @description When the job finished, in milliseconds since 1970. Absent if it is unfinished.
              */
             finished_at?: number | null;

@@ -11,6 +11,7 @@ public sealed record JobView : IListItem
     private const byte WorkerFlag = 8;
     private const byte ParkedFlag = 16;
     private const byte SuccessorFlag = 32;
+    private const byte StartedFlag = 64;
 
     public required JobKey Key { get; init; }
 
@@ -28,6 +29,9 @@ public sealed record JobView : IListItem
 
     /// <summary>The time of the create or upsert.</summary>
     public UnixMs CreatedAt { get; init; }
+
+    /// <summary>When the open attempt was claimed; 0 if there is none.</summary>
+    public UnixMs StartedAt { get; init; }
 
     /// <summary>When the job finished; 0 if it is unfinished.</summary>
     public UnixMs EndedAt { get; init; }
@@ -92,6 +96,7 @@ public sealed record JobView : IListItem
             TriggerTime = row.TriggerTime,
             Due = row.Due,
             CreatedAt = row.CreatedAt,
+            StartedAt = claim?.At ?? default,
             EndedAt = row.EndedAt,
             Content = content.WithProgress(claim?.Note?.Progress ?? content.Progress),
             AttemptCount = claim?.Attempt ?? row.AttemptCount,
@@ -124,6 +129,7 @@ public sealed record JobView : IListItem
         flags |= Worker is null ? 0 : WorkerFlag;
         flags |= IsParked ? ParkedFlag : 0;
         flags |= Successor is null ? 0 : SuccessorFlag;
+        flags |= StartedAt == default ? 0 : StartedFlag;
         writer.U8((byte)(flags | (Salt is null ? 0 : SaltFlag)));
         if (EndedAt != default)
         {
@@ -151,6 +157,11 @@ public sealed record JobView : IListItem
             writer.VarI64(triggerTime.Value);
         }
 
+        if (StartedAt != default)
+        {
+            writer.VarI64(StartedAt.Value);
+        }
+
         writer.Attempts(Attempts);
     }
 
@@ -170,13 +181,14 @@ public sealed record JobView : IListItem
         AttemptCount = reader.VarInt(),
         LastStatus = reader.U16(),
         LatenessMs = reader.VarI64(),
-        IsStopped = reader.Closed(0, (2 * SuccessorFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
+        IsStopped = reader.Closed(0, (2 * StartedFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
         EndedAt = (flags & EndedFlag) == 0 ? default : reader.Time(),
         Salt = (flags & SaltFlag) == 0 ? null : reader.U64(),
         Worker = (flags & WorkerFlag) == 0 ? null : reader.Text(AttemptDetails.NameBytesMax),
         IsParked = (flags & ParkedFlag) != 0,
         Blocker = (flags & ParkedFlag) == 0 ? default : reader.Key(mayBeEmpty: true),
         Successor = (flags & SuccessorFlag) == 0 ? null : (reader.Number(), reader.Time()),
+        StartedAt = (flags & StartedFlag) == 0 ? default : reader.Time(),
         Attempts = reader.Attempts(),
     };
 }

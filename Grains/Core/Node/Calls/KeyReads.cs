@@ -27,12 +27,7 @@ internal sealed class KeyReads(NodeContext node) : IWaiterOwner
     {
         var read = _reads.Take(token);
         var found = answer.IsOk ? Look(read.Group, read.Call, now, output) : answer;
-        if (node.Engine.Level < FeatureLevel.History && found.Body is JobView job)
-        {
-            found = found with { Body = job with { Salt = null } };
-        }
-
-        node.Calls.Answer(read.Token, found, output);
+        node.Calls.Answer(read.Token, OlderViews.AtLevel(found, node.Engine.Level), output);
     }
 
     /// <summary>Reads the rows that are applied so far, without confirming that this node leads.</summary>
