@@ -186,7 +186,7 @@ class ResponseTests(NodeTests):
 
 class ProgressTests(NodeTests):
     def test_a_progress_is_a_copy_and_is_sent_only_until_it_is_stored(self):
-        self.patch("leases.RENEW_EVERY", 0)
+        self.patch("leases.RENEW_EVERY_MAX", 0)
         self.patch("jobs.PROGRESS_EVERY", 0)
 
         def handler(_job, _cancelled):

@@ -323,6 +323,7 @@ class TimeMachine:
         lease_process: bool = True,
         on_notification: NotificationHandler | None = None,
         version: str | None = None,
+        renewal: float = 30,
     ) -> None:
         """Runs the jobs of a pull route until the worker is stopped. Needs the scope work.
         A plain handler gets a thread for each job. The jobs of an async handler share one event loop.
@@ -340,11 +341,13 @@ class TimeMachine:
         :param on_notification: Gets the notifications about dead jobs and the alerts of schedules, instead of the
             handler. If it is given alone, the worker declines other jobs.
         :param version: The version of your application, for the list of workers: 1 to 128 printable ASCII characters.
+        :param renewal: The length to which the leases of running jobs are extended: 1 to 3,600 seconds. The jobs of a
+            killed worker return after this time, and running jobs survive an outage of two thirds of it.
         :raises TimeMachineError: A node has refused a pull for good, for example because of the key.
         :raises RuntimeError: 100 handlers do not end, although they were told to stop.
         """
         options = WorkOptions(
-            slots, name, stop, stop_within, embedded, middleware, lease_process, on_notification, version)
+            slots, name, stop, stop_within, embedded, middleware, lease_process, on_notification, version, renewal)
         self._worker_of(route, handler, options).run()
 
     async def work_async(self, route: str, handler: Handler | None = None, **options: Unpack[WorkArguments]) -> None:
@@ -357,7 +360,9 @@ class TimeMachine:
 
     def _worker_of(self, route: str, handler: Handler | None, options: WorkOptions) -> WorkerRun:
         name = options.name or f"{socket.gethostname()}-{os.getpid()}"
-        source = Source(self.database, route, name, self._authorization, self._retries.try_timeout, options.version)
+        source = Source(
+            self.database, route, name, self._authorization, self._retries.try_timeout, options.version,
+            round(options.renewal * 1000))
         return WorkerRun(RouteCalls(source, self._retries.connections, self._retries.tokens), handler, options)
 
 

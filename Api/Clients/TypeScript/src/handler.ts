@@ -55,6 +55,11 @@ export interface WorkOptions<Meta = unknown> {
   /** How long a stopping worker lets its jobs run before it aborts them. Default: 20,000. */
   stopWithinMs?: number;
   /**
+   * The length to which the leases of running jobs are extended: 1,000 to 3,600,000. The jobs of a killed worker return
+   * after this time, and running jobs survive an outage of two thirds of it. Default: 30,000.
+   */
+  renewalMs?: number;
+  /**
    * Receives the failures that the worker survives, and its recoveries. A repeated failure comes at most every 30 s.
    * Default: the standard error.
    */

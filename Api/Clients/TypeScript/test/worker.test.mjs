@@ -51,17 +51,63 @@ test('a delay of more than a day is cut, and the log says so', async (t) => {
   assert.match(worker.lines.join(), /c\/week runs again after a day/);
 });
 
-for (const [extended, afterMs, reason] of [
-  ['cancelled', 1_000, /a client has cancelled it/],
-  ['unavailable', 600_000, /its lease may have lapsed/],
-]) {
-  test(`a handler is aborted after extends that say ${extended}, and the report says why`, async (t) => {
-      const node = Object.assign(new FakeNode(), { extended });
-    node.give(jobOf('a'));
-    node.start(t, (job, signal) => (advance(afterMs), untilAborted(job, signal)));
-    assert.match((await node.reportOf('a')).error, reason);
+test('a handler is aborted after an extend that says cancelled, and the report says why', async (t) => {
+  const node = Object.assign(new FakeNode(), { extended: 'cancelled' });
+  node.give(jobOf('a'));
+  node.start(t, (job, signal) => (advance(1_000), untilAborted(job, signal)));
+  assert.match((await node.reportOf('a')).error, /a client has cancelled it/);
+});
+
+test('a job is postponed if no node confirms its lease after a stall', async (t) => {
+  const node = Object.assign(new FakeNode(), { extended: 'unavailable' });
+  node.give(jobOf('a'));
+  node.start(t, (job, signal) => (advance(700_000), untilAborted(job, signal)));
+  await until(() => node.bodies.extend.length > 0);
+  assert.deepEqual(node.reports, []);
+
+  await until(() => (advance(20), node.reports.length > 0));
+  const report = await node.reportOf('a');
+  assert.match(report.error, /its lease may have lapsed/);
+  assert.equal(report.outcome, 'postpone');
+});
+
+test('a job without a time limit outlasts a stall of a month', async (t) => {
+  const node = new FakeNode();
+  node.give(jobOf('a', { timeout_ms: 2 ** 31 - 1 }));
+  node.start(t, async (job, signal) => {
+    advance(30 * 86_400_000);
+    await until(() => node.bodies.extend.length > 0);
+    signal.throwIfAborted();
   });
-}
+  assert.equal((await node.reportOf('a')).outcome, 'done');
+});
+
+test('leases are extended to the renewal after a third of it', async (t) => {
+  const node = new FakeNode();
+  node.script.extend.push(Response.json({ results: [{ status: 'held', lease_ms: 6_000 }] }));
+  node.give(jobOf('a'));
+  node.start(t, async () => {
+    advance(1_000);
+    await until(() => node.bodies.extend.length === 1);
+    advance(2_000);
+    await until(() => node.bodies.extend.length === 2);
+  }, { renewalMs: 6_000 });
+  await node.reportOf('a');
+  assert.deepEqual(node.bodies.extend.map((body) => body.lease_ms), [6_000, 6_000]);
+});
+
+test('a renewal outside its range is refused', async (t) => {
+  for (const renewalMs of [999, 3_600_001, NaN]) {
+    await assert.rejects(async () => new FakeNode().start(t, forever, { renewalMs }).ended, /renewalMs must be/);
+  }
+});
+
+test('a handler that returns after it was told to stop is logged', async (t) => {
+  const node = Object.assign(new FakeNode(), { extended: 'cancelled' });
+  node.give(jobOf('a'));
+  const worker = node.start(t, (job, signal) => (advance(1_000), until(() => signal.aborted)));
+  await worker.logged(/c\/a counts as done, although it was told to stop, because a client has cancelled it/);
+});
 
 test('an error after a timeout is reported as the timeout', async (t) => {
   const node = new FakeNode();

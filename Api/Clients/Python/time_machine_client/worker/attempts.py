@@ -11,9 +11,9 @@ from ..failures import CUT_DELAY, is_delay_cut
 from .context import RunningJob, running_job
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
-from .jobs import WORKER_STOPS, HeldJob, JobProgress
+from .jobs import HeldJob, JobProgress
 from .logs import Trouble, WorkerLog
-from .outcomes import CUT_OFF, RELEASED, Outcome, outcome_of
+from .outcomes import CUT_OFFS, RELEASED, Outcome, outcome_of
 from .process import workers
 from .telemetry import Telemetry
 
@@ -21,6 +21,8 @@ BEGIN_WITHIN = 1
 """A job that blocking handlers keep from beginning for so many seconds is released."""
 ABANDON_AFTER = 5
 """For how many seconds a handler may continue after it was told to stop."""
+DONE_AFTER_STOP = ("counts as done, although it was told to stop, because {}. If its work is unfinished, the handler "
+                   "must raise an exception instead of returning.")
 STILL_RUNNING = Outcome("decline", "An earlier attempt of the job still runs in this worker.")
 SECOND_SUSPECT = Outcome("decline", "Its last workers have died, and another such job runs in this process.")
 
@@ -122,6 +124,8 @@ class Attempts:
                 try:
                     yield
                     outcome = observed.outcome
+                    if held.reason:
+                        self.log.about(held.job, DONE_AFTER_STOP.format(held.reason))
                 except BaseException as error:  # Whatever a handler raises, even SystemExit, fails only its own job.
                     outcome = observed.outcome = outcome_of(error, held.reason, self.is_stopping())
                     if outcome.is_failure:
@@ -159,7 +163,7 @@ class Attempts:
             self._abandoned.add(held)
             _free_place_of(held)
             # Under the lock, this report cannot replace that of a handler that finishes just now.
-            self.report(held, CUT_OFF if held.reason == WORKER_STOPS else Outcome("retry", text))
+            self.report(held, CUT_OFFS.get(held.reason, Outcome("retry", text)))
         self.telemetry.count_abandoned(1)
         remedy = "Python cannot end a handler: watch its event, and give each of its calls a timeout."
         self.log.about(held.job, f"is abandoned. {text} {remedy}", logging.ERROR)

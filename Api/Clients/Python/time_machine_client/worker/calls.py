@@ -17,7 +17,6 @@ PULL_WAIT = 2
 """A stopping worker awaits its pull, because the response may have jobs. So a pull is short."""
 HASTY_TIMEOUT = 2.5
 """A node responds to an extend within 2 s. The next node then still has time before a first lease ends."""
-LEASE_MS = 30_000
 LEASES_MAX = 400
 """The most leases of one request. With the longest ids and progress, they stay within the limit of a body."""
 REFUSALS = ("E001", "E024", "E025")
@@ -37,6 +36,7 @@ class Source:
     authorization: str | None
     settle_timeout: float
     version: str | None = None
+    renewal_ms: int = 30_000
 
 
 def is_refusal(error: TimeMachineError) -> bool:
@@ -93,7 +93,7 @@ class RouteCalls:
             response = api.extend_leases(*self._names, body, time_machine_worker_version=self._version)
             return _results_of(response, len(leases), EXTEND_STATUSES)
 
-        plain: Extend = {"leases": leases, "lease_ms": LEASE_MS, "worker": self.source.worker}
+        plain: Extend = {"leases": leases, "lease_ms": self.source.renewal_ms, "worker": self.source.worker}
         newer: Extend = {**plain, "progress": list(progress)}
         return self._send_either("extend", call, newer if progress else plain, plain)
 

@@ -2,7 +2,7 @@ import math
 import threading
 import time
 
-from ..api import LeaseResult, PulledJobs
+from ..api import LeaseResult, PulledJob, PulledJobs
 from ..errors import TimeMachineError
 from .calls import LEASES_MAX, RouteCalls
 from .jobs import MAY_HAVE_LAPSED, TIMED_OUT, HeldJob
@@ -10,8 +10,14 @@ from .lease_process import LeaseProcess
 from .logs import Trouble, WorkerLog
 
 TICK = 0.1
-RENEW_EVERY = 5
+RENEW_EVERY_MAX = 5
 """A cancel reaches the handler within so many seconds."""
+STALL_MIN = 0.6
+"""After a longer gap between two ticks, the process has stood still."""
+ASK_AFTER_STALL_MAX = 10
+"""After a stall, a job waits at most so many seconds for a node to say whether its lease is still held."""
+NO_TIMEOUT_MS = 2 ** 31 - 1
+"""A pull has this timeout if the route has no time limit."""
 REASONS = {"cancelled": "a client has cancelled it", "timed_out": TIMED_OUT, "lost": "its lease is lost"}
 
 
@@ -24,6 +30,7 @@ class LeaseKeeper:
         self._trouble = Trouble(log.warn, "Leases are extended again.")
         self._held: set[HeldJob] = set()
         self._changed = threading.Condition()
+        self._tick_at = time.monotonic()
 
     def __len__(self) -> int:
         return len(self._held)
@@ -36,7 +43,7 @@ class LeaseKeeper:
     def hold(self, pulled: PulledJobs, pulled_at: float) -> list[HeldJob]:
         has_protocol_2 = isinstance(protocol := pulled.get("protocol"), int) and protocol >= 2
         accepts_trace_ids = pulled.get("accepts_trace_ids") is True
-        jobs = [HeldJob(job, has_protocol_2, pulled_at + job["timeout_ms"] / 1000, accepts_trace_ids)
+        jobs = [HeldJob(job, has_protocol_2, pulled_at + _timeout_of(job), accepts_trace_ids)
                 for job in pulled["jobs"]]
         with self._changed:
             self._held.update(jobs)
@@ -57,9 +64,14 @@ class LeaseKeeper:
     def tick(self) -> None:
         # The time is read first: a pause after it cannot make a lease look lapsed that the other process has extended.
         now = time.monotonic()
+        gap = now - self._tick_at
+        self._tick_at = now
         extended = self._process.tick()
         jobs = self._jobs()
         for held in jobs:
+            if gap > STALL_MIN:
+                # The node may have stood still too, and then still holds the lease.
+                held.valid_until = max(held.valid_until, min(held.valid_until + gap, now + ASK_AFTER_STALL_MAX))
             if held.valid_until < math.inf:
                 held.valid_until = max(held.valid_until, extended.get(held.lease, 0))
             if now >= held.timeout_at or now + TICK >= held.valid_until:
@@ -100,6 +112,10 @@ class LeaseKeeper:
         self._process.move(renewed)
 
 
+def _timeout_of(job: PulledJob) -> float:
+    return math.inf if job["timeout_ms"] == NO_TIMEOUT_MS else job["timeout_ms"] / 1000
+
+
 def _is_due(held: HeldJob, now: float) -> bool:
     return now >= held.extend_at or (held.extend_at < math.inf and held.progress.is_due(now))
 
@@ -107,7 +123,7 @@ def _is_due(held: HeldJob, now: float) -> bool:
 def _apply(held: HeldJob, result: LeaseResult, sent_at: float) -> None:
     if lease_ms := result.get("lease_ms"):
         held.valid_until = max(held.valid_until, sent_at + lease_ms / 1000)
-        held.extend_at = sent_at + RENEW_EVERY
+        held.extend_at = sent_at + min(lease_ms / 3000, RENEW_EVERY_MAX)
     elif result["status"] == "unavailable":
         held.extend_at = time.monotonic() + 2 * TICK
     if reason := REASONS.get(result["status"]):

@@ -19,6 +19,7 @@ Middleware: TypeAlias = Callable[[PulledJob], AbstractContextManager[object] | A
 """Returns a context manager around the handler of a job. An asynchronous one needs an async handler."""
 
 SLOTS_MAX = 10_000
+RENEWAL_MAX = 3_600
 
 
 class WorkArguments(TypedDict, total=False):
@@ -33,6 +34,7 @@ class WorkArguments(TypedDict, total=False):
     lease_process: bool
     on_notification: NotificationHandler | None
     version: str | None
+    renewal: float
 
 
 @dataclass(frozen=True)
@@ -46,9 +48,12 @@ class WorkOptions:
     lease_process: bool = True
     on_notification: NotificationHandler | None = None
     version: str | None = None
+    renewal: float = 30
 
     def __post_init__(self) -> None:
         if not 1 <= self.slots <= SLOTS_MAX:
             raise ValueError("slots must be from 1 to 10,000.")
+        if not 1 <= self.renewal <= RENEWAL_MAX:
+            raise ValueError("renewal must be from 1 to 3,600 seconds.")
         if self.version is not None and not (re.fullmatch(r"[ -~]{1,128}", self.version) and self.version.strip()):
             raise ValueError("version must be 1 to 128 printable ASCII characters.")

@@ -6,7 +6,7 @@ from typing import Literal
 from ..api import Settlement
 from ..errors import Decline, GiveUp, Postpone, RetryLater
 from ..failures import ERROR_BYTES_MAX, cut, delay_of, stack_of, text_of, type_of
-from .jobs import WORKER_STOPS, HeldJob
+from .jobs import MAY_HAVE_LAPSED, WORKER_STOPS, HeldJob
 
 STOP_DELAY_MS = 1000
 
@@ -57,7 +57,10 @@ class Outcome:
 
 DONE = Outcome("done")
 RELEASED = Outcome("release")
-CUT_OFF = Outcome("postpone", f"The job had to stop, because {WORKER_STOPS}.", delay_ms=STOP_DELAY_MS)
+CUT_OFFS = {
+    reason: Outcome("postpone", f"The job had to stop, because {reason}.", delay_ms=STOP_DELAY_MS)
+    for reason in (WORKER_STOPS, MAY_HAVE_LAPSED)}
+"""A stop or an outage is not the job's failure. If its lease has really lapsed, the node counts that."""
 
 
 def outcome_of(error: BaseException, reason: str, is_stopping: bool) -> Outcome:
@@ -69,9 +72,9 @@ def outcome_of(error: BaseException, reason: str, is_stopping: bool) -> Outcome:
     if issubclass(kind, Postpone):
         return Outcome("postpone", text_of(error, ""), delay_ms=delay_of(error))
     # A closing event loop cancels all tasks, including those of handlers.
-    is_cut_off = reason == WORKER_STOPS or (is_stopping and not reason and kind is asyncio.CancelledError)
+    is_cut_off = reason in CUT_OFFS or (is_stopping and not reason and kind is asyncio.CancelledError)
     if is_cut_off and not issubclass(kind, GiveUp | RetryLater):
-        return CUT_OFF
+        return CUT_OFFS[reason or WORKER_STOPS]
     return Outcome(
         "dead" if issubclass(kind, GiveUp) else "retry",
         text_of(error, f" (the job had to stop, because {reason})" if reason else ""),

@@ -5,7 +5,7 @@ import type { Middleware, RunningHandler, RunningJob, WorkerJob } from '../handl
 import { contexts, type JobContext } from '../job-context.js';
 import { stringifyExact } from '../json.js';
 import { notificationOf } from '../notifications.js';
-import { stopReasons, type Ending, type StopReason, type Ticket } from './messages.js';
+import { isCutOff, stopReasons, type Ending, type StopReason, type Ticket } from './messages.js';
 import type { Observation } from './telemetry.js';
 
 const progressBytesMax = 1_024;
@@ -27,6 +27,11 @@ export class Attempt<Meta> {
     readonly observation: Observation,
   ) {
     this.context = { route, collection: job.collection, jobId: job.id, attempt: job.attempt };
+  }
+
+  /** Why the handler was told to stop, if it was. */
+  get whyStopped(): string | undefined {
+    return this.#stopReason && stopReasons[this.#stopReason];
   }
 
   /** Runs code with the job's log context and span. */
@@ -66,7 +71,7 @@ export class Attempt<Meta> {
     const reason = this.#abort.signal.reason as Error;
     const isOfSignal = error === reason || failure.type === 'AbortError';
     const both = describe(isOfSignal ? reason : new Error(reason.message, { cause: error })).message;
-    if (this.#stopReason === 'shutdown') return { outcome: 'postpone', failure: { message: both } };
+    if (isCutOff(this.#stopReason)) return { outcome: 'postpone', failure: { message: both } };
     const type = this.#stopReason === 'timed_out' ? 'TimeoutError' : 'AbortError';
     return { outcome: 'retry', failure: { type, message: both, stack: error === reason ? undefined : failure.stack } };
   }

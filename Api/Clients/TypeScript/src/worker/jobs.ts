@@ -162,8 +162,11 @@ export class Jobs<Meta> {
       this.owner.log.failed('decline', `The job ${attempt.ticket.name} is declined: ${failure?.message}`);
     } else if (outcome === 'retry' || outcome === 'dead') {
       this.#log(attempt, `has failed: ${failure?.message} (${failure?.type}, attempt ${attempt.job.attempt})`, error);
-    } else if (outcome === 'postpone' && this.owner.stop.aborted) {
+    } else if (outcome === 'postpone' && (this.owner.stop.aborted || attempt.whyStopped)) {
       this.#log(attempt, `is postponed: ${failure?.message}`);
+    } else if (outcome === 'done' && attempt.whyStopped) {
+      const remedy = 'If its work is unfinished, the handler must throw instead of returning.';
+      this.#log(attempt, `counts as done, although it was told to stop, because ${attempt.whyStopped}. ${remedy}`);
     }
   }
 

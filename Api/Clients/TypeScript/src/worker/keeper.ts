@@ -10,6 +10,8 @@ import { sharedCells, tryClaim, Turns } from './turns.js';
 
 /** The leases of a slower pull may have lapsed, so they are extended before their jobs begin. */
 const promptPullMsMax = pullWaitMs + 500;
+/** A pull has this timeout if the route has no time limit. */
+const noTimeoutMs = 2 ** 31 - 1;
 
 /** Makes all requests of a worker: it pulls jobs, confirms them, keeps their leases, and sends their reports. */
 export class Keeper {
@@ -24,7 +26,7 @@ export class Keeper {
     setMaxListeners(0, this.#closed.signal, this.#stopping.signal); // Each open request listens.
     this.#calls = new Calls(holder, this.#closed.signal, (text) => tell({ kind: 'failed', subject: 'fallback', text }));
     this.#settler = new Settler(this.#calls, tell, (leases) => this.#leases.free(leases), this.#closed.signal);
-    this.#leases = new Leases(this.#calls, this.#settler, new Turns(holder.begun), tell);
+    this.#leases = new Leases(this.#calls, this.#settler, new Turns(holder.begun), tell, holder.renewalMs);
     const { signal } = this.#stopping;
     this.#receipts = new Receipts({
       send: (leases, nodeOffset, timeoutMs) => this.#calls.sendReceipt(leases, { nodeOffset, timeoutMs, signal }),
@@ -86,7 +88,7 @@ export class Keeper {
     const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, ...allowed }));
     const arrived = tickets.map((ticket, index) => ({
       ...ticket,
-      timeoutAt: performance.now() + jobs[index].timeout_ms,
+      timeoutAt: jobs[index].timeout_ms === noTimeoutMs ? Infinity : performance.now() + jobs[index].timeout_ms,
       tryClaim: () => tryClaim(claims, index),
     }));
     this.tell({ kind: 'pulled', jobs, tickets, claims });

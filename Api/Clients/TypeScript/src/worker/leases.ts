@@ -1,6 +1,6 @@
 import { parseExact } from '../json.js';
 import { failureOf, takePart, type Calls, type LeaseResult } from './calls.js';
-import { graceMs, stopReasons, type Ending, type News, type StopReason, type Ticket } from './messages.js';
+import { graceMs, isCutOff, stopReasons, type Ending, type News, type StopReason, type Ticket } from './messages.js';
 import type { Settler } from './settler.js';
 import { blockedText, type Turns, type Wait } from './turns.js';
 
@@ -27,9 +27,12 @@ interface Held extends ArrivedJob {
 }
 
 const tickMs = 100;
-const lengthMs = 30_000;
 /** A cancel reaches the handler within this time. */
-const renewEveryMs = 5_000;
+const renewEveryMsMax = 5_000;
+/** After a longer gap between two ticks, the process has stood still. */
+const stallMsMin = 600;
+/** After a stall, a job waits at most this long for a node to say whether its lease is still held. */
+const askAfterStallMsMax = 10_000;
 const progressEveryMs = 1_000;
 
 const now = () => performance.now();
@@ -38,6 +41,7 @@ const now = () => performance.now();
 export class Leases {
   readonly #held = new Map<string, Held>();
   readonly #timer = setInterval(() => this.#tick(), tickMs);
+  #tickAt = now();
   #shutdownAt?: number;
   #hasWarnedOfProgress = false;
 
@@ -46,6 +50,7 @@ export class Leases {
     private readonly settler: Settler,
     private readonly turns: Turns,
     private readonly tell: (news: News) => void,
+    private readonly renewalMs: number,
   ) {}
 
   /** Lets a job begin, whose lease has been held since a time. */
@@ -104,8 +109,12 @@ export class Leases {
 
   #tick(): void {
     const time = now();
+    const gapMs = time - this.#tickAt;
+    this.#tickAt = time;
     const due: Held[] = [];
     for (const held of this.#held.values()) {
+      // The node may have stood still too, and then still holds the lease.
+      if (gapMs > stallMsMin) keepUntil(held, Math.min(held.validUntil + gapMs, time + askAfterStallMsMax));
       if (!held.isReported) this.#watch(held, time);
       if (held.mayExtend && (time >= held.extendAt || hasProgressToSend(held, time))) due.push(held);
     }
@@ -141,7 +150,7 @@ export class Leases {
   #abandon({ lease, name, hasProtocol2, acceptsTraceId, traceId }: Held, reason: StopReason): void {
     const ticket = { lease, name, hasProtocol2, acceptsTraceId, traceId };
     const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
-    const ending: Ending = { outcome: reason === 'shutdown' ? 'postpone' : 'retry', failure: { message } };
+    const ending: Ending = { outcome: isCutOff(reason) ? 'postpone' : 'retry', failure: { message } };
     this.tell({ kind: 'abandoned', ticket, ending });
     this.end(ticket, ending);
   }
@@ -163,8 +172,8 @@ export class Leases {
 
   #apply(held: Held, { status, lease_ms: leaseMs }: LeaseResult, sentAt: number): void {
     held.mayExtend = status !== 'lost' && status !== 'timed_out';
-    held.extendAt = leaseMs ? sentAt + renewEveryMs : now() + 2 * tickMs;
-    if (leaseMs) held.validUntil = sentAt + leaseMs;
+    held.extendAt = leaseMs ? sentAt + Math.min(leaseMs / 3, renewEveryMsMax) : now() + 2 * tickMs;
+    if (leaseMs) keepUntil(held, sentAt + leaseMs);
     if (status === 'cancelled' || status === 'timed_out' || status === 'lost') this.#stop(held, status);
   }
 
@@ -174,7 +183,7 @@ export class Leases {
     const values = progress.flatMap((sent, index) =>
       sent ? [{ lease: leases[index], sequence: sent.sequence, value: parseExact(sent.json) }] : []);
     try {
-      const results = await this.calls.extend(leases, lengthMs, values);
+      const results = await this.calls.extend(leases, this.renewalMs, values);
       this.tell({ kind: 'recovered', subject: 'extend' });
       return results;
     } catch (error) {
@@ -184,6 +193,10 @@ export class Leases {
       return [];
     }
   }
+}
+
+function keepUntil(held: Held, time: number): void {
+  held.validUntil = Math.max(held.validUntil, time);
 }
 
 function hasProgressToSend(held: Held, time: number): boolean {

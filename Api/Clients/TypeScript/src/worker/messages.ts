@@ -14,6 +14,8 @@ export interface Holder {
   tokens?: TokenCache;
   route: string;
   name: string;
+  /** The length to which leases are extended. */
+  renewalMs: number;
   /** The shared counter of Turns. */
   begun: Int32Array;
 }
@@ -50,6 +52,9 @@ export const stopReasons = {
 };
 
 export type StopReason = keyof typeof stopReasons;
+
+/** A stop or an outage is not the job's failure. If its lease has really lapsed, the node counts that. */
+export const isCutOff = (reason: StopReason): boolean => reason === 'shutdown' || reason === 'lapsed';
 
 /** The parts of a request's error that can be passed to another thread. */
 export type RequestFailure = Pick<TimeMachineError, 'message' | 'status' | 'code' | 'details'>;

@@ -60,6 +60,10 @@ export class WorkerRun<Meta> {
     if (!Number.isInteger(this.#slots) || this.#slots < 1 || this.#slots > 10_000) {
       throw new RangeError('slots must be a whole number from 1 to 10,000.');
     }
+    const renewalMs = work.renewalMs ?? 30_000;
+    if (!Number.isInteger(renewalMs) || renewalMs < 1_000 || renewalMs > 3_600_000) {
+      throw new RangeError('renewalMs must be a whole number from 1,000 to 3,600,000.');
+    }
     if ([route, options.database].some((name) => name === '' || name === '.' || name === '..')) {
       throw new TypeError("A name must not be empty, '.' or '..'.");
     }
@@ -67,7 +71,8 @@ export class WorkerRun<Meta> {
     const name = work.name ?? `${hostname()}-${process.pid}`;
     const version = versionOf(work.version);
     const begun = sharedCells(1);
-    this.#holder = { options: { urls, apiKey, database, fetch, proxy }, tokens, route, name, version, begun };
+    const connection = { urls, apiKey, database, fetch, proxy };
+    this.#holder = { options: connection, tokens, route, name, version, renewalMs, begun };
     this.#log = new Log(route, work.onError);
     const wrapped = wrap(dispatch(handler, route, this.#log), work.middleware ?? []);
     this.#link = new Link(this.#holder, { hear: (news) => this.#hear(news), loseAll: () => this.#loseAll() });
