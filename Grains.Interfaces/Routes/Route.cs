@@ -24,7 +24,7 @@ public sealed record Route
     [Id(3)]
     public Delivery Mode { get; init; }
 
-    /// <summary>The timeout of an attempt, in ms.</summary>
+    /// <summary>The timeout of an attempt, in ms; <see cref="Limits.NoTimeoutMs"/> for none.</summary>
     [Id(4)]
     public int TimeoutMs { get; init; }
 

@@ -26,7 +26,7 @@ public sealed record RouteSpec
     public Delivery? Mode { get; init; }
 
     /// <summary>The timeout of an attempt, in ms: 1 to 60,000, default 10,000. For a pull route: up to a day,
-    /// default an hour.</summary>
+    /// default an hour, or <see cref="Limits.NoTimeoutMs"/> for no limit.</summary>
     [Id(3)]
     public int? TimeoutMs { get; init; }
 

@@ -51,12 +51,16 @@ public static partial class RouteRules
     private static ErrorReply? CheckType(RouteSpec route) => route.Type switch
     {
         RouteType.Webhook when route.LeaseMs is not null => InvalidField.Because("lease_ms", "needs the type pull"),
+        RouteType.Webhook when route.TimeoutMs == Limits.NoTimeoutMs =>
+            InvalidField.Because("timeout_ms", "can be -1, for no limit, only with the type pull"),
         RouteType.Webhook => CheckRange("timeout_ms", route.TimeoutMs, Limits.TimeoutMsMax),
         RouteType.Pull when WebhookFieldOf(route) is { } field => InvalidField.Because(field, "is not for pull routes"),
-        RouteType.Pull or null => CheckRange("timeout_ms", route.TimeoutMs, Limits.PullTimeoutMsMax)
-            ?? WorkerRules.CheckLeaseMs(route.LeaseMs),
+        RouteType.Pull or null => CheckPullTimeout(route.TimeoutMs) ?? WorkerRules.CheckLeaseMs(route.LeaseMs),
         _ => InvalidField.Because("type", "must be REST or pull", "REST, pull"),
     };
+
+    private static ErrorReply? CheckPullTimeout(int? timeoutMs) =>
+        timeoutMs == Limits.NoTimeoutMs ? null : CheckRange("timeout_ms", timeoutMs, Limits.PullTimeoutMsMax);
 
     private static string? WebhookFieldOf(RouteSpec route) =>
         !string.IsNullOrEmpty(route.WebhookUrl) ? "webhook_url"

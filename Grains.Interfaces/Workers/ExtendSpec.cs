@@ -36,4 +36,9 @@ public sealed record ExtendSpec
     /// <summary>The worker's client library and its version, with the same limits.</summary>
     [Id(6)]
     public string? Client { get; init; }
+
+    /// <summary>For a local node: the number of the lock file that the worker's process holds. It has no effect on
+    /// other nodes.</summary>
+    [Id(7)]
+    public ulong? Process { get; init; }
 }

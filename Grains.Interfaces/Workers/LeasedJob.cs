@@ -38,7 +38,7 @@ public sealed record LeasedJob
     [Id(7)]
     public int LeaseMs { get; init; }
 
-    /// <summary>How long the attempt may take, in ms.</summary>
+    /// <summary>How long the attempt may take, in ms; <see cref="int.MaxValue"/> for no limit.</summary>
     [Id(8)]
     public int TimeoutMs { get; init; }
 

@@ -34,10 +34,16 @@ internal sealed partial class NodeOpener(
     NodeExit exit,
     IGrainFactory grains,
     TimeProvider time,
-    ILogger<NodeOpener> log)
+    ILogger<NodeOpener> log) : IDisposable
 {
     private static readonly TimeSpan NameWaitMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan NamePoll = TimeSpan.FromMilliseconds(100);
+
+    private readonly WorkerProcessFiles? _processes = options.Use == NodeUse.Alone
+        ? new(Path.GetFullPath(Path.Combine(options.Node.DataDirectory, "..", "workers")), time, log)
+        : null;
+
+    public void Dispose() => _processes?.Dispose();
 
     /// <summary>Returns the host of the open node, which <see cref="LocalNode"/> then has too.</summary>
     public async Task<NodeHost> OpenAsync(CancellationToken token)
@@ -161,6 +167,7 @@ internal sealed partial class NodeOpener(
                 VNodeCount = plan.VNodeCount,
                 Databases = options.DatabaseDefaults.ToDefaults(options.DatabaseMaxima),
                 TimeZones = options.TimeZones,
+                WorkerProcesses = _processes,
                 Checkpoints = options.Checkpoints.ToOptions(),
                 Scrub = options.JobStore.ToScrubOptions(),
                 Trigger = new TriggerOptions

@@ -42,20 +42,26 @@ internal static class LeaseMapper
         };
     }
 
-    /// <summary>Returns a call for each lease. Below the level of details, the worker's name is dropped.</summary>
+    /// <summary>Returns a call for each lease. Below their levels, the worker's name and process are dropped.</summary>
     public static List<ExtendLease> CallsOf(
         ExtendSpec extend, List<(JobKey Key, LeaseId Lease)> leases, FeatureLevel level)
     {
         var progress = extend.Progress.IsDefaultOrEmpty
             ? null
             : extend.Progress.ToDictionary(static one => one.Lease);
-        var name = extend.Worker is not null && level >= FeatureLevel.WorkDetails ? new WorkNote(extend.Worker) : null;
+        var worker = new WorkNote(extend.Worker)
+        {
+            Process = level >= FeatureLevel.WorkerProcesses ? extend.Process : null,
+        };
+        var plain = extend.Worker is not null && level >= FeatureLevel.WorkDetails ? worker : null;
         return [.. leases.Zip(extend.Leases, (one, text) => new ExtendLease
         {
             Key = one.Key,
             Lease = one.Lease,
             LeaseMs = extend.LeaseMs ?? 0,
-            Note = progress?.GetValueOrDefault(text) is { } own ? new(extend.Worker, own.Value, own.Sequence) : name,
+            Note = progress?.GetValueOrDefault(text) is { } own
+                ? worker with { Progress = own.Value, Sequence = own.Sequence }
+                : plain,
         })];
     }
 

@@ -28,6 +28,7 @@ internal static class RouteMapper
         return SameFields<Route, CoreRoute>.Copy(route, new() { Key = key, WebhookUrl = route.WebhookUrl }) with
         {
             Mode = (DeliveryMode)route.Mode,
+            TimeoutMs = route.TimeoutMs == Limits.NoTimeoutMs ? RouteLimits.NoTimeoutMs : route.TimeoutMs,
 
             // With 0, the edit chooses the default: after a PATCH, it depends on the stored longest backoff.
             BackoffInitialMs = spec.BackoffInitialMs ?? 0,
@@ -58,7 +59,10 @@ internal static class RouteMapper
         ClientCertificate = PemRules.SummaryOf(route.ClientCertificate),
         SecretCount = route.Secrets.Count,
         Version = route.Revision.Value,
-    });
+    }) with
+    {
+        TimeoutMs = route.TimeoutMs == RouteLimits.NoTimeoutMs ? Limits.NoTimeoutMs : route.TimeoutMs,
+    };
 
     public static ErrorReply? ErrorOf(RouteEditProblem problem) => problem switch
     {

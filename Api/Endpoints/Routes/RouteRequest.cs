@@ -29,9 +29,9 @@ internal abstract class RouteRequest
     public string? Mode { get; set => field = Note(value, RouteFields.Mode); }
 
     /// <summary>How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at
-    /// most a day, by default an hour.</summary>
+    /// most a day, by default an hour, or -1 for no limit.</summary>
     /// <example>10000</example>
-    [Range(1, Limits.PullTimeoutMsMax)]
+    [Range(Limits.NoTimeoutMs, Limits.PullTimeoutMsMax)]
     public long? TimeoutMs { get; set => field = Note(value, RouteFields.TimeoutMs); }
 
     /// <summary>For a pull route: the first lease of a job, in milliseconds. Default: 5000.</summary>

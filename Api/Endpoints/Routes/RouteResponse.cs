@@ -25,7 +25,7 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route, bool isFor
     [Modes]
     public string Mode => ModesAttribute.WordOf(route.Mode) ?? ModesAttribute.AtLeastOnce;
 
-    /// <summary>How long an attempt may take, in milliseconds.</summary>
+    /// <summary>How long an attempt may take, in milliseconds; -1 for no limit.</summary>
     public int TimeoutMs => route.TimeoutMs;
 
     /// <summary>The first lease of a job, in milliseconds. Only a pull route has it.</summary>

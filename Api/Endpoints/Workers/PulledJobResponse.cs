@@ -53,7 +53,7 @@ internal readonly struct PulledJobResponse(LeasedJob job)
     /// <summary>The length of the first lease, in milliseconds from this response.</summary>
     public int LeaseMs => job.LeaseMs;
 
-    /// <summary>How long the attempt may take, in milliseconds.</summary>
+    /// <summary>How long the attempt may take, in milliseconds; 2147483647 for no limit.</summary>
     public int TimeoutMs => job.TimeoutMs;
 
     /// <summary>The schedule that created the job. Absent for other jobs.</summary>

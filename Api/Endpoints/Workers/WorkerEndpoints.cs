@@ -98,6 +98,7 @@ internal sealed class WorkerEndpoints(
         var extend = body.Spec with
         {
             IsReceipt = ReceiptsHeaderAttribute.IsSetIn(http.Request),
+            Process = WorkerHeaders.ProcessOf(http.Request),
             WorkerVersion = WorkerHeaders.VersionOf(http.Request),
             Client = WorkerHeaders.ClientOf(http.Request),
         };

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>Reads the headers by which a pull or an extend describes its worker.</summary>
@@ -8,6 +10,14 @@ internal static class WorkerHeaders
 
     public const string VersionDescription = "The version of the worker's application, for the list of workers: 1 to "
         + "128 printable ASCII characters. Any other value is ignored, with a warning.";
+
+    /// <summary>Only the package of the local node sends it: see docs/formats/local-directory.md.</summary>
+    private const string Process = "Time-Machine-Worker-Process";
+
+    public static ulong? ProcessOf(HttpRequest request) =>
+        ulong.TryParse(request.Headers[Process], NumberStyles.None, CultureInfo.InvariantCulture, out var process)
+            ? process
+            : null;
 
     public static string? VersionOf(HttpRequest request) => OrNull(request.Headers[Version].ToString());
 

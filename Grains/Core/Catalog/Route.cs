@@ -31,7 +31,8 @@ public sealed record Route
     /// <summary>The mode of jobs that do not set one: at least once or at most once.</summary>
     public DeliveryMode Mode { get; init; } = DeliveryMode.AtLeastOnce;
 
-    /// <summary>The time that an attempt may take, in ms: up to a minute, or up to a day for a pull route.</summary>
+    /// <summary>The time that an attempt may take, in ms: up to a minute. For a pull route: up to a day, or
+    /// <see cref="RouteLimits.NoTimeoutMs"/>.</summary>
     public int TimeoutMs { get; init; } = 10_000;
 
     /// <summary>The number of refused or unanswered attempts after which a job is dead: 1 to 1,000. With the defaults,

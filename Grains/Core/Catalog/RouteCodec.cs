@@ -99,7 +99,7 @@ public static class RouteCodec
             Created = new CommandNumber(reader.VarI64()),
             WebhookUrl = ReadText(ref reader, RouteLimits.WebhookUrlBytesMax),
             Mode = (DeliveryMode)reader.U8(),
-            TimeoutMs = reader.VarInt(TimeoutMsMaxOf(isPull: version >= PullVersion)),
+            TimeoutMs = ReadTimeoutMs(ref reader, isPull: version >= PullVersion),
             AttemptsMax = reader.VarInt(RouteLimits.AttemptsMaxMax),
             RetryForMs = reader.VarI64(),
             BackoffInitialMs = reader.VarInt(RouteLimits.BackoffMsMax),
@@ -153,7 +153,7 @@ public static class RouteCodec
         && (route.OnDead.IsEmpty || route.OnDead.Database == route.Key.Database)
         && route.Mode is DeliveryMode.AtLeastOnce or DeliveryMode.AtMostOnce
         && (route.IsPull ? IsValidPull(route) : IsText(route.WebhookUrl, 1, RouteLimits.WebhookUrlBytesMax))
-        && IsIn(route.TimeoutMs, 1, TimeoutMsMaxOf(route.IsPull))
+        && route.TimeoutMs >= 1 && IsTimeoutAllowed(route.TimeoutMs, route.IsPull)
         && IsIn(route.AttemptsMax, 1, RouteLimits.AttemptsMaxMax)
         && route.RetryForMs is >= 1 and <= RouteLimits.RetryForMsMax
         && IsIn(route.BackoffInitialMs, 0, RouteLimits.BackoffMsMax)
@@ -183,7 +183,20 @@ public static class RouteCodec
         _ => FormatVersion,
     };
 
-    private static int TimeoutMsMaxOf(bool isPull) => isPull ? RouteLimits.PullTimeoutMsMax : RouteLimits.TimeoutMsMax;
+    private static bool IsTimeoutAllowed(int timeoutMs, bool isPull) => isPull
+        ? timeoutMs is <= RouteLimits.PullTimeoutMsMax or RouteLimits.NoTimeoutMs
+        : timeoutMs <= RouteLimits.TimeoutMsMax;
+
+    private static int ReadTimeoutMs(ref ByteReader reader, bool isPull)
+    {
+        var timeoutMs = reader.VarInt();
+        if (!IsTimeoutAllowed(timeoutMs, isPull))
+        {
+            reader.Fail();
+        }
+
+        return timeoutMs;
+    }
 
     private static int BytesOf(string text) => System.Text.Encoding.UTF8.GetByteCount(text);
 

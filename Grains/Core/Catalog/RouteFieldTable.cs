@@ -43,6 +43,8 @@ internal static class RouteFieldTable
     /// <summary>Newest first.</summary>
     internal static readonly RouteFeature[] Features =
     [
+        new(FeatureLevel.UnlimitedAttempts, RouteFields.None, "Attempts can run without a time limit",
+            static route => route.TimeoutMs == RouteLimits.NoTimeoutMs),
         new(FeatureLevel.OpeningHours, RouteFields.Hours, "A route can have hours", static route => route.HasHours),
         new(FeatureLevel.PullConcurrency, RouteFields.None, "A pull route can have a concurrency",
             static route => route is { IsPull: true, Concurrency: > 0 }),

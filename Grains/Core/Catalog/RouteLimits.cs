@@ -12,6 +12,10 @@ public static class RouteLimits
     /// <summary>The longest timeout of an attempt on a pull route, in ms: a day.</summary>
     public const int PullTimeoutMsMax = 86_400_000;
 
+    /// <summary>The timeout of a pull route whose attempts have no time limit. Workers that do not know this value
+    /// read it as 24 days, which still fits a 32-bit timer.</summary>
+    public const int NoTimeoutMs = int.MaxValue;
+
     /// <summary>The shortest lease, in ms.</summary>
     public const int LeaseMsMin = 1_000;
 

@@ -65,6 +65,7 @@ public sealed partial class NodeCore
             waitSweeps,
             _blockedLanes,
             _triggers,
+            new LeasePauses(_node, _leases),
             _leases,
             new JobOffers(_node, _triggers, _leases, post),
             _polls,

@@ -36,6 +36,13 @@ public sealed record NodeOptions
     /// <summary>The time-zone data for the schedules that this node leads. It may differ between nodes.</summary>
     public ITimeZones TimeZones { get; init; } = UtcOnly.Instance;
 
+    /// <summary>The processes of the workers beside a local node; null for any other node.</summary>
+    public IWorkerProcesses? WorkerProcesses { get; init; }
+
+    /// <summary>Whether the monotonic clock skips idle time, as in a test server. A long gap between two turns is then
+    /// no stall, and counts against leases.</summary>
+    public bool SkipsTime { get; init; }
+
     /// <summary>The most client calls that may be open on a node; more are refused with Overloaded.</summary>
     public int CallsMax { get; init; } = 65_536;
 

@@ -32,7 +32,10 @@ internal sealed class RouteCommands(Session session)
         Field.List("--header", "headers", "'Name: value'", "A header of each request. May be repeated", HeaderOf),
         Field.Choice("--method", "method", "Default: POST", "POST", "PUT", "PATCH"),
         Field.Choice("--mode", "mode", "Default: at_least_once", "at_least_once", "at_most_once"),
-        Field.Duration("--timeout", "timeout_ms", "How long an attempt may take. Default: 10s, or 1h with --pull"),
+        Field.DurationOrNone(
+            "--timeout",
+            "timeout_ms",
+            "How long an attempt may take. A pull route can have 'none'. Default: 10s, or 1h with --pull"),
         Field.Duration("--lease", "lease_ms", "With --pull: the first lease of a job. Default: 5s"),
         Field.Number(
             "--attempts-max",

@@ -47,6 +47,9 @@ internal sealed class WorkCommand(Session session)
     private readonly Option<TimeSpan?> _stopWithin =
         Duration("--stop-within", "How long running commands may continue after Ctrl+C or SIGTERM. Default: 20s");
 
+    private readonly Option<TimeSpan?> _renewal = Duration(
+        "--renewal", "The lease of a running job: 1s to 1h. After a kill, the job waits this long. Default: 30s");
+
     private readonly Option<bool> _trustStatus = new("--trust-status")
     {
         Description = "Accepts the exit status of a command that ends just after a stop. Use it if only tm gets "
@@ -83,7 +86,7 @@ internal sealed class WorkCommand(Session session)
         "work",
         Description,
         [
-            _database, _route, _program, _slots, _name, _version, _stopWithin, _trustStatus, _postponeOn,
+            _database, _route, _program, _slots, _name, _version, _stopWithin, _renewal, _trustStatus, _postponeOn,
             _postponeFor, _declineOn, _probePort, _probeAddress, _verbose,
         ],
         RunAsync);
@@ -100,6 +103,7 @@ internal sealed class WorkCommand(Session session)
             Name = session.Get(_name) ?? usual.Name,
             Version = session.Get(_version),
             StopWithin = session.Get(_stopWithin) ?? usual.StopWithin,
+            Renewal = ReadRenewal() ?? usual.Renewal,
             Logger = log,
         };
         await session.Credentials.CheckAsync();
@@ -119,6 +123,10 @@ internal sealed class WorkCommand(Session session)
             return ExitStatus.Refused;
         }
     }
+
+    private TimeSpan? ReadRenewal() => session.Get(_renewal) is { TotalSeconds: < 1 } or { TotalHours: > 1 }
+        ? throw new FormatException("--renewal must be from 1s to 1h.")
+        : session.Get(_renewal);
 
     private StatusMeanings ReadMeanings()
     {

@@ -33,6 +33,11 @@ internal sealed class Field : Option<string[]>
         new(name, json, "duration", help, static (
             texts, _) => $"{(long)Values.DurationOf(texts[0]).TotalMilliseconds}");
 
+    /// <summary>A duration, or <c>none</c>, which becomes -1.</summary>
+    public static Field DurationOrNone(string name, string json, string help) =>
+        new(name, json, "duration", help, static (
+            texts, _) => texts[0] == "none" ? "-1" : $"{(long)Values.DurationOf(texts[0]).TotalMilliseconds}");
+
     public static Field Time(string name, string json, string help) =>
         new(name, json, "time", help, static (texts, _) => $"{Values.TimeMsOf(texts[0])}");
 

@@ -19,9 +19,18 @@ internal sealed class NodeWorld
     private readonly List<(NodeId From, NodeId To, bool IsBatch, byte[] Bytes)> _onTheWay = [];
     private ulong _token;
 
-    public NodeWorld(TriggerOptions? trigger = null, EngineOptions? engine = null, int segmentBytes = 64 * 1024)
+    public NodeWorld(
+        TriggerOptions? trigger = null,
+        EngineOptions? engine = null,
+        int segmentBytes = 64 * 1024,
+        IWorkerProcesses? processes = null)
     {
-        var options = Options with { Trigger = trigger ?? Options.Trigger, Engine = engine ?? Options.Engine };
+        var options = Options with
+        {
+            Trigger = trigger ?? Options.Trigger,
+            Engine = engine ?? Options.Engine,
+            WorkerProcesses = processes,
+        };
         Nodes = [.. Enumerable.Range(1, 3).Select(node => new TestNode(node, options, segmentBytes))];
         var system = new Configuration(Enumerable.Range(1, 3).Select(node => VoterOn(node)));
         foreach (var node in Nodes)
@@ -171,6 +180,9 @@ internal sealed class NodeWorld
             }
         }
     }
+
+    /// <summary>Lets time pass in which no node runs.</summary>
+    public void Freeze(long milliseconds) => Now += milliseconds;
 
     private void Turn(TestNode node)
     {

@@ -40,7 +40,8 @@ public sealed record RouteSpec
     /// <summary>The mode of jobs that do not set one.</summary>
     public DeliveryMode? Mode { get; init; }
 
-    /// <summary>How long an attempt may take: 1 ms to 60 s, or up to a day for a pull route.</summary>
+    /// <summary>How long an attempt may take: 1 ms to 60 s. For a pull route: up to a day, or
+    /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> for no limit.</summary>
     [JsonPropertyName("timeout_ms")]
     public TimeSpan? Timeout { get; init; }
 

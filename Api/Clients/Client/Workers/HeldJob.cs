@@ -12,6 +12,9 @@ internal sealed class HeldJob
     /// <summary>A job that has waited longer for a thread is released, so that another worker can begin it.</summary>
     private static readonly TimeSpan BeginWithin = TimeSpan.FromSeconds(1);
 
+    /// <summary>A pull has this timeout if the route has no time limit.</summary>
+    private static readonly TimeSpan NoTimeout = TimeSpan.FromMilliseconds(int.MaxValue);
+
     private static readonly Stop NeverStopped = new(JobStopReason.None, Text: null);
 
     private readonly CancellationTokenSource _cancellation = new();
@@ -27,7 +30,7 @@ internal sealed class HeldJob
         _acceptsTraceId = response.AcceptsTraceIds;
         HasProtocol2 = response.HasProtocol2;
         Job = job with { Held = this };
-        TimeoutAt = pulledAt + job.Timeout;
+        TimeoutAt = job.Timeout == NoTimeout ? TimeSpan.MaxValue : pulledAt + job.Timeout;
         Confirm(pulledAt, job.FirstLease, pulledAt);
     }
 
@@ -55,8 +58,8 @@ internal sealed class HeldJob
 
     public TimeSpan BeginBy { get; private set; }
 
-    /// <summary>No other worker gets the job before this time.</summary>
-    public TimeSpan ValidUntil { get; set; }
+    /// <summary>No other worker gets the job before this time, unless this process has just stood still.</summary>
+    public TimeSpan ValidUntil { get; private set; }
 
     /// <summary>When to extend the lease; the maximum while a request is open, or if none would help.</summary>
     public TimeSpan ExtendAt { get; set; }
@@ -72,6 +75,9 @@ internal sealed class HeldJob
         // Only a tiny timeout makes a lease shorter than a second. Such a job must begin, or it would never fail.
         BeginBy = lease >= BeginWithin && ValidUntil < now + BeginWithin ? ValidUntil : now + BeginWithin;
     }
+
+    /// <summary>Moves the end of the lease, but never to an earlier time.</summary>
+    public void KeepUntil(TimeSpan time) => ValidUntil = time > ValidUntil ? time : ValidUntil;
 
     /// <summary>Completes when the job must stop, even if a callback of the token blocks.</summary>
     public Task WaitForStopAsync() => _stop.Task.WaitAsync(CancellationToken.None);

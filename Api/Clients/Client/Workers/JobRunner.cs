@@ -18,9 +18,6 @@ internal sealed class JobRunner(WorkerParts worker)
     private static readonly JobResult StillRunning =
         JobResult.Decline.Because("An earlier attempt of this job is still running in this worker.");
 
-    private static readonly JobResult CutOffResult =
-        JobResult.Postpone(TimeSpan.Zero).Because("The job had to stop, because the worker stops.");
-
     /// <summary>The webhook ids of the running handlers. A job that hangs thus takes only one thread.</summary>
     private readonly ConcurrentDictionary<string, HeldJob> _running = new();
     private readonly RepeatedFailure _declines = new(worker.Time);
@@ -50,6 +47,11 @@ internal sealed class JobRunner(WorkerParts worker)
             SuspectTurn.Release();
         }
     }
+
+    /// <summary>A stop or an outage is not the job's failure. If its lease has really lapsed, the node counts that.
+    /// </summary>
+    private static bool IsCutOff(HeldJob held) =>
+        held.StopReason == JobStopReason.WorkerStopping || held.WhyStopped == LeaseKeeper.MayHaveLapsed;
 
     private async Task<Settlement> HandleAsync(HeldJob held, JobHandler handler, Action? onLateDone)
     {
@@ -94,7 +96,13 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement ReportOf(HeldJob held, JobResult result)
     {
-        if (result.IsNever)
+        if (result == JobResult.Done && held.WhyStopped is { } why)
+        {
+            worker.Log.Warn(
+                $"The job {held.Name} counts as done, although it was told to stop, because {why}. If its work is "
+                + "unfinished, the handler must throw instead of returning.");
+        }
+        else if (result.IsNever)
         {
             worker.Log.Warn($"The job {held.Name} is given up. {result.Reason}".Trim());
         }
@@ -108,7 +116,7 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement ReportOf(HeldJob held, Exception error)
     {
-        if (held.StopReason == JobStopReason.WorkerStopping)
+        if (IsCutOff(held))
         {
             return CutOff(held, error is OperationCanceledException ? null : error);
         }
@@ -129,8 +137,9 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement CutOff(HeldJob held, Exception? error)
     {
-        worker.Log.Warn($"The job {held.Name} is postponed, because the worker stops.", error);
-        return Settlement.Of(held, CutOffResult);
+        worker.Log.Warn($"The job {held.Name} is postponed, because {held.WhyStopped}.", error);
+        var result = JobResult.Postpone(TimeSpan.Zero).Because($"The job had to stop, because {held.WhyStopped}.");
+        return Settlement.Of(held, result);
     }
 
     private Settlement Abandon(HeldJob held)
@@ -138,9 +147,7 @@ internal sealed class JobRunner(WorkerParts worker)
         var text = $"The job had to stop, because {held.WhyStopped}. Its handler has not ended within 5 s, and is "
             + "abandoned.";
         worker.Log.Error($"The job {held.Name} is still running. {text} Pass its token to each call that may wait.");
-        return held.StopReason == JobStopReason.WorkerStopping
-            ? CutOff(held, error: null)
-            : Settlement.Failure(held, text);
+        return IsCutOff(held) ? CutOff(held, error: null) : Settlement.Failure(held, text);
     }
 
     private async Task WatchAbandonedAsync(HeldJob held, Task<(JobResult?, Exception?)> call, Action? onLateDone)

@@ -4,24 +4,38 @@ namespace TimeMachine.Client;
 /// Thread-safe.</summary>
 internal sealed class LeaseKeeper(WorkerParts worker)
 {
+    public const string MayHaveLapsed = "its lease may have lapsed";
     private const string TimeoutIsOver = "the route's timeout is over";
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Length = TimeSpan.FromSeconds(30);
 
     /// <summary>A cancel reaches the handler within this time.</summary>
-    private static readonly TimeSpan RenewEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RenewEveryMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>After a longer gap between two ticks, the process has stood still.</summary>
+    private static readonly TimeSpan StallMin = TimeSpan.FromMilliseconds(600);
+
+    /// <summary>After a stall, a job waits at most this long for a node to say whether its lease is still held.
+    /// </summary>
+    private static readonly TimeSpan AskAfterStallMax = TimeSpan.FromSeconds(10);
 
     /// <summary>A lease counts from the first try of its request, so a late response would be of little use.</summary>
     private static readonly TimeSpan RequestMax = TimeSpan.FromSeconds(6);
 
     private readonly HashSet<HeldJob> _held = [];
     private readonly RepeatedFailure _failure = new(worker.Time);
+    private TimeSpan _tickAt;
+
+    /// <summary>Wakes the loop, which sleeps while the worker holds no job; null while it runs.</summary>
+    private TaskCompletionSource? _wake;
 
     public void Hold(HeldJob job)
     {
         lock (_held)
         {
+            _tickAt = _held.Count == 0 ? worker.Now : _tickAt;
             _held.Add(job);
+            _wake?.SetResult();
+            _wake = null;
         }
     }
 
@@ -46,6 +60,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         var requests = new List<Task>();
         while (!ended.IsCancellationRequested)
         {
+            await WaitForJobAsync(ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.Delay(Tick, worker.Time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             requests.RemoveAll(static request => request.IsCompletedSuccessfully);
             requests.AddRange(TakeDue().Chunk(WorkerCalls.LeasesMax).Select(due => ExtendAsync(due, ended)));
@@ -53,6 +68,13 @@ internal sealed class LeaseKeeper(WorkerParts worker)
 
         await Task.WhenAll(requests).ConfigureAwait(false);
     }
+
+    /// <summary>The node may have stood still too, or may know that this process has. It then still holds the lease.
+    /// </summary>
+    private static void GiveBack(HeldJob job, TimeSpan stall, TimeSpan now) =>
+        job.KeepUntil(Min(job.ValidUntil + stall, now + AskAfterStallMax));
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private static void CancelIfOver(HeldJob job, TimeSpan now)
     {
@@ -67,7 +89,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
         else
         {
-            job.Cancel(JobStopReason.LeaseLost, "its lease may have lapsed");
+            job.Cancel(JobStopReason.LeaseLost, MayHaveLapsed);
         }
     }
 
@@ -87,14 +109,30 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
     }
 
+    private Task WaitForJobAsync(CancellationToken ended)
+    {
+        lock (_held)
+        {
+            _wake = _held.Count > 0 ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _wake?.Task.WaitAsync(ended) ?? Task.CompletedTask;
+        }
+    }
+
     private List<Extension> TakeDue()
     {
         var due = new List<Extension>();
-        var now = worker.Now;
         lock (_held)
         {
+            var now = worker.Now;
+            var gap = now - _tickAt;
+            _tickAt = now;
             foreach (var job in _held)
             {
+                if (gap > StallMin)
+                {
+                    GiveBack(job, gap, now);
+                }
+
                 CancelIfOver(job, now);
                 var progress = job.Progress;
                 var hasProgress = job.ExtendAt != TimeSpan.MaxValue && job.ProgressPace.IsDue(progress, now);
@@ -129,7 +167,8 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ended);
         var leases = due.Select(static one => one.Held.Job.Lease).ToList();
         var progress = due.Select(static one => one.Progress).OfType<ProgressEntry>().ToList();
-        var body = new ExtendBody(leases, Length, worker.Options.Name, progress.Count > 0 ? progress : null);
+        var length = worker.Options.DebugLease ?? worker.Options.Renewal;
+        var body = new ExtendBody(leases, length, worker.Options.Name, progress.Count > 0 ? progress : null);
         try
         {
             var results = await worker.Calls.ExtendAsync(body, either.Token).ConfigureAwait(false);
@@ -174,8 +213,8 @@ internal sealed class LeaseKeeper(WorkerParts worker)
 
         if (isRenewed && result!.Length is { } length)
         {
-            job.ValidUntil = sentAt + length;
-            job.ExtendAt = sentAt + RenewEvery;
+            job.KeepUntil(sentAt + length);
+            job.ExtendAt = sentAt + Min(length / 3, RenewEveryMax);
         }
         else if (result?.Status is not (LeaseResult.Lost or LeaseResult.TimedOut))
         {

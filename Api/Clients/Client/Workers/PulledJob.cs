@@ -55,7 +55,7 @@ public sealed record PulledJob
     [JsonPropertyName("tracestate")]
     public string? TraceState { get; init; }
 
-    /// <summary>How long the attempt may take.</summary>
+    /// <summary>How long the attempt may take. <see cref="int.MaxValue"/> milliseconds mean no limit.</summary>
     [JsonPropertyName("timeout_ms")]
     public required TimeSpan Timeout { get; init; }
 

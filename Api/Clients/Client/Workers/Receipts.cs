@@ -96,7 +96,8 @@ internal sealed class Receipts(WorkerParts worker)
     private async Task<IReadOnlyList<LeaseResult>> TrySendAsync(
         List<ArrivedJob> jobs, int tryIndex, CancellationToken stop)
     {
-        var body = new ExtendBody(jobs.ConvertAll(static job => job.Held.Job.Lease), Length: null, worker.Options.Name);
+        var leases = jobs.ConvertAll(static job => job.Held.Job.Lease);
+        var body = new ExtendBody(leases, worker.Options.DebugLease, worker.Options.Name);
         try
         {
             _lastError = null;

@@ -19,6 +19,12 @@ internal sealed class LocalNodeHandler(Func<NodeStatus> start)
         // The path keeps the escapes that the client has chosen.
         request.RequestUri = new Uri(access.Url + request.RequestUri!.OriginalString[Url.Length..]);
         request.Headers.Authorization = new("Bearer", access.Key);
+        if (request.RequestUri.AbsolutePath.EndsWith("/extend", StringComparison.Ordinal)
+            && access.NameProcess() is { } process)
+        {
+            request.Headers.Add("Time-Machine-Worker-Process", process);
+        }
+
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 

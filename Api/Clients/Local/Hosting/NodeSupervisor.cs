@@ -24,10 +24,13 @@ internal sealed partial class NodeSupervisor(
 
     public NodeStatus Status { get; } = new();
 
+    private ProcessFile Process => field ??= new(directory, TimeProvider.System, LogProcessFileUnused);
+
     /// <summary>Runs until the token is canceled, and then stops the node.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         IDisposable? held = null;
+        using var process = Process;
         try
         {
             while (true)
@@ -85,8 +88,14 @@ internal sealed partial class NodeSupervisor(
         else if (published.Url != Status.Access?.Url || published.Key != Status.Access.Key)
         {
             LogShared(directory.FullPath, published.Url, directory.KeyFile);
-            Status.SetUp(published);
+            SetUp(published);
         }
+    }
+
+    private void SetUp(NodeAccess access)
+    {
+        access.NameProcess = Process.Open;
+        Status.SetUp(access);
     }
 
     private async Task RunNodeAsync(CancellationToken stop)
@@ -117,7 +126,7 @@ internal sealed partial class NodeSupervisor(
         TryWrite(() => directory.WriteSettings(settings));
         TryWrite(() => directory.Publish(run.Access.Url));
         LogRunning(directory.FullPath, run.Access.Url, directory.KeyFile);
-        Status.SetUp(run.Access);
+        SetUp(run.Access);
 
         await WaitForEndAsync(run, stop).ConfigureAwait(false);
         TryWrite(directory.Withdraw);
@@ -192,6 +201,11 @@ internal sealed partial class NodeSupervisor(
 
     [LoggerMessage(LogLevel.Warning, "tm and other instances may not find the local node: {Reason}")]
     private partial void LogAddressUnwritten(string reason);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The local node cannot watch this process, so its jobs wait for their leases after a kill: {Reason}")]
+    private partial void LogProcessFileUnused(string reason);
 
     [LoggerMessage("Local node: {Text}{Details}")]
     private partial void LogLine(LogLevel level, string text, string details);

@@ -55,13 +55,17 @@ internal sealed class LocalDirectory(string path)
 
     /// <summary>Takes the lock, which the system releases when this process ends.</summary>
     /// <returns>Null if another process has it.</returns>
-    public IDisposable? TryLock()
+    public IDisposable? TryLock() => TryLock(PathOf(LockName));
+
+    /// <summary>Locks a file, which is created if necessary.</summary>
+    /// <returns>Null if it is locked already.</returns>
+    public static IDisposable? TryLock(string file)
     {
         var options = PrivateFile.OptionsFor(FileMode.OpenOrCreate);
         options.Share = FileShare.None;
         try
         {
-            return new FileStream(PathOf(LockName), options);
+            return new FileStream(file, options);
         }
         catch (IOException error) when (LockedErrors.Contains(error.HResult))
         {

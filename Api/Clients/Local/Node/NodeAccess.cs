@@ -19,6 +19,9 @@ internal sealed class NodeAccess(string url, string key)
 
     public string Key => key;
 
+    /// <summary>Returns the name by which the node knows this process; null for none.</summary>
+    public Func<string?> NameProcess { get; set; } = static () => null;
+
     /// <summary>Returns null if the node serves every kind of request, or else its response.</summary>
     public async Task<string?> FindProblemAsync(CancellationToken token)
     {

@@ -52,6 +52,7 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
             {
                 VNodeCount = 1,
                 TimeZones = TimeZoneData.BuiltIn,
+                SkipsTime = true,
 
                 // The test's time stands still during a call, so no call can wait for a job to become due.
                 Jobs = new JobOptions { StopWaitMs = 0 },

@@ -10,7 +10,7 @@ public sealed record ExtendClaim : KeyedCommand
 {
     public override JobCommandKind Kind => Note is null ? JobCommandKind.ExtendClaim : JobCommandKind.ExtendNotedClaim;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Pull.With(FeatureLevel.WorkDetails, Note is not null);
+    public override FeatureLevel LevelNeeded => Note?.LevelNeeded ?? FeatureLevel.Pull;
 
     public CommandNumber Claim { get; init; }
 

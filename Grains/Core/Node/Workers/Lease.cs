@@ -41,6 +41,10 @@ internal sealed class Lease
     /// <summary>When the lease lapses.</summary>
     public required MonoMs Deadline { get; set; }
 
+    /// <summary>The first reading of <see cref="ProcessReading.RunMs"/> since the last renewal; null before it.
+    /// </summary>
+    public long? RenewedAtRunMs { get; set; }
+
     /// <summary>The node of the worker's poll, and when the job left for it; null if this leader has not sent it.
     /// </summary>
     public (NodeId Node, MonoMs At)? HandedTo { get; set; }
@@ -61,6 +65,9 @@ internal sealed class Lease
     public bool HoldsSlot { get; set; }
 
     public bool IsOver { get; set; }
+
+    /// <summary>Moves the deadline, but never to an earlier time.</summary>
+    public void KeepUntil(MonoMs time) => Deadline = time > Deadline ? time : Deadline;
 
     /// <summary>Returns how long the attempt has lasted. Only without <see cref="BegunAt"/> can a step of the clocks
     /// distort it.</summary>

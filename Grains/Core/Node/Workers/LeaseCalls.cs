@@ -123,6 +123,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         }
 
         lease.IsAtWorker = true;
+        lease.RenewedAtRunMs = null;
         var claim = leases.ClaimOf(lease);
         if (claim.AwaitsReceipt && !MayBegin(lease, now, time))
         {

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Permits;
@@ -20,6 +21,9 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     private readonly Awaited<(Lease? Lease, SettleLease Command, ulong? Call)> _settles = new();
 
     public LeaseSlots Slots { get; } = new(node.Gate);
+
+    /// <summary>The open leases, in no particular order.</summary>
+    public IReadOnlyCollection<Lease> Open => _leases.Values;
 
     private AttemptPolicy Policy => node.Trigger.Policy;
 
@@ -48,7 +52,17 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     {
         var claim = ClaimOf(lease);
         NoteTimeout(claim, now, time);
-        return now >= claim.TimeoutAt;
+        return claim.TimeoutMs != RouteLimits.NoTimeoutMs && now >= claim.TimeoutAt;
+    }
+
+    /// <summary>Lets a lease lapse in this turn, because its worker cannot be running.</summary>
+    public void LapseNow(Lease lease, MonoMs now)
+    {
+        if (lease.Deadline > now)
+        {
+            lease.Deadline = now;
+            SetTimer(lease, now);
+        }
     }
 
     public void OnHandedOver(ClaimRecord claim, NodeId front, MonoMs now, NodeOutput output)
@@ -121,7 +135,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         while (_timers.TryPeek(out var lease, out var timer) && (lease.IsOver || timer.At <= now.Value))
         {
             _timers.Dequeue();
-            if (!lease.IsOver)
+            if (!lease.IsOver && !lease.IsLapsing)
             {
                 OnTimer(lease, now, output);
             }
@@ -325,9 +339,13 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
 
         // A job that was lost on its way keeps its due time, so the next attempt shows how late it is.
         var keptDue = ClockSteps.IsTakenBack(lease.Due, time) ? time : lease.Due;
-        var due = hasArrived ? time + Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1) : keptDue;
+        var due = hasArrived ? time + DrawBackoffMs(lease) : keptDue;
         return Policy.WithRetry(command, lease.Terms, due);
     }
+
+    /// <summary>A job that has never failed is unlikely to have killed its worker, so it returns at once.</summary>
+    private long DrawBackoffMs(Lease lease) =>
+        lease.Terms.FailedCount == 0 ? 0 : Policy.DrawBackoffMs(lease.Id.Route, lease.Terms.FailedCount + 1);
 
     /// <summary>Without a call of its worker, a job counts as arrived if no node or link on its way has failed.
     /// </summary>

@@ -18,9 +18,10 @@ internal sealed class PullWorld
         int leaseMs = 600_000,
         TriggerOptions? limits = null,
         int concurrency = 0,
-        int timeoutMs = 600_000)
+        int timeoutMs = 600_000,
+        IWorkerProcesses? processes = null)
     {
-        World = new NodeWorld(limits);
+        World = new NodeWorld(limits, processes: processes);
         First = World.AddReplicated(VNode);
         Front = World.Nodes.First(node => node != First);
         Third = World.Nodes.Last(node => node != First);
