@@ -141,7 +141,8 @@ public sealed partial class SimNode
             1 => NodeMessageKind.OpenAttempts,
             2 => NodeMessageKind.UsageCheck,
             3 => NodeMessageKind.PullSupply,
-            _ => NodeMessageKind.Contacts,
+            4 => NodeMessageKind.Contacts,
+            _ => NodeMessageKind.HashResponse,
         };
         if (decoded.Kind > lastKind)
         {
@@ -162,7 +163,8 @@ public sealed partial class SimNode
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
                 && (CommandBatch.RulesOf(entry.Payload.Span) > LevelMax
-                    || commands.Any(IsUnknown) || commands.Any(IsOfLanes)))
+                    || commands.Any(IsUnknown) || commands.Any(IsOfLevel6)
+                    || (LevelMax.Value < 5 && commands.Any(IsOfLanes))))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
             }
@@ -177,8 +179,11 @@ public sealed partial class SimNode
             || HasFieldOfLevel3(command),
         2 => command.Kind > JobCommandKind.BackfillRun || HasFieldOfLevel3(command),
         3 => command is ClaimJob { AwaitsReceipt: true },
-        _ => command.Kind > JobCommandKind.Debounce || (command is SettleLease settle && settle.TraceId != 0),
+        4 => command.Kind > JobCommandKind.Debounce || (command is SettleLease settle && settle.TraceId != 0),
+        _ => false,
     };
+
+    private static bool IsOfLevel6(JobCommand command) => command is PutSchedule { Definition.ReplacesRetries: true };
 
     private bool IsOfLanes(JobCommand command) =>
         command is { HasDelay: true } or WriteJob { Content.KeepsLaneLimits: true } or FixLane or SweepLanes
