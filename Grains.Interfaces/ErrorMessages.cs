@@ -21,7 +21,8 @@ public static class ErrorMessages
     {
         [ErrorCodes.InvalidRequest] = (400, "The request is malformed, or a field is out of its range."),
         [ErrorCodes.JobNotFound] = (404, "There is no such job, or its retention is over."),
-        [ErrorCodes.JobExists] = (409, "The id is taken by a job with other content, or by one that is finished."),
+        [ErrorCodes.JobExists] = (409, "The id is taken by a job with other content, or by one that is finished. "
+            + "To use it again, send a PUT. In .NET, EnqueueAsync runs a job unless it is waiting or running."),
         [ErrorCodes.VersionMismatch] = (412, "Version mismatch: details show the current version."),
         [ErrorCodes.TooLate] = (409, "An attempt is under way, or was made already."),
         [ErrorCodes.Finished] = (409, "The job is finished already."),

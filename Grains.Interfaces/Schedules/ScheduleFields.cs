@@ -83,4 +83,7 @@ public enum ScheduleFields
 
     /// <summary><see cref="ScheduleSpec.Alert"/>.</summary>
     Alert = 1 << 24,
+
+    /// <summary><see cref="ScheduleSpec.ReplacesRetries"/>.</summary>
+    ReplacesRetries = 1 << 25,
 }

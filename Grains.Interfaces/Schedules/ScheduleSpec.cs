@@ -63,4 +63,9 @@ public sealed record ScheduleSpec
     /// <summary>Reports that the schedule has not succeeded in time; null for no alerts.</summary>
     [Id(13)]
     public ScheduleAlert? Alert { get; init; }
+
+    /// <summary>Whether the job of a new time cancels the earlier jobs that wait for a retry. They then do not count
+    /// for <see cref="Overlap"/>. It needs feature level 6.</summary>
+    [Id(14)]
+    public bool ReplacesRetries { get; init; }
 }

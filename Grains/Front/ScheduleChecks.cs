@@ -11,10 +11,11 @@ internal static class ScheduleChecks
     /// <summary>Returns the refusal if some node could not read a definition.</summary>
     public static ErrorReply? CheckLevel(ScheduleDefinition wanted, FeatureLevel level)
     {
-        var fields = wanted.Alert switch
+        var fields = wanted switch
         {
-            null => "dialect, interval, tags and pause_with_route",
-            { OnRecovery: true } => "alert.on_recovery",
+            { ReplacesRetries: true } => "replace_retries",
+            { Alert: null } => "dialect, interval, tags and pause_with_route",
+            { Alert.OnRecovery: true } => "alert.on_recovery",
             _ => "an alert",
         };
         var needed = wanted.LevelNeeded;

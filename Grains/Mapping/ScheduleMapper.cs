@@ -31,6 +31,7 @@ internal static class ScheduleMapper
         JitterMs = spec.JitterMs,
         KeepLast = spec.KeepLast,
         PausesWithRoute = spec.PausesWithRoute,
+        ReplacesRetries = spec.ReplacesRetries,
         Alert = spec.Alert is { } alert
             ? new AlertTerms(RouteKey.Of(database, alert.Route), alert.AfterMs) { OnRecovery = alert.OnRecovery }
             : null,
@@ -103,6 +104,7 @@ internal static class ScheduleMapper
         KeepLast = definition.KeepLast,
         Tags = SearchMapper.TagsOf(definition.Content.Tags),
         PausesWithRoute = definition.PausesWithRoute,
+        ReplacesRetries = definition.ReplacesRetries,
         Alert = definition.Alert is { } alert
             ? new() { AfterMs = alert.AfterMs, Route = alert.Route.Id, OnRecovery = alert.OnRecovery }
             : null,

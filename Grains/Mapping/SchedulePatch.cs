@@ -38,6 +38,11 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
             parts = [.. parts, true];
         }
 
+        if (own.ReplacesRetries)
+        {
+            parts = [.. parts, nameof(own.ReplacesRetries)];
+        }
+
         var text = string.Join('\0', parts.Select(static part => Convert.ToString(part, CultureInfo.InvariantCulture)));
         return XxHash64.HashToUInt64(
             [.. Encoding.UTF8.GetBytes(text), 0, .. SearchMapper.TagsOf(own.Tags).Bytes, 0, .. own.Meta.Span]);

@@ -19,7 +19,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
     private const string OwnDefinition = StateOnly + " cron every_ms anchor_at dates time_zone start_at end_at count"
         + " exclude_dates route meta mode expire_after_ms missed missed_window_ms overlap jitter_ms keep_last"
-        + " dialect interval unit anchor_local tags pause_with_route alert description warning"
+        + " dialect interval unit anchor_local tags pause_with_route replace_retries alert description warning"
         + " next skipped open_jobs finished_jobs filled";
 
     public void Map(RouteGroupBuilder api)

@@ -42,6 +42,10 @@ internal abstract record ScheduleRequest : TimingRequest
     [AllowedValues("allow", "skip", "wait")]
     public string? Overlap { get; set => field = Note(value, ScheduleFields.Overlap); }
 
+    /// <summary>True if the job of a new time cancels the earlier jobs that wait for a retry. They then do not count
+    /// for <c>overlap</c>. Default: false.</summary>
+    public bool? ReplaceRetries { get; set => field = Note(value, ScheduleFields.ReplacesRetries); }
+
     /// <summary>Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between
     /// schedules, so that their jobs do not arrive together. Default: 0.</summary>
     [Range(0, Limits.JitterMsMax)]
@@ -82,6 +86,7 @@ internal abstract record ScheduleRequest : TimingRequest
         MissedWindowMs = MissedWindowMs ?? Limits.MissedWindowMsDefault,
         PausesWithRoute = PauseWithRoute ?? false,
         Overlap = Overlap is null ? default : Enum.Parse<ScheduleOverlap>(Overlap, ignoreCase: true),
+        ReplacesRetries = ReplaceRetries ?? false,
         JitterMs = JitterMs ?? 0,
         KeepLast = (int)(KeepLast ?? Limits.KeepLastDefault),
         Alert = Alert?.ToAlert(),

@@ -111,6 +111,9 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     [AllowedValues("allow", "skip", "wait")]
     public string Overlap => WordOf(Spec.Overlap);
 
+    /// <summary>True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent.</summary>
+    public bool? ReplaceRetries => Spec.ReplacesRetries ? true : null;
+
     /// <summary>The limit of <c>delay_ms</c>.</summary>
     public long JitterMs => Spec.JitterMs;
 

@@ -208,9 +208,6 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel ReplacedRuns = new(6);
 
-    /// <summary>A schedule's jobs can run in a lane. Below this level that is refused.</summary>
-    public static readonly FeatureLevel ScheduleLanes = new(6);
-
     /// <summary>A running job shows when its attempt began. Below this level that is left out.</summary>
     public static readonly FeatureLevel AttemptStarts = new(6);
 

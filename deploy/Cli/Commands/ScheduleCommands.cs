@@ -43,6 +43,7 @@ internal sealed class ScheduleCommands(Session session)
         Field.Switch("--pause-with-route", "pause_with_route", "Apply --missed also while the route is paused"),
         Field.Choice(
             "--overlap", "overlap", "While an earlier job is unfinished. Default: allow", "allow", "skip", "wait"),
+        Field.Switch("--replace-retries", "replace_retries", "A new job cancels earlier ones that wait for a retry"),
         Field.Duration("--jitter", "jitter_ms", "Delays all jobs by one fixed amount of up to this time"),
         Field.Number("--keep-last", "keep_last", "How many finished jobs are kept. Default: 10"),
     ];

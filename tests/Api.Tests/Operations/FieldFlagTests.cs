@@ -21,6 +21,7 @@ public sealed class FieldFlagTests
         Missed = ScheduleMissed.All,
         MissedWindowMs = 2,
         PausesWithRoute = true,
+        ReplacesRetries = true,
         Overlap = ScheduleOverlap.Wait,
         JitterMs = 3,
         KeepLast = 4,

@@ -36,6 +36,10 @@ public sealed class ScheduleCodecTests
         + "0000000000000000080A000C0E10001700000564006300690000000000000000040000000000000000020406082700000564"
         + "0063006900000000000000000000";
 
+    private const string GoldenLevel6 =
+        "030100000010000005640063006900000000000000000000092A202A202A202A202A00000003555443020406010403640072"
+        + "0000013100110A020C0700";
+
     private const string GoldenAlerts =
         "020200000010000005640063006900000000000000000000092A202A202A202A202A00000003555443020406010403640072"
         + "0000013100410A020C07036400611000160000056400630069000000000000000000004B0101000000092A202A202A202A20"
@@ -140,6 +144,18 @@ public sealed class ScheduleCodecTests
         new AdvanceSchedule { Key = Key, Closed = new(1, new(2), new(3)), AwaitedSince = new(4) },
         new RunSchedule { Key = Key, IfIdle = true },
     ];
+
+    internal static JobCommand[] OfLevel6 => [Put(Definition with { ReplacesRetries = true })];
+
+    [Fact]
+    public void The_bytes_of_level_6_are_pinned()
+    {
+        var bytes = Encode(OfLevel6, level: 6);
+
+        Assert.True(Convert.ToHexString(bytes) == GoldenLevel6, Convert.ToHexString(bytes));
+        Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(bytes.AsSpan(), out var commands));
+        Assert.Equal(bytes, Encode([.. commands], level: 6));
+    }
 
     [Fact]
     public void The_bytes_of_level_5_are_pinned()

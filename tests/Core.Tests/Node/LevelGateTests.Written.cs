@@ -71,7 +71,7 @@ public sealed partial class LevelGateTests
         RunSchedule: IfIdle=5
         ClosedTime: PastMs From Until
         ScheduleDefinition: Timetable Content Missed MissedWindowMs Overlap JitterMs KeepLast PausesWithRoute=3
-          Alert=4
+          Alert=4 ReplacesRetries=6
         AlertTerms: Route AfterMs OnRecovery=5
         SuccessWatch: Succeeded SucceededAt NotBefore Awaited AwaitedSince OverdueSince Closed=5
         Timetable: Cron EveryMs Anchor Dates Zone Start End Count ExcludedDays Dialect=3 Calendar=3

@@ -44,6 +44,7 @@ public sealed partial class LevelGateTests
         ["ScheduleDefinition.Alert"] = Jobs.ScheduleCodecTests.WithAlerts[0].LevelNeeded,
         ["ScheduleRow.Watch"] = Jobs.ScheduleCodecTests.WithAlerts[1].LevelNeeded,
         ["AlertTerms.OnRecovery"] = Jobs.ScheduleCodecTests.OfLevel5[0].LevelNeeded,
+        ["ScheduleDefinition.ReplacesRetries"] = Jobs.ScheduleCodecTests.OfLevel6[0].LevelNeeded,
         ["SuccessWatch.Closed"] = Jobs.ScheduleCodecTests.OfLevel5[1].LevelNeeded,
         ["AdvanceSchedule.Closed"] = Jobs.ScheduleCodecTests.OfLevel5[2].LevelNeeded,
         ["RunSchedule.IfIdle"] = Jobs.ScheduleCodecTests.OfLevel5[3].LevelNeeded,

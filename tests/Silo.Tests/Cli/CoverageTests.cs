@@ -27,7 +27,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     private const string Calendar = "--interval 2 --unit weeks --anchor-local 2090-01-02T09:00";
     private const string Policies =
         "--exclude 2090-01-01 --missed all --missed-window 1h --overlap wait --jitter 1s --keep-last 3 --tag a=1"
-        + " --pause-with-route true --alert-after 1h --alert-route hook --alert-on-recovery";
+        + " --pause-with-route true --alert-after 1h --alert-route hook --alert-on-recovery --replace-retries";
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.

@@ -150,6 +150,9 @@ public enum Reach
     /// <summary>A change of a schedule removed a job that was not due yet.</summary>
     OccurrenceWithdrawn,
 
+    /// <summary>The job of a new time replaced one that waited for a retry.</summary>
+    OccurrenceReplaced,
+
     /// <summary>A local time occurred for the second time.</summary>
     OccurrenceRepeated,
 

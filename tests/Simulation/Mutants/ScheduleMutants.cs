@@ -19,11 +19,15 @@ internal static class ScheduleMutants
         {
             Rule = "schedule-early",
         },
-        new("schedule-overlap-ignored", Advance, "OverlapPolicy.Allow && jobs.IsAnyOpen(row);",
-            "OverlapPolicy.Allow && jobs.IsAnyOpen(row) && row.Open.Length > 1;") { Rule = "schedule-overlap" },
-        new("schedule-overlap-judged-ahead", Advance, "overlaps && Time < due", "overlaps && Time < due - 1_000")
+        new("schedule-overlap-ignored", Advance, "OverlapPolicy.Allow && jobs.IsAnyOpen(",
+            "OverlapPolicy.Allow && row.Open.Length > 1 && jobs.IsAnyOpen(") { Rule = "schedule-overlap" },
+        new("schedule-overlap-judged-ahead", Advance, "IsEmpty) && Time < due", "IsEmpty) && Time < due - 1_000")
         {
             Rule = "schedule-missed",
+        },
+        new("skipped-time-replaces-a-retry", Advance, "CreatedCount > stored.", "CreatedCount >= stored.")
+        {
+            Rule = "schedule-lost",
         },
         new("schedule-repeats-a-backfill", Advance, "existing is not null || row.Filled.MayContain(occurrence)",
             "existing is not null", "The job of the backfill is already removed when the schedule reaches its time.")

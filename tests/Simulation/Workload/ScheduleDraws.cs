@@ -22,6 +22,7 @@ public sealed class ScheduleDraws(Draws draws, Draws? alerts)
     public ScheduleDefinition Next(ScheduleDefinition? old, UnixMs now)
     {
         var next = Draw(old, now) with { Alert = NextAlert() };
+        next = next with { ReplacesRetries = next.MissedWindowMs % 3 == 0 };
 
         // Only jitter can take a job beyond a near end.
         return next.Timetable.End - now is > 0 and <= NearEndMsMax ? next with { JitterMs = NearEndMsMax } : next;

@@ -4,7 +4,8 @@ namespace TimeMachine.Client;
 /// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails.</remarks>
 public sealed partial class JobsClient
 {
-    /// <summary>A set gives up after this many tries. It needs more than two only if others change the job.</summary>
+    /// <summary>A set or an enqueue gives up after this many tries. It needs more than two only if others change the
+    /// job.</summary>
     private const int SetTriesMax = 8;
 
     private readonly TimeMachineClient _client;
@@ -92,6 +93,28 @@ public sealed partial class JobsClient
         }
     }
 
+    /// <summary>Creates the job unless one with its id is waiting or running, whatever that one's data. A finished job
+    /// is replaced, even a dead one. Of concurrent calls, only one creates a job. The job must have an id.</summary>
+    /// <returns>False if a job with this id is waiting or running. Nothing was changed then.</returns>
+    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    public async Task<bool> EnqueueAsync(JobSpec job, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(job?.Id);
+        for (var tryCount = 1; ; tryCount++)
+        {
+            try
+            {
+                return await EnqueueOnceAsync(job, cancellationToken).ConfigureAwait(false);
+            }
+            catch (TimeMachineException refusal)
+                when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch && tryCount < SetTriesMax)
+            {
+                // Another caller has changed the finished job first, or its retention has ended.
+                continue;
+            }
+        }
+    }
+
     /// <summary>Creates any number of jobs, in batches. Each job is created or refused by itself.</summary>
     /// <returns>One result for each job, in order.</returns>
     /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
@@ -169,6 +192,25 @@ public sealed partial class JobsClient
     public Task<JobChange> ReplayAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(RequestOf(HttpMethod.Post, id, "/replay", options), cancellationToken);
+
+    private async Task<bool> EnqueueOnceAsync(JobSpec job, CancellationToken token)
+    {
+        try
+        {
+            return (await CreateAsync(job, null, token).ConfigureAwait(false)).IsCreated;
+        }
+        catch (TimeMachineException refusal) when (refusal.Error is
+        { Code: RequestError.JobExists, Details: { State: { } state, Version: { } version } })
+        {
+            if (state.IsUnfinished())
+            {
+                return false;
+            }
+
+            await PutAsync(job, new() { IfVersion = version }, token).ConfigureAwait(false);
+            return true;
+        }
+    }
 
     private Task<JobChange> MoveAsync(string id, JobMove move, ChangeOptions? options, CancellationToken token)
     {

@@ -13,6 +13,10 @@ public record Recurrence : ScheduleTiming
     /// <summary>What happens to a time while an earlier job is unfinished. Default: it gets its job.</summary>
     public OverlapPolicy? Overlap { get; init; }
 
+    /// <summary>Whether the job of a new time cancels the earlier jobs that wait for a retry. They then do not count
+    /// for <see cref="Overlap"/>. Default: false. It needs feature level 6.</summary>
+    public bool? ReplaceRetries { get; init; }
+
     /// <summary>Delays all jobs by one fixed amount of up to this time, which differs between schedules. At most a
     /// day.</summary>
     [JsonPropertyName("jitter_ms")]

@@ -12,7 +12,7 @@ public interface IJobScheduler
 {
     /// <summary>Schedules a job that is due after a delay. If <paramref name="id"/> is null, the cluster chooses one.
     /// Succeeds without a change if the same job is already waiting. Fails with E003 if the id belongs to a different
-    /// job, or to a finished one.</summary>
+    /// job, or to a finished one. To use an id again and again, call <c>EnqueueAsync</c>.</summary>
     public Task<JobChange> ScheduleAsync<T>(
         T job, TimeSpan after, string? id = null, CancellationToken cancellationToken = default);
 
@@ -144,6 +144,20 @@ public interface IJobScheduler
     /// a delay.</summary>
     public Task<JobChange> DebounceAsync<T>(
         T job, NewJobOptions options, TimeSpan? waitMax = null, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Runs a job now, unless it is already waiting or running. Of concurrent calls, only one creates a job.
+    /// A finished job with this id is replaced, even a dead one.</summary>
+    /// <returns>False if a job with this id is unfinished, whatever its data. Also false during an unfinished run of
+    /// the type's schedule with this id, or of its <see cref="JobTypeOptions{T}.Schedule"/> with equal data. Nothing
+    /// was changed then.</returns>
+    /// <remarks>A key without the scope <c>read</c> does not see the runs of schedules.</remarks>
+    public Task<bool> EnqueueAsync<T>(T job, string id, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Enqueues a job with further settings, which must have an id. The rules are those of the overload with
+    /// an id.</summary>
+    public Task<bool> EnqueueAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default) =>
         throw Missing();
 
     /// <inheritdoc cref="JobsClient.GiveUpAsync"/>

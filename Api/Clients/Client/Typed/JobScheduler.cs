@@ -131,6 +131,25 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
             spec.Id, jobs => jobs.DebounceAsync(spec, waitMax, null, cancellationToken), cancellationToken);
     }
 
+    public Task<bool> EnqueueAsync<T>(T job, string id, CancellationToken cancellationToken) =>
+        EnqueueAsync(job, new NewJobOptions { Id = id }, cancellationToken);
+
+    public async Task<bool> EnqueueAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(options?.Id);
+        var type = specs.TypeOf(job);
+        var spec = specs.Create(job, options);
+        var runs = new ScheduledRuns(client, type.Collection);
+        if (await runs.IsAnyUnfinishedAsync(options.Id, spec.Meta, cancellationToken).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        return await Stored(type)
+            .ChangeAsync(spec.Id, jobs => jobs.EnqueueAsync(spec, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
     public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken) =>
         Of<T>().ChangeAsync(id, jobs => jobs.GiveUpAsync(id, null, cancellationToken), cancellationToken);
 

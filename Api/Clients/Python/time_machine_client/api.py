@@ -1808,6 +1808,8 @@ class Schedule(TypedDict):
     """True if it creates no jobs while its route is paused. Otherwise absent."""
     overlap: 'Literal["allow", "skip", "wait"]'
     """What happens to a time while an earlier job is unfinished."""
+    replace_retries: NotRequired['bool | None']
+    """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
     jitter_ms: 'int'
     """The limit of `delay_ms`."""
     delay_ms: 'int'
@@ -1914,6 +1916,8 @@ class ScheduleChange(TypedDict):
     """True if it creates no jobs while its route is paused. Otherwise absent."""
     overlap: NotRequired['Literal["allow", "skip", "wait"]']
     """What happens to a time while an earlier job is unfinished."""
+    replace_retries: NotRequired['bool | None']
+    """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
     jitter_ms: NotRequired['int']
     """The limit of `delay_ms`."""
     delay_ms: NotRequired['int']
@@ -2020,6 +2024,9 @@ class SchedulePatch(TypedDict):
     times. Default: false."""
     overlap: NotRequired['Literal["allow", "skip", "wait"] | None']
     """What happens to a time while an earlier job is unfinished. Default: `allow`."""
+    replace_retries: NotRequired['bool | None']
+    """True if the job of a new time cancels the earlier jobs that wait for a retry. They then do not count for
+    `overlap`. Default: false."""
     jitter_ms: NotRequired['int | None']
     """Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so
     that their jobs do not arrive together. Default: 0."""
@@ -2141,6 +2148,9 @@ class ScheduleSpec(TypedDict):
     times. Default: false."""
     overlap: NotRequired['Literal["allow", "skip", "wait"] | None']
     """What happens to a time while an earlier job is unfinished. Default: `allow`."""
+    replace_retries: NotRequired['bool | None']
+    """True if the job of a new time cancels the earlier jobs that wait for a retry. They then do not count for
+    `overlap`. Default: false."""
     jitter_ms: NotRequired['int | None']
     """Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so
     that their jobs do not arrive together. Default: 0."""
@@ -2332,8 +2342,8 @@ class WrittenSchedule(TypedDict):
     """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`,
     `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`,
     `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`,
-    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `alert`, `description`, `warning`, `next`,
-    `skipped`, `open_jobs`, `finished_jobs`, `filled`."""
+    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `alert`, `description`,
+    `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`."""
     id: 'str'
     """The id of the schedule."""
     db: 'str'
@@ -2395,6 +2405,8 @@ class WrittenSchedule(TypedDict):
     """True if it creates no jobs while its route is paused. Otherwise absent."""
     overlap: 'Literal["allow", "skip", "wait"]'
     """What happens to a time while an earlier job is unfinished."""
+    replace_retries: NotRequired['bool | None']
+    """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
     jitter_ms: 'int'
     """The limit of `delay_ms`."""
     delay_ms: NotRequired['int']
@@ -3752,15 +3764,15 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /schedule/{db}/{collection}/preview": ["description", "time_zone_data", "times", "warning"],
-    "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
     "GET /schedule/{db}": ["cursor", "schedules"],
-    "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "GET /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "GET /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "DELETE /schedule/{db}/{collection}/{id}": ["id"],
-    "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
     "POST /route/{db}": ["version", "warning"],

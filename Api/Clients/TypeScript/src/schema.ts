@@ -4341,6 +4341,8 @@ export interface components {
              * @enum {string}
              */
             overlap: "allow" | "skip" | "wait";
+            /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
+            replace_retries?: boolean | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.
@@ -4546,6 +4548,8 @@ export interface components {
              * @enum {string}
              */
             overlap?: "allow" | "skip" | "wait";
+            /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
+            replace_retries?: boolean | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.
@@ -4713,6 +4717,8 @@ export interface components {
              * @enum {string|null}
              */
             overlap?: "allow" | "skip" | "wait" | null;
+            /** @description True if the job of a new time cancels the earlier jobs that wait for a retry. They then do not count for `overlap`. Default: false. */
+            replace_retries?: boolean | null;
             /**
              * Format: int64
              * @description Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so that their jobs do not arrive together. Default: 0.
@@ -4911,6 +4917,8 @@ export interface components {
              * @enum {string|null}
              */
             overlap?: "allow" | "skip" | "wait" | null;
+            /** @description True if the job of a new time cancels the earlier jobs that wait for a retry. They then do not count for `overlap`. Default: false. */
+            replace_retries?: boolean | null;
             /**
              * Format: int64
              * @description Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so that their jobs do not arrive together. Default: 0.
@@ -5183,7 +5191,7 @@ export interface components {
              */
             running: number;
         };
-        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
+        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
         WrittenSchedule: {
             /**
              * @description The id of the schedule.
@@ -5317,6 +5325,8 @@ export interface components {
              * @enum {string}
              */
             overlap: "allow" | "skip" | "wait";
+            /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
+            replace_retries?: boolean | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.

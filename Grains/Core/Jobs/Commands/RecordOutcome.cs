@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
@@ -229,6 +230,10 @@ public record RecordOutcome : VersionCommand
             var earliest = vnode.IsTakenBack(row.Due) ? row.TriggerTime : row.Due;
             next = next with { State = state, Due = UnixMs.Max(Due, earliest), ArmedAt = vnode.ArmedAt };
             vnode.Wait(Key, row, next);
+            if (row.Content.Nominal != default)
+            {
+                OccurrenceJobs.OnRetry(vnode, Key);
+            }
         }
         else
         {

@@ -13,13 +13,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
     /// is waiting.</summary>
     public static void OnFinished(ApplyContext vnode, JobKey job, UnixMs nominal, JobState state)
     {
-        if (!OccurrenceId.TrySplit(job.Id, out var id, out var name))
-        {
-            return;
-        }
-
-        var key = job.WithId(System.Text.Encoding.UTF8.GetBytes(id));
-        if (vnode.Schedules.Find(key) is not { State: not ScheduleState.Deleted } row)
+        if (ScheduleOf(vnode, job) is not var (key, row, name))
         {
             return;
         }
@@ -42,13 +36,25 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
         });
     }
 
+    /// <summary>Wakes a schedule that waits for a job, if its next job may now replace that one.</summary>
+    public static void OnRetry(ApplyContext vnode, JobKey job)
+    {
+        if (ScheduleOf(vnode, job) is (var key, { IsWaiting: true, Definition.ReplacesRetries: true } row, _))
+        {
+            vnode.Schedules.Put(key, row, row with { WakeAt = vnode.Time - ScheduleRow.LeadMs });
+        }
+    }
+
     public JobRow? Find(string name) => vnode.Jobs.Find(OccurrenceId.KeyOf(schedule, name));
 
     /// <summary>Checks the jobs themselves, because a restored schedule may list a job that its backup lacked. A job
     /// that a step back has left in the future counts only during an attempt.</summary>
-    public bool IsAnyOpen(ScheduleRow row)
+    public bool IsAnyOpen(ScheduleRow row) => IsAnyOpen(row.Open);
+
+    /// <inheritdoc cref="IsAnyOpen(ScheduleRow)"/>
+    public bool IsAnyOpen(ImmutableArray<string> names)
     {
-        foreach (var name in row.Open)
+        foreach (var name in names)
         {
             if (Find(name) is { IsUnfinished: true } job && (!IsLeftAhead(job) || IsClaimed(name)))
             {
@@ -57,6 +63,23 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
         }
 
         return false;
+    }
+
+    /// <summary>Returns the open jobs that the job of a new time replaces: those whose last try has failed. A postponed
+    /// job has not failed, and must keep its progress.</summary>
+    public ImmutableArray<string> FindReplaced(ScheduleRow row)
+    {
+        var replaced = ImmutableArray<string>.Empty;
+        foreach (var name in row.Definition.ReplacesRetries ? row.Open : [])
+        {
+            if (Find(name) is { IsUnfinished: true, Attempts: [.., { Error: not AttemptError.Postponed }] }
+                && !IsClaimed(name))
+            {
+                replaced = replaced.Add(name);
+            }
+        }
+
+        return replaced;
     }
 
     public bool IsAnyAheadAndClaimed(ScheduleRow row)
@@ -153,15 +176,33 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
     {
         foreach (var name in row.Open)
         {
-            // The cancel may erase this job or older ones. Its event precedes theirs.
-            var (key, place) = (OccurrenceId.KeyOf(schedule, name), vnode.Output.ScheduleEvents.Count);
-            if (vnode.Jobs.Find(key) is { } job && IsAhead(job) && new CancelJob { Key = key }.Apply(vnode) is
-                { IsOk: true, Cancel: var result })
+            if (Find(name) is { } job && IsAhead(job))
             {
-                var cancelled = new ScheduleEvent(ScheduleEventKind.Cancelled, vnode.Number, key) { Cancel = result };
-                vnode.Output.ScheduleEvents.Insert(place, cancelled);
+                Cancel(name, ScheduleEventKind.Cancelled);
             }
         }
+    }
+
+    /// <summary>Cancels a job. This changes the schedule's row, so the caller must have written it before.</summary>
+    public void Cancel(string name, ScheduleEventKind kind)
+    {
+        // The cancel may erase this job or older ones. Its event precedes theirs.
+        var (key, place) = (OccurrenceId.KeyOf(schedule, name), vnode.Output.ScheduleEvents.Count);
+        if (new CancelJob { Key = key }.Apply(vnode) is { IsOk: true, Cancel: var result })
+        {
+            vnode.Output.ScheduleEvents.Insert(place, new ScheduleEvent(kind, vnode.Number, key) { Cancel = result });
+        }
+    }
+
+    private static (JobKey Key, ScheduleRow Row, string Name)? ScheduleOf(ApplyContext vnode, JobKey job)
+    {
+        if (!OccurrenceId.TrySplit(job.Id, out var id, out var name))
+        {
+            return null;
+        }
+
+        var key = job.WithId(System.Text.Encoding.UTF8.GetBytes(id));
+        return vnode.Schedules.Find(key) is { State: not ScheduleState.Deleted } row ? (key, row, name) : null;
     }
 
     /// <summary>Returns where a nominal time belongs among the finished jobs. The list has only names, so the search

@@ -34,6 +34,7 @@ public sealed record ScheduleDefinition
     private const int WithRouteFlag = 0x80;
     private const int AlertFlag = 0x40;
     private const int RecoveryFlag = 0x20;
+    private const int ReplaceFlag = 0x10;
 
     public required Timetable Timetable { get; init; }
 
@@ -46,6 +47,9 @@ public sealed record ScheduleDefinition
     public long MissedWindowMs { get; init; }
 
     public OverlapPolicy Overlap { get; init; }
+
+    /// <summary>Whether the job of a new time cancels the earlier ones that wait for a retry.</summary>
+    public bool ReplacesRetries { get; init; }
 
     /// <summary>The longest delay of the jobs after their nominal times, in ms.</summary>
     public long JitterMs { get; init; }
@@ -64,7 +68,8 @@ public sealed record ScheduleDefinition
         .With(FeatureLevel.ScheduleOptions, PausesWithRoute || !Content.Tags.IsEmpty)
         .With(FeatureLevel.ScheduleOptions, Timetable is not { Dialect: CronDialect.None, Calendar: null })
         .With(FeatureLevel.Alerts, Alert is not null)
-        .With(FeatureLevel.OpenAlerts, Alert is { OnRecovery: true });
+        .With(FeatureLevel.OpenAlerts, Alert is { OnRecovery: true })
+        .With(FeatureLevel.ReplacedRuns, ReplacesRetries);
 
     /// <summary>The size of the parts that can be large: the timetable, the content and the alert.</summary>
     internal int Bytes
@@ -80,7 +85,8 @@ public sealed record ScheduleDefinition
 
     private int Flags => (PausesWithRoute ? WithRouteFlag : 0)
         | (Alert is null ? 0 : AlertFlag)
-        | (Alert is { OnRecovery: true } ? RecoveryFlag : 0);
+        | (Alert is { OnRecovery: true } ? RecoveryFlag : 0)
+        | (ReplacesRetries ? ReplaceFlag : 0);
 
     /// <summary>Returns the delay of all jobs of a schedule, in ms. It differs between schedules, but not between the
     /// occurrences of one, so they keep their order and their distance.</summary>
@@ -116,8 +122,9 @@ public sealed record ScheduleDefinition
         {
             Timetable = timetable,
             Content = content,
-            Missed = (MissedPolicy)(missed & ~(WithRouteFlag | AlertFlag | RecoveryFlag)),
+            Missed = (MissedPolicy)(missed & ~(WithRouteFlag | AlertFlag | RecoveryFlag | ReplaceFlag)),
             PausesWithRoute = (missed & WithRouteFlag) != 0,
+            ReplacesRetries = (missed & ReplaceFlag) != 0,
             MissedWindowMs = Timetable.ReadMs(ref reader),
             Overlap = (OverlapPolicy)reader.Closed(0, (byte)OverlapPolicy.Wait),
             JitterMs = Timetable.ReadMs(ref reader),

@@ -31,6 +31,9 @@ public enum ScheduleEventKind : byte
 
     /// <summary>The schedule was brought back to a clock that has stepped back.</summary>
     Rewound = 10,
+
+    /// <summary>A job that waited for a retry was cancelled, because a newer time got its job.</summary>
+    Replaced = 11,
 }
 
 /// <summary>An event of an applied command, for logs, metrics and the simulator's checkers.</summary>
@@ -49,6 +52,6 @@ public readonly record struct ScheduleEvent(ScheduleEventKind Kind, CommandNumbe
     /// <summary>Skipped: the times.</summary>
     public SkippedTimes Skipped { get; init; }
 
-    /// <summary>Cancelled: the result.</summary>
+    /// <summary>Cancelled and Replaced: the result.</summary>
     public CancelResult Cancel { get; init; }
 }

@@ -19,6 +19,12 @@ public sealed partial class ScheduleChecker
     {
         var created = applied.Events.Find(happened => happened.Kind == ScheduleEventKind.Created);
         var skipped = applied.Events.Find(happened => happened.Kind == ScheduleEventKind.Skipped).Skipped;
+        var replaced = applied.Events.Find(happened => happened.Kind == ScheduleEventKind.Replaced);
+        if (replaced.Kind != 0 && created.Kind == 0)
+        {
+            violations.Add("schedule-lost", $"{replaced.Key} was replaced, but no newer job was created");
+        }
+
         if (schedule is null or { IsPaused: true })
         {
             if (created.Kind != 0 || skipped.Count > 0)

@@ -137,6 +137,16 @@ public sealed partial class ScheduleChecker(
 
             jobs.OccurrenceCancelled(job, happened.Command, happened.Cancel);
         }
+        else if (happened.Kind == ScheduleEventKind.Replaced)
+        {
+            reach.Hit(Reach.OccurrenceReplaced);
+            if (!schedule!.Definition.ReplacesRetries || jobs.Keys[job].Row.Status == JobStatus.Claimed)
+            {
+                violations.Add("schedule-lost", $"{job} was replaced during an attempt, or without the option");
+            }
+
+            jobs.OccurrenceCancelled(job, happened.Command, happened.Cancel);
+        }
         else if (happened.Kind == ScheduleEventKind.Erased && jobs.Keys[job].RemovedAt != happened.Command)
         {
             // A bulk delete first cancels a job, and the schedule erases an old one at once. That removal is known.

@@ -150,11 +150,24 @@ public sealed record AdvanceSchedule : KeyedCommand
             : Advanced(vnode, stored, row with { Missed = missed, IsWaiting = false });
         next = next is null ? null : next with { Watch = next.Watch.WithHours(Closed, from: Time) };
         vnode.Schedules.Put(Key, stored, next);
+        if (next?.CreatedCount > stored.CreatedCount)
+        {
+            CancelReplaced(new OccurrenceJobs(vnode, Key), stored);
+        }
+
         return vnode.Done();
     }
 
     internal JobDelay DelayOf(ScheduleRow row) =>
         new(row.Definition.DelayMsOf(Key), CutsDelay ? row.Definition.Timetable.End : default);
+
+    private static void CancelReplaced(OccurrenceJobs jobs, ScheduleRow stored)
+    {
+        foreach (var name in jobs.FindReplaced(stored))
+        {
+            jobs.Cancel(name, ScheduleEventKind.Replaced);
+        }
+    }
 
     /// <summary>A success does not invalidate a step, so another wait may have begun since the leader read the row.
     /// </summary>
@@ -211,10 +224,11 @@ public sealed record AdvanceSchedule : KeyedCommand
     {
         var (jobs, definition) = (new OccurrenceJobs(vnode, Key), row.Definition);
         var due = DelayOf(row).DueOf(occurrence.Time);
-        var overlaps = definition.Overlap != OverlapPolicy.Allow && jobs.IsAnyOpen(row);
-        if (overlaps && Time < due)
+        var replaced = jobs.FindReplaced(row);
+        var overlaps = definition.Overlap != OverlapPolicy.Allow && jobs.IsAnyOpen(row.Open.RemoveRange(replaced));
+        if ((overlaps || !replaced.IsEmpty) && Time < due)
         {
-            // The earlier job may still finish in time.
+            // The earlier job may still finish in time. And a pause could withdraw a job that is created ahead.
             return row with { Next = occurrence.Time, WakeAt = due };
         }
 

@@ -1,0 +1,47 @@
+using System.Net;
+
+namespace TimeMachine.Client;
+
+/// <summary>Finds out whether a schedule already does the work of a job that is about to be enqueued.</summary>
+/// <param name="client">The client.</param>
+/// <param name="collection">The collection of the job's type. The type's own schedule has it as its id.</param>
+internal sealed class ScheduledRuns(TimeMachineClient client, string collection)
+{
+    private const int ScheduleIdCharsMax = 200;
+
+    /// <summary>Returns whether the schedule with the job's id has an unfinished run, or the type's own schedule has
+    /// one with the job's meta. A key that may not read finds none.</summary>
+    public async Task<bool> IsAnyUnfinishedAsync(string id, string meta, CancellationToken token)
+    {
+        try
+        {
+            return await HasRunAsync(id, meta: null, token).ConfigureAwait(false)
+                || (id != collection && await HasRunAsync(collection, meta, token).ConfigureAwait(false));
+        }
+        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
+        {
+            return false;
+        }
+    }
+
+    private static bool IsScheduleId(string id) =>
+        id.EnumerateRunes().Count() <= ScheduleIdCharsMax && !id.AsSpan().ContainsAny('{', '}');
+
+    /// <summary>Reads the jobs themselves, because a restored schedule may list a job that its backup lacked.</summary>
+    private async Task<bool> HasRunAsync(string scheduleId, string? meta, CancellationToken token)
+    {
+        var schedule = IsScheduleId(scheduleId)
+            ? await client.Schedules(collection).GetAsync(scheduleId, token).ConfigureAwait(false)
+            : null;
+        foreach (var id in schedule?.OpenJobs ?? [])
+        {
+            var run = await client.Jobs(collection).GetAsync(id, token).ConfigureAwait(false);
+            if (run is not null && run.State.IsUnfinished() && (meta is null || run.Meta == meta))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
