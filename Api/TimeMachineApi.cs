@@ -119,6 +119,7 @@ public static partial class TimeMachineApi
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
         Create<WorkerEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
+        Create<WatchEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<EventEndpoints>().Map(api.MapGroup("").WithTags("Activity"));
         Create<WorkerListEndpoints>().Map(api.MapGroup("").WithTags("Activity"));

@@ -60,6 +60,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<IVNodes, RoutedVNodes>();
         services.AddSingleton<IPolls, LocalPolls>();
+        services.AddSingleton<IWatches, LocalPolls>();
         services.AddSingleton(static provider => provider.GetRequiredService<NodeMetrics>().Routes.Workers);
         services.AddSingleton<NodeJobs>();
         services.AddSingleton<Searches>();

@@ -57,7 +57,7 @@ internal static class GrainScopes
             nameof(IRoutesGrain) => [KeyScope.Of(isRead ? ApiScope.Read : ApiScope.Admin, grainKey)],
             nameof(ISearchGrain) or nameof(IActivityGrain) or nameof(IWorkerListGrain) =>
                 [KeyScope.Of(ApiScope.Read, grainKey)],
-            nameof(IWorkersGrain) => [KeyScope.Of(ApiScope.Work, grainKey)],
+            nameof(IWorkersGrain) or nameof(IWatchGrain) => [KeyScope.Of(ApiScope.Work, grainKey)],
             nameof(IDatabasesGrain) when method == nameof(IDatabasesGrain.GetAsync) =>
                 [KeyScope.Of(ApiScope.Read, firstArgument as string)],
             nameof(IDatabasesGrain) or nameof(IClusterGrain) =>

@@ -94,6 +94,8 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(SettleRequest))]
 [JsonSerializable(typeof(StopCheckResponse))]
 [JsonSerializable(typeof(ScheduleTimesResponse))]
+[JsonSerializable(typeof(WatchedRoutesResponse))]
+[JsonSerializable(typeof(WatchRequest))]
 [JsonSerializable(typeof(WorkerListResponse))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {

@@ -50,6 +50,13 @@ public static class JobsExtensions
         return grains.GetGrain<IWorkersGrain>(database);
     }
 
+    /// <summary>Returns the grain at which workers wait for many routes of a database.</summary>
+    public static IWatchGrain Watch(this IGrainFactory grains, string database)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IWatchGrain>(database);
+    }
+
     /// <summary>Returns the grain that lists the workers of a database.</summary>
     public static IWorkerListGrain WorkerList(this IGrainFactory grains, string database)
     {

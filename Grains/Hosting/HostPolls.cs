@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Hosting;
@@ -27,6 +28,19 @@ internal sealed class HostPolls(
             () => machine.Post(loop => loop.Core.EndPoll(token, loop.Output)));
         var answered = await answer.ConfigureAwait(false);
         return new PollResult(answered.Answer, (long)time.GetElapsedTime(begunAt, answeredAt).TotalMilliseconds);
+    }
+
+    /// <summary>Waits until one of several routes has due jobs. Thread-safe.</summary>
+    /// <param name="watch">The routes and the longest wait.</param>
+    /// <param name="cancellation">Ends the wait early.</param>
+    /// <returns>An answer whose body is a <see cref="WatchedRoutes"/>, or a refusal.</returns>
+    public async Task<JobAnswer> WatchAsync(WatchRequest watch, CancellationToken cancellation)
+    {
+        var (token, answer) = beginCall();
+        machine.Post(loop => loop.Core.Watch(token, watch, loop.Now, loop.Output));
+        await using var ending = cancellation.Register(
+            () => machine.Post(loop => loop.Core.EndPoll(token, loop.Output)));
+        return (await answer.ConfigureAwait(false)).Answer;
     }
 
     /// <summary>Called on the node's thread before each turn.</summary>

@@ -5,8 +5,8 @@ using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>Passes polls to the node's host, which exists only while the node is open.</summary>
-internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls
+/// <summary>Passes polls and watches to the node's host, which exists only while the node is open.</summary>
+internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls, IWatches
 {
     public bool IsPullRoute(RouteKey key) => local.Host is { } host && host.Routes.TryGet(key, out var route)
         && route.IsPull;
@@ -26,4 +26,7 @@ internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls
 
         return result;
     }
+
+    public Task<JobAnswer> WatchAsync(WatchRequest watch, CancellationToken cancellation) =>
+        local.Host?.Polls.WatchAsync(watch, cancellation) ?? Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
 }

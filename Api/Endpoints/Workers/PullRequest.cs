@@ -10,8 +10,8 @@ internal sealed class PullRequest : IJsonBody<PullRequest>
     [Range(1, Limits.LeasesMax)]
     public long? Max { get; set; }
 
-    /// <summary>How long to wait for the first job, in milliseconds. A pull waits at least 100. Default: 5000.
-    /// </summary>
+    /// <summary>How long to wait for the first job, in milliseconds. A pull waits at least 100. With 0, it also
+    /// waits up to 1,300 for due jobs that are already on their way. Default: 5000.</summary>
     [Range(0, Limits.PullWaitMsMax)]
     public long? WaitMs { get; set; }
 

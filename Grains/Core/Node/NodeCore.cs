@@ -168,9 +168,13 @@ public sealed partial class NodeCore
         }
     }
 
-    /// <inheritdoc cref="Polls.Open"/>
+    /// <inheritdoc cref="Polls.Open(ulong, PollRequest, MonoMs, NodeOutput)"/>
     public void Pull(ulong token, PollRequest poll, MonoMs now, NodeOutput output) =>
         _polls.Open(token, poll, now, output);
+
+    /// <inheritdoc cref="Polls.Open(ulong, WatchRequest, MonoMs, NodeOutput)"/>
+    public void Watch(ulong token, WatchRequest watch, MonoMs now, NodeOutput output) =>
+        _polls.Open(token, watch, now, output);
 
     /// <inheritdoc cref="Polls.End"/>
     public void EndPoll(ulong token, NodeOutput output) => _polls.End(token, output);

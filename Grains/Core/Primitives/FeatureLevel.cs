@@ -211,6 +211,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A running job shows when its attempt began. Below this level that is left out.</summary>
     public static readonly FeatureLevel AttemptStarts = new(6);
 
+    /// <summary>One request can wait for the jobs of many routes. Below this level that is refused.</summary>
+    public static readonly FeatureLevel Watches = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

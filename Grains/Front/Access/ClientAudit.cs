@@ -18,7 +18,7 @@ internal sealed partial class ClientAudit(
     /// not, so a new method is audited by default.</summary>
     private static bool Covers(IInvokable call) =>
         call.GetInterfaceType() is var called && called != typeof(IJobsGrain) && called != typeof(ISchedulesGrain)
-        && called != typeof(IWorkersGrain) && ClientAccess.IsContract(called)
+        && called != typeof(IWorkersGrain) && called != typeof(IWatchGrain) && ClientAccess.IsContract(called)
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)

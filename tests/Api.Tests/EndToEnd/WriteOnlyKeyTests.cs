@@ -48,6 +48,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["runSchedule"] = JobChange,
         ["backfillSchedule"] = "created_count",
         ["testRoute"] = "ms",
+        ["watchRoutes"] = "ready missing",
         ["extendLeases"] = "results",
         ["settleJobs"] = "results",
         ["whoAmI"] = "name scopes",
@@ -164,6 +165,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         var db = form.Id;
         var route = $$"""{"webhook_url":"{{cluster.Webhook}}{{Private}}","paused":true}""";
         await OkAsync("PUT", $"/route/{db}/hook", route);
+        await OkAsync("PUT", $"/route/{db}/reports", """{"type":"pull"}""");
         foreach (var id in (string[])["swagger-1", "swagger-2"])
         {
             var content = $$"""

@@ -40,7 +40,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     ];
 
     /// <summary><c>tm work</c> does not end by itself, so <see cref="WorkTests"/> runs it.</summary>
-    private static readonly string[] OfWorkers = ["pullJobs", "extendLeases", "settleJobs"];
+    private static readonly string[] OfWorkers = ["pullJobs", "watchRoutes", "extendLeases", "settleJobs"];
 
     /// <summary>The script creates too few items for a second page of these lists.</summary>
     private static readonly string[] OnePage =

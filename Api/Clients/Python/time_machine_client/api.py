@@ -1298,7 +1298,8 @@ class Pull(TypedDict):
     max: NotRequired['int | None']
     """The most jobs to return. Default: 1."""
     wait_ms: NotRequired['int | None']
-    """How long to wait for the first job, in milliseconds. A pull waits at least 100. Default: 5000."""
+    """How long to wait for the first job, in milliseconds. A pull waits at least 100. With 0, it also waits up to
+    1,300 for due jobs that are already on their way. Default: 5000."""
     worker: NotRequired['str | None']
     """The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two
     dots alone."""
@@ -2319,6 +2320,26 @@ class VNode(TypedDict):
     """The replicas."""
 
 
+class Watch(TypedDict):
+    """The routes for whose jobs a worker waits."""
+    routes: 'list[str]'
+    """The ids of pull routes."""
+    wait_ms: NotRequired['int | None']
+    """How long to wait for the first job, in milliseconds. A watch waits at least 100. Default: 5000."""
+    worker: NotRequired['str | None']
+    """The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two
+    dots alone."""
+
+
+class WatchedRoutes(TypedDict):
+    """The result of a watch."""
+    ready: 'list[str]'
+    """The routes to pull now. Another worker may get their jobs first. A route that sends webhooks is listed too,
+    so that its pull reports the mistake."""
+    missing: 'list[str]'
+    """The routes that did not exist when the watch began. If none exists, the watch does not wait."""
+
+
 class WorkerList(TypedDict):
     """The workers of a database."""
     now: 'int'
@@ -3325,6 +3346,19 @@ class Api:
             {},
             body))
 
+    def watch_routes(
+        self,
+        db: str,
+        body: Watch,
+    ) -> WatchedRoutes:
+        """Wait until one of many routes has due jobs"""
+        return cast("WatchedRoutes", self._send(
+            "POST", "/watch/{db}",
+            {"db": db},
+            {},
+            {},
+            body))
+
     def get_activity(
         self,
         db: str,
@@ -3787,6 +3821,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/pull": ["accepts_trace_ids", "awaits_receipts", "jobs", "protocol", "warning"],
     "POST /route/{db}/{id}/extend": ["results", "warning"],
     "POST /route/{db}/{id}/settle": ["results", "warning"],
+    "POST /watch/{db}": ["missing", "ready"],
     "GET /activity/{db}": ["complete", "expired", "lateness", "minutes", "now", "routes"],
     "GET /activity/{db}/history": ["attempts", "changes", "complete", "now", "points", "step_ms"],
     "GET /event/{db}": ["cursor", "events", "gap", "more"],

@@ -158,7 +158,7 @@ def _has_no_room_for_key(request: Request, error: TimeMachineError) -> bool:
 
 def _extra_time_of(template: str, body: Any) -> float:
     """Returns how much longer than usual a node may need for a change."""
-    if template.endswith("/pull"):
+    if template.endswith("/pull") or template.startswith("/watch/"):
         return float((body or {}).get("wait_ms") or 5000) / 1000
     is_quick = template.startswith("/job/") or template.endswith(("/extend", "/settle"))
     return 120 if template.endswith(("/batch", "/test", "/backfill")) else 0 if is_quick else 20

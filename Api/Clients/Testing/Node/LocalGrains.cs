@@ -30,6 +30,7 @@ internal class LocalGrains : DispatchProxy
                 new RoutesGrain(node, node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
             nameof(IWorkersGrain) => new RecordingWorkers(
                 new WorkersGrain(node, node, node.Workers, options, time) { Database = key }, sender.Log, time),
+            nameof(IWatchGrain) => new WatchGrain(node, node, node.Workers) { Database = key },
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(IWorkerListGrain) => new WorkerListGrain(node, node, node, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },

@@ -8,7 +8,7 @@ namespace TimeMachine.Testing.Node;
 
 /// <content>Serves workers. No time passes during a call, so a pull returns at once with the jobs that are due.
 /// </content>
-internal sealed partial class SteppedNode : IPolls
+internal sealed partial class SteppedNode : IPolls, IWatches
 {
     public WorkerRoster Workers { get; }
 
@@ -18,7 +18,8 @@ internal sealed partial class SteppedNode : IPolls
         || (loop.Core.Trigger.LeasesByRoute.ContainsKey(key) && loop.Core.Routes.TryGet(key, out var route)
             && route.IsLimited));
 
-    bool IPolls.IsPullRoute(RouteKey key) => Read(loop => loop.Core.Routes.TryGet(key, out var route) && route.IsPull);
+    public bool IsPullRoute(RouteKey key) =>
+        Read(loop => loop.Core.Routes.TryGet(key, out var route) && route.IsPull);
 
     Task<PollResult> IPolls.PullAsync(PollRequest poll, CancellationToken cancellation) =>
         Task.FromResult(new PollResult(Call(1, (token, _) =>
@@ -33,6 +34,14 @@ internal sealed partial class SteppedNode : IPolls
 
             _loop.Core.EndPoll(token, _loop.Output);
         })[0]));
+
+    Task<JobAnswer> IWatches.WatchAsync(WatchRequest watch, CancellationToken cancellation) =>
+        Task.FromResult(Call(1, (token, _) =>
+        {
+            _loop.Core.Watch(token, watch, _loop.Now, _loop.Output);
+            Settle();
+            _loop.Core.EndPoll(token, _loop.Output);
+        })[0]);
 
     void Core.Loop.ILoopOutlets.Record(List<WorkerAttempt> attempts)
     {

@@ -53,6 +53,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /route/{db}/{id}/pull": ["accepts_trace_ids","awaits_receipts","jobs","protocol","warning"],
   "POST /route/{db}/{id}/extend": ["results","warning"],
   "POST /route/{db}/{id}/settle": ["results","warning"],
+  "POST /watch/{db}": ["missing","ready"],
   "GET /activity/{db}": ["complete","expired","lateness","minutes","now","routes"],
   "GET /activity/{db}/history": ["attempts","changes","complete","now","points","step_ms"],
   "GET /event/{db}": ["cursor","events","gap","more"],

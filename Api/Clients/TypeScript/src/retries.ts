@@ -201,7 +201,8 @@ function hasNoRoomForKey(error: TimeMachineError): boolean {
 
 /** How much longer than usual a node may need for a change. */
 function extraMsOf(template: string, init: RequestInit): number {
-  if (template.endsWith('/pull')) return Number(parse(init.body as string)?.wait_ms ?? 5_000);
+  const waits = template.endsWith('/pull') || template.startsWith('/watch/');
+  if (waits) return Number(parse(init.body as string)?.wait_ms ?? 5_000);
   return /\/(batch|test|backfill)$/.test(template) ? 120_000 : /^\/job\/|\/(extend|settle)$/.test(template) ? 0 : 20_000;
 }
 

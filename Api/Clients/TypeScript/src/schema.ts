@@ -820,6 +820,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/watch/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Wait until one of many routes has due jobs
+         * @description Returns as soon as one of the routes has a due job, or after `wait_ms`. It takes no job, so pull the routes that it returns. An idle process thus needs one request, however many routes it serves. Needs feature level 6.
+         */
+        post: operations["watchRoutes"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/activity/{db}": {
         parameters: {
             query?: never;
@@ -3531,7 +3551,7 @@ export interface components {
             max?: number | null;
             /**
              * Format: int64
-             * @description How long to wait for the first job, in milliseconds. A pull waits at least 100. Default: 5000.
+             * @description How long to wait for the first job, in milliseconds. A pull waits at least 100. With 0, it also waits up to 1,300 for due jobs that are already on their way. Default: 5000.
              */
             wait_ms?: number | null;
             /** @description The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two dots alone. */
@@ -5165,6 +5185,25 @@ export interface components {
             leader: string | null;
             /** @description The replicas. */
             replicas: components["schemas"]["Replica"][];
+        };
+        /** @description The routes for whose jobs a worker waits. */
+        Watch: {
+            /** @description The ids of pull routes. */
+            routes: string[];
+            /**
+             * Format: int64
+             * @description How long to wait for the first job, in milliseconds. A watch waits at least 100. Default: 5000.
+             */
+            wait_ms?: number | null;
+            /** @description The name under which operators see the worker. 1 to 256 code points, no control characters, not one or two dots alone. */
+            worker?: string | null;
+        };
+        /** @description The result of a watch. */
+        WatchedRoutes: {
+            /** @description The routes to pull now. Another worker may get their jobs first. A route that sends webhooks is listed too, so that its pull reports the mistake. */
+            ready: string[];
+            /** @description The routes that did not exist when the watch began. If none exists, the watch does not wait. */
+            missing: string[];
         };
         /** @description The workers of a database. */
         WorkerList: {
@@ -9237,6 +9276,65 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LeaseResults"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    watchRoutes: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 1024 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "routes": [
+                 *         "work"
+                 *       ],
+                 *       "wait_ms": 1000,
+                 *       "worker": "swagger"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Watch"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WatchedRoutes"];
                 };
             };
             /** @description E001 Invalid request */

@@ -28,6 +28,7 @@ internal sealed class OpenGrants(PeerView peers)
         };
         route.AddBytes(grant.ExpectedBytes);
         route.GrantedCount += slotCount;
+        route.EverGrantedCount += slotCount;
         _grants.Add(grant.Number, grant);
         _open.Enqueue(grant);
         return grant.Number;

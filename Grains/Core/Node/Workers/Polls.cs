@@ -13,9 +13,13 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     /// <summary>A response takes no further job once it has this many bytes.</summary>
     private const int ResponseBytesMax = 3 << 20;
 
+    /// <summary>A watched route needs far less memory than a poll, so a node has room for more of them.</summary>
+    private const int WatchedRoutesPerPoll = 8;
+
     private const int GatherCheckMs = 10;
     private readonly Dictionary<(RouteKey Route, bool SendsReceipts), RoutePolls> _routes = [];
     private readonly WaitingPolls _waiting = new(node.Options.PollsMax);
+    private readonly WaitingWatches _watches = new(WatchedRoutesPerPoll * node.Options.PollsMax);
     private readonly OpenGrants _grants = new(node.Peers);
     private readonly List<RoutePolls> _news = [];
     private readonly PullMemory _memory = new(node.Options.Trigger.PullBytesMax);
@@ -32,10 +36,15 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     /// <summary>Whether a job waits for a poll, or an open grant may still bring one.</summary>
     public bool HasJobsInTransit => _holds.Count > 0 || _grants.NextDeadline != MonoMs.Never;
 
+    private BriefPolls Brief => field ??= new(_waiting);
+
     public override bool HasWork(MonoMs now) => _news.Count > 0 || post.OwnSupplies.Count > 0;
 
     public override MonoMs NextDeadline(MonoMs now) => _routes.Count == 0 ? MonoMs.Never : MonoMs.Min(
-        _watchAt, _waiting.NextDeadline, _grants.NextDeadline, MonoMs.Min(FirstOf(_holds), FirstOf(_gathering)));
+        MonoMs.Min(_watchAt, _watches.NextDeadline),
+        MonoMs.Min(_waiting.NextDeadline, Brief.NextDeadline),
+        _grants.NextDeadline,
+        MonoMs.Min(FirstOf(_holds), FirstOf(_gathering)));
 
     /// <summary>Begins a worker's poll. The response carries <paramref name="token"/>, and its body is a
     /// <see cref="PulledJobs"/>. A webhook route is refused with InvalidRequest.</summary>
@@ -47,21 +56,48 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
             return;
         }
 
-        var sendsReceipts = poll.SendsReceipts && node.Engine.Level >= FeatureLevel.Receipts;
-        if (!_routes.TryGetValue((poll.Route, sendsReceipts), out var route))
+        var route = Use(poll.Route, poll.SendsReceipts, now, output);
+        var isBrief = poll.WaitMs == 0;
+        var waitMs = isBrief ? WaitMsMin + PullTiming.GrantMs : Math.Max(WaitMsMin, poll.WaitMs);
+        var waiting = new Poll(token, route, poll.JobsMax, now + waitMs);
+        _waiting.Add(waiting);
+        if (isBrief)
         {
-            route = new RoutePolls(poll.Route, _memory) { SendsReceipts = sendsReceipts };
-            _routes.Add((poll.Route, sendsReceipts), route);
-            Watch(route, output);
+            Brief.Add(waiting, now + WaitMsMin);
         }
-
-        route.WatchedUntil = now + PullTiming.WatchMs;
-        _waiting.Add(new Poll(token, route, poll.JobsMax, now + Math.Max(WaitMsMin, poll.WaitMs)));
-        Note(route);
     }
 
-    /// <summary>Ends a poll without jobs, because its worker is gone. Does nothing if it has its response.</summary>
-    public void End(ulong token, NodeOutput output) => _waiting.Answer(token, [], output);
+    /// <summary>Begins a worker's watch. The response carries <paramref name="token"/>, and its body is a
+    /// <see cref="WatchedRoutes"/>. The routes must be different ones of one database, and at least one.</summary>
+    public void Open(ulong token, WatchRequest watch, MonoMs now, NodeOutput output)
+    {
+        if (RefusalOf(watch, now) is var refusal and not ErrorCode.None)
+        {
+            OpenCalls.Refuse(token, refusal, output);
+            return;
+        }
+
+        var missing = watch.Routes.FindAll(key => !node.Routes.TryGet(key, out _));
+        var present = watch.Routes.FindAll(key => node.Routes.TryGet(key, out _));
+        var ofWebhooks = present.FindAll(key => node.Routes.TryGet(key, out var known) && !known.IsPull);
+        if (ofWebhooks.Count > 0 || present.Count == 0)
+        {
+            WaitingWatches.Answer(token, new WatchedRoutes(ofWebhooks, missing), output);
+            return;
+        }
+
+        // Announcements reach both instances of a route. Our workers send receipts, so their polls will use this one.
+        var routes = present.ConvertAll(key => Use(key, offersReceipts: true, now, output));
+        _watches.Add(new WorkerWatch(token, routes, missing, now + Math.Max(WaitMsMin, watch.WaitMs)));
+    }
+
+    /// <summary>Ends a poll without jobs, or a watch, because its worker is gone. Does nothing if it has its response.
+    /// </summary>
+    public void End(ulong token, NodeOutput output)
+    {
+        _waiting.Answer(token, [], output);
+        _watches.End(token, ready: [], output);
+    }
 
     public override ErrorCode? Receive(in NodeMessage message, MonoMs now, NodeOutput output)
     {
@@ -108,14 +144,17 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
             HandOver(route, now, output);
         }
 
+        Brief.Advance(now, output);
         GrantFreedMemory(now, output);
         foreach (var route in _news)
         {
             Grant(route, now, output);
+            _watches.Wake(route, now, output);
         }
 
         _news.Clear();
         _waiting.EndThrough(node.IsLeaving ? MonoMs.Never : now, output);
+        _watches.EndThrough(node.IsLeaving ? MonoMs.Never : now, output);
         WatchAll(now, output);
     }
 
@@ -129,6 +168,32 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         : node.Engine.Level < FeatureLevel.Pull ? ErrorCode.Unavailable
         : _waiting.HasRoom(key) ? ErrorCode.None
         : ErrorCode.Overloaded;
+
+    private ErrorCode RefusalOf(WatchRequest watch, MonoMs now)
+    {
+        if (node.IsLeaving || !node.Gate.IsConfirmed(now))
+        {
+            return ErrorCode.Unavailable;
+        }
+
+        return _watches.HasRoom(watch.Routes[0].Database) ? ErrorCode.None : ErrorCode.Overloaded;
+    }
+
+    /// <summary>Returns the state of a route for which a worker waits, and has its jobs announced.</summary>
+    private RoutePolls Use(RouteKey key, bool offersReceipts, MonoMs now, NodeOutput output)
+    {
+        var sendsReceipts = offersReceipts && node.Engine.Level >= FeatureLevel.Receipts;
+        if (!_routes.TryGetValue((key, sendsReceipts), out var route))
+        {
+            route = new RoutePolls(key, _memory) { SendsReceipts = sendsReceipts };
+            _routes.Add((key, sendsReceipts), route);
+            Watch(route, output);
+        }
+
+        route.WatchedUntil = now + PullTiming.WatchMs;
+        Note(route);
+        return route;
+    }
 
     private void Note(RoutePolls route)
     {
@@ -275,7 +340,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         _watchAt = now + PullTiming.WatchEveryMs;
         foreach (var route in _routes.Values)
         {
-            if (route.Polls.Count > 0 || now < route.WatchedUntil)
+            if (route.Polls.Count > 0 || route.Watches.Count > 0 || now < route.WatchedUntil)
             {
                 Watch(route, output);
             }

@@ -31,6 +31,9 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
     /// <summary>The waiting polls, oldest first.</summary>
     public LinkedList<Poll> Polls { get; } = [];
 
+    /// <summary>The tokens of the waiting watches that name the route.</summary>
+    public SortedSet<ulong> Watches { get; } = [];
+
     public Queue<HeldJob> Jobs { get; } = new();
 
     /// <summary>How many jobs the waiting polls would take.</summary>
@@ -38,6 +41,9 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
 
     /// <summary>How many more jobs the open grants may bring.</summary>
     public int GrantedCount { get; set; }
+
+    /// <summary>Counts the slots of all grants so far, including the open ones.</summary>
+    public long EverGrantedCount { get; set; }
 
     /// <summary>The route is watched until this time, so that a worker's next poll finds it announced.</summary>
     public MonoMs WatchedUntil { get; set; }
@@ -95,6 +101,10 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
         var count = Math.Min(Jobs.Count + GrantedCount, WantedCount);
         return (int)((((long)count * poll.JobsMax) + WantedCount - 1) / WantedCount);
     }
+
+    /// <summary>Returns whether jobs are held or announced for which no poll waits.</summary>
+    public bool HasSpareJobs(MonoMs now) =>
+        (Jobs.Count > 0 && Polls.Count == 0) || _supplies.Exists(known => now < known.Until && known.Supply.Count > 0);
 
     public void OnSupply(NodeId node, Supply supply, MonoMs now)
     {

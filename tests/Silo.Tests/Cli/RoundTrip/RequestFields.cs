@@ -27,6 +27,7 @@ internal static class RequestFields
         ["backfillSchedule"] = "it selects times, whose jobs have the fields of the schedule",
         ["startOperation"] = "it selects jobs to change, and a backup has no operations",
         ["pullJobs"] = "it describes a worker, whose leases end with their cluster",
+        ["watchRoutes"] = "it stores nothing",
         ["extendLeases"] = "it changes a lease, which ends with its cluster",
         ["restoreBackup"] = "it is the restore itself",
         ["configureCluster"] = "a restore goes into a cluster with its own plan",

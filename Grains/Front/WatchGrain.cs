@@ -1,0 +1,63 @@
+using Orleans.Concurrency;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
+using TimeMachine.Grains.Mapping;
+using TimeMachine.Grains.Routing;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Validates the watches of a database's workers, which then wait on this node.</summary>
+[StatelessWorker(maxLocalWorkers: 4)]
+[Reentrant]
+internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster roster) : Grain, IWatchGrain
+{
+    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
+
+    public async Task<WatchReply> WatchAsync(WatchSpec watch, CancellationToken cancellationToken = default)
+    {
+        if ((NameRules.Check("db", Database) ?? WatchRules.Check(watch) ?? FindClusterError()) is { } error)
+        {
+            return new WatchReply { Error = error };
+        }
+
+        var routes = watch.Routes.Distinct().Select(id => RouteKey.Of(Database, id)).ToList();
+        foreach (var route in routes.Where(watches.IsPullRoute))
+        {
+            roster.Note(route, watch.Worker, watch.WorkerVersion, watch.Client);
+        }
+
+        var answer = await watches.WatchAsync(new WatchRequest(routes, watch.WaitMs), cancellationToken);
+        if (answer.Body is not WatchedRoutes watched)
+        {
+            return new WatchReply { Error = ErrorOf(answer.Code) };
+        }
+
+        return new WatchReply
+        {
+            Ready = [.. watched.Ready.Select(static route => route.Id)],
+            Missing = [.. watched.Missing.Select(static route => route.Id)],
+        };
+    }
+
+    private static ErrorReply ErrorOf(ErrorCode refusal) => refusal == ErrorCode.Overloaded
+        ? Replies.ErrorOf(refusal) with { Message = "Too many watches of this database wait on the node." }
+        : Replies.ErrorOf(refusal);
+
+    /// <summary>A node that has just started knows no level yet.</summary>
+    private ErrorReply? FindClusterError()
+    {
+        if (vnodes.Count == 0 || vnodes.Level < FeatureLevel.Pull)
+        {
+            return Replies.ErrorOf(ErrorCode.Unavailable);
+        }
+
+        // The refusal is final, like that of an older node, so that the worker pulls instead of trying again.
+        return vnodes.Level < FeatureLevel.Watches
+            ? InvalidField.Because("routes", $"can be watched only at feature level {FeatureLevel.Watches}")
+            : null;
+    }
+}
