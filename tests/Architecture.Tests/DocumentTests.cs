@@ -90,6 +90,7 @@ public sealed partial class DocumentTests
     [InlineData("docs/aspire.md")]
     [InlineData("Api/Clients/Aspire/README.md")]
     [InlineData("docs/flow.md")]
+    [InlineData("docs/many-types.md")]
     [InlineData("docs/workers.md")]
     [InlineData("docs/failures.md")]
     [InlineData("docs/jobs.md")]

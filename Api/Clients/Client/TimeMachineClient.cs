@@ -35,6 +35,8 @@ public sealed partial class TimeMachineClient : IDisposable
 
     internal WarningLog Warnings { get; }
 
+    internal RestConnection Connection => _connection;
+
     internal TimeProvider Time => _connection.Time;
 
     /// <summary>Calls <see cref="Declarations.SupplyRoutesAsync"/>. It is null if nothing is declared.</summary>
@@ -57,8 +59,9 @@ public sealed partial class TimeMachineClient : IDisposable
     public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null)
     {
         options ??= new WorkerOptions();
-        var calls = new WorkerCalls(_connection, RestPath.Of("route", database ?? Database, route), options.Version);
-        return new JobWorker(route, options, calls, _connection.Time);
+        var path = RestPath.Of("route", database ?? Database, route);
+        var calls = new WorkerCalls(_connection, path, options.Version, _connection.Nodes.Staying());
+        return new JobWorker(route, options, calls, _connection.Time, new WorkerShare());
     }
 
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>

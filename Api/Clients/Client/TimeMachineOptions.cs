@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 
@@ -50,6 +51,10 @@ public sealed class TimeMachineOptions
     /// such as batches, get more time.</summary>
     public TimeSpan TryTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>The most handlers that all workers of this instance run at once: 1 to 10,000. By default, only the
+    /// slots of each worker limit them.</summary>
+    public int? HandlersMax { get; set; }
+
     /// <summary>Whether concurrent changes of jobs share requests, and go straight to the nodes that lead their
     /// jobs. By default, this is true unless there is a <see cref="Handler"/>, which may need to see each call in its
     /// caller's context.</summary>
@@ -78,7 +83,7 @@ public sealed class TimeMachineOptions
     internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
 
     /// <summary>Reads the settings that a section contains. A list may be one text, separated by commas.</summary>
-    /// <exception cref="FormatException">A duration or a boolean is malformed.</exception>
+    /// <exception cref="FormatException">A duration, a number or a boolean is malformed.</exception>
     internal void Read(IConfiguration section)
     {
         AddAll(Urls, section.GetSection(nameof(Urls)));
@@ -91,6 +96,7 @@ public sealed class TimeMachineOptions
         RunsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? RunsJobs;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
         TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
+        HandlersMax = NumberOf(section.GetSection(nameof(HandlersMax))) ?? HandlersMax;
     }
 
     /// <summary>Describes the first invalid setting; null if all are valid.</summary>
@@ -124,6 +130,11 @@ public sealed class TimeMachineOptions
             return $"'{Database}' is not the name of a database.";
         }
 
+        if (HandlersMax is < 1 or > WorkerOptions.SlotsMax)
+        {
+            return "HandlersMax must be 1 to 10,000. To run no handlers, set RunsJobs to false.";
+        }
+
         var areInRange = RetryFor >= TimeSpan.Zero && RetryFor <= DurationMax
             && TryTimeout >= TimeSpan.FromMilliseconds(1) && TryTimeout <= DurationMax;
         return areInRange ? null : "RetryFor must be 0 to 1 day, and TryTimeout 1 ms to 1 day.";
@@ -147,6 +158,13 @@ public sealed class TimeMachineOptions
         null => null,
         var text when bool.TryParse(text, out var flag) => flag,
         var text => throw new FormatException($"{setting.Path} is '{text}'. Write true or false."),
+    };
+
+    private static int? NumberOf(IConfigurationSection setting) => setting.Value switch
+    {
+        null => null,
+        var text when int.TryParse(text, CultureInfo.InvariantCulture, out var number) => number,
+        var text => throw new FormatException($"{setting.Path} is '{text}'. Write a whole number."),
     };
 
     // The exact form is required because TimeSpan.Parse reads "30" as 30 days.

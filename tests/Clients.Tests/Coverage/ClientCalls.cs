@@ -51,6 +51,7 @@ internal static class ClientCalls
         ["pauseRoute"] = (null, typeof(RouteChange)),
         ["resumeRoute"] = (null, typeof(RouteChange)),
         ["pullJobs"] = (typeof(PullBody), typeof(PulledJobs)),
+        ["watchRoutes"] = (typeof(WatchBody), typeof(WatchedRoutes)),
         ["extendLeases"] = (typeof(ExtendBody), typeof(LeaseResults)),
         ["settleJobs"] = (typeof(SettleBody), typeof(LeaseResults)),
         ["getActivity"] = (null, typeof(ActivitySummary)),
@@ -90,7 +91,9 @@ internal static class ClientCalls
         await CallRoutesAsync(client.Routes());
         await CallOperationsAsync(client.Operations());
         await CallDatabaseAsync(client);
-        await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r", version: "1.0"));
+        await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r", version: "1.0", connection.Nodes));
+        await new WorkerCalls(connection, "/watch/db", version: "1.0", connection.Nodes)
+            .WatchAsync(new(["r"], Hour, "w"), CancellationToken.None);
     }
 
     private static async Task CallJobsAsync(JobsClient jobs)

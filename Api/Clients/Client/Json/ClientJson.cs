@@ -58,4 +58,6 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(StoredRoutePage))]
 [JsonSerializable(typeof(WaitingLaneList))]
 [JsonSerializable(typeof(WarnedResponse))]
+[JsonSerializable(typeof(WatchBody))]
+[JsonSerializable(typeof(WatchedRoutes))]
 internal sealed partial class ClientJson : JsonSerializerContext;

@@ -75,7 +75,7 @@ public sealed partial class TimeMachineBuilder
     private TimeMachineBuilder AddWithHandler<TJob>(HandlerMethod handler, JobTypeOptions<TJob> options)
     {
         var name = options.Name ?? JobTypeNames.Of(typeof(TJob));
-        var route = options.ToRoute();
+        var route = WithDefaults(name, options.ToRoute());
         RequireFreeName(name, typeof(TJob));
         if (typeof(TJob) != typeof(JobNotification))
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using TimeMachine.AspNetCore;
 
@@ -122,6 +123,7 @@ public sealed partial class TimeMachineBuilder
         ArgumentNullException.ThrowIfNull(options);
         options.Check();
         Services.AddSingleton(worker).AddSingleton<IHostedService>(services => new WorkerService(worker, services));
+        Services.TryAddSingleton<WorkerPool>();
         return this;
     }
 }

@@ -21,10 +21,10 @@ public sealed class JobWorker : IHealthCheck
     private readonly JobRunner _runner;
     private readonly RepeatedFailure _fallbacks;
 
-    internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time)
+    internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time, WorkerShare share)
     {
         options.Check();
-        _parts = new WorkerParts(route, options, calls, time, new WorkerLog(route, options));
+        _parts = new WorkerParts(route, options, calls, time, share);
         _runner = new JobRunner(_parts);
         _fallbacks = new RepeatedFailure(time);
         calls.OnFallback = NoteFallback;

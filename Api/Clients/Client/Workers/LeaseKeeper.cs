@@ -22,7 +22,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     private static readonly TimeSpan RequestMax = TimeSpan.FromSeconds(6);
 
     private readonly HashSet<HeldJob> _held = [];
-    private readonly RepeatedFailure _failure = new(worker.Time);
+    private readonly RepeatedFailure _failure = worker.NewFailure();
     private TimeSpan _tickAt;
 
     /// <summary>Wakes the loop, which sleeps while the worker holds no job; null while it runs.</summary>
@@ -195,7 +195,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     {
         worker.Meter.CountFailedRequest("extend");
         var reason = (error as TimeMachineException)?.Error.Message ?? "No node has responded in time.";
-        if (_failure.Note(reason))
+        if (_failure.Note(reason, (error as TimeMachineException)?.Error))
         {
             worker.Log.Warn($"{leaseCount} leases could not be extended. The worker tries again. {reason}", error);
         }

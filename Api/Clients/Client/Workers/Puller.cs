@@ -1,6 +1,8 @@
 namespace TimeMachine.Client;
 
-/// <summary>Sends the pulls of one run of a worker, and decides what follows a failed one.</summary>
+/// <summary>Sends the pulls of one run of a worker, and decides what the worker waits for between them.</summary>
+/// <remarks>A worker that shares a watcher leaves the waiting to it after an empty or failed pull. Under a limit on
+/// handlers, it does so after each pull, because a pull that waits would keep slots from the other workers.</remarks>
 /// <param name="worker">The worker.</param>
 /// <param name="stop">Ends a pause.</param>
 /// <param name="overdue">Ends an open pull.</param>
@@ -9,19 +11,49 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     /// <summary>A stopping worker awaits its pull, because the response may have jobs. So a pull is short.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromSeconds(2);
 
-    /// <returns>Null if the pull has failed. The pause before the next one is then over.</returns>
+    /// <summary>A route may have due jobs that its own limits hold back. Its pulls then leave the shared slots to
+    /// other routes for this much longer after each empty one.</summary>
+    private static readonly TimeSpan EmptyPauseStep = TimeSpan.FromMilliseconds(100);
+
+    private const int EmptyPauseStepsMax = 5;
+
+    private TimeSpan _pause;
+    private bool _isIdle = true;
+    private int _emptyCount;
+
+    private HandlerSlots? Slots => worker.Share.Slots;
+
+    /// <summary>Waits until the next pull is worth sending.</summary>
+    /// <returns>The most jobs that it should ask for; 0 if the worker stops.</returns>
+    public async Task<int> WaitAsync()
+    {
+        await Task.Delay(_pause, worker.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var wokenCount = _isIdle && worker.Share.Watcher is { } watcher
+            ? await watcher.WaitAsync(new IdleWorker(worker.Route, OnIdle), stop).ConfigureAwait(false)
+            : 1;
+        if (wokenCount == 0 || stop.IsCancellationRequested)
+        {
+            return 0;
+        }
+
+        if (Slots is null)
+        {
+            return int.MaxValue;
+        }
+
+        return _emptyCount > 1 ? 1 : Math.Max(1, Slots.Limit / wokenCount);
+    }
+
+    /// <returns>Null if the pull has failed.</returns>
     /// <exception cref="TimeMachineException">A node has refused a standalone worker.</exception>
     public async Task<PulledJobs?> TryPullAsync(int freeCount, bool offersReceipts)
     {
         try
         {
-            var body = new PullBody(freeCount, Wait, worker.Options.Name);
+            var body = new PullBody(freeCount, Slots is null ? Wait : TimeSpan.Zero, worker.Options.Name);
             var pulled = await worker.Calls.PullAsync(body, offersReceipts, stop, overdue).ConfigureAwait(false);
-            if (worker.Health.Pulls.End() | worker.Health.Refusals.End())
-            {
-                worker.Log.Inform("Jobs can be pulled again.");
-            }
-
+            NoteSuccess();
+            PlanNext(hasJobs: pulled.Jobs.Count > 0);
             return pulled;
         }
         catch (OperationCanceledException) when (overdue.IsCancellationRequested)
@@ -30,9 +62,8 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
         }
         catch (TimeMachineException error) when (worker.Options.IsHosted || !IsFinal(error))
         {
-            var pause = IsFinal(error) ? NoteRefusal(error) : NoteFailure(error.Error);
-            worker.Meter.CountFailedRequest("pull");
-            await Task.Delay(pause, worker.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _pause = Note(error);
+            _isIdle = true;
             return null;
         }
     }
@@ -40,10 +71,44 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private static bool IsFinal(TimeMachineException error) => error.Error.RefusesWorker
         || (error.InnerException as ObjectDisposedException)?.ObjectName == typeof(HttpClient).FullName;
 
+    private void PlanNext(bool hasJobs)
+    {
+        _isIdle = !hasJobs || Slots is not null;
+        _emptyCount = hasJobs ? 0 : Math.Min(_emptyCount + 1, EmptyPauseStepsMax + 1);
+        _pause = Slots is not null && _emptyCount > 1 ? (_emptyCount - 1) * EmptyPauseStep : TimeSpan.Zero;
+    }
+
+    private void OnIdle(TimeMachineException? error)
+    {
+        if (error is null)
+        {
+            NoteSuccess();
+        }
+        else
+        {
+            Note(error);
+        }
+    }
+
+    private void NoteSuccess()
+    {
+        if (worker.Health.Pulls.End() | worker.Health.Refusals.End())
+        {
+            worker.Log.Inform("Jobs can be pulled again.");
+        }
+    }
+
+    /// <returns>The pause before the next try.</returns>
+    private TimeSpan Note(TimeMachineException error)
+    {
+        worker.Meter.CountFailedRequest("pull");
+        return IsFinal(error) ? NoteRefusal(error) : NoteFailure(error.Error);
+    }
+
     private TimeSpan NoteRefusal(TimeMachineException error)
     {
         var text = $"The cluster refuses the worker. The worker tries again. {error.Message}";
-        if (worker.Health.Refusals.Note(text))
+        if (worker.Health.Refusals.Note(text, error.Error))
         {
             worker.Log.Error(text);
         }
@@ -54,13 +119,11 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private TimeSpan NoteFailure(RequestError error)
     {
         var text = $"No jobs can be pulled. The worker tries again. {error.Message}";
-        if (!stop.IsCancellationRequested && worker.Health.Pulls.Note(text))
+        if (!stop.IsCancellationRequested && worker.Health.Pulls.Note(text, error))
         {
             worker.Log.Warn(text);
         }
 
-        var backoff = worker.Health.Pulls.Pause ?? TimeSpan.Zero;
-        var asked = error.RetryAfter ?? TimeSpan.Zero;
-        return TimeSpan.FromTicks(Math.Clamp(asked.Ticks, backoff.Ticks, RepeatedFailure.PauseMax.Ticks));
+        return worker.Health.Pulls.PauseAfter(error);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class Receipts(WorkerParts worker)
     private static readonly TimeSpan RepeatFor = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly RepeatedFailure _failure = new(worker.Time);
+    private readonly RepeatedFailure _failure = worker.NewFailure();
     private TimeSpan _offeredFrom;
     private int _failedPullCount;
     private volatile Exception? _lastError;
@@ -75,7 +75,7 @@ internal sealed class Receipts(WorkerParts worker)
         }
 
         var text = $"{open.Count} jobs are released, because no node confirmed their leases.";
-        if (!stop.IsCancellationRequested && _failure.Note(text))
+        if (!stop.IsCancellationRequested && _failure.Note(text, (_lastError as TimeMachineException)?.Error))
         {
             worker.Log.Warn(text, _lastError);
         }

@@ -19,7 +19,7 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private readonly Channel<Report> _reports = Channel.CreateUnbounded<Report>();
-    private readonly RepeatedFailure _refusal = new(worker.Time);
+    private readonly RepeatedFailure _refusal = worker.NewFailure();
     private readonly Lock _taking = new();
 
     /// <summary>The open reports that a proxy has rejected. Other reports' success is no recovery for them.</summary>
@@ -136,7 +136,7 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     {
         worker.Meter.CountFailedRequest("settle");
         text = $"{text} {error.Error.Message}";
-        if (failure.Note(text))
+        if (failure.Note(text, error.Error))
         {
             worker.Log.Warn(text, error);
         }

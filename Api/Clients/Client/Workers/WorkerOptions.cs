@@ -9,7 +9,7 @@ namespace TimeMachine.Client;
 public sealed record WorkerOptions
 {
     internal const int SlotsDefault = 16;
-    private const int SlotsMax = 10_000;
+    internal const int SlotsMax = 10_000;
     private const int VersionCharsMax = 128;
 
     private static readonly TimeSpan RenewalDefault = TimeSpan.FromSeconds(30);
@@ -18,26 +18,41 @@ public sealed record WorkerOptions
     private static readonly string? ApplicationVersion =
         Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
 
+    private static readonly string ProcessName = $"{Environment.MachineName}-{Environment.ProcessId}";
+
+    private static readonly string? DefaultVersion = IsVersion(ApplicationVersion) ? ApplicationVersion : null;
+
+    // A field is null unless its property was set, so that a job type's options can override the defaults one by one.
+    private int? _slots;
+    private string? _name;
+    private Optional? _version;
+    private TimeSpan? _stopWithin;
+    private TimeSpan? _renewal;
+
     /// <summary>How many jobs run at once: 1 to 10,000. Default: 16.</summary>
-    public int Slots { get; init; } = SlotsDefault;
+    public int Slots { get => _slots ?? SlotsDefault; init => _slots = value; }
 
     /// <summary>The name under which operators see the worker. Default: the machine's name and the process id.
     /// </summary>
-    public string Name { get; init; } = $"{Environment.MachineName}-{Environment.ProcessId}";
+    public string Name { get => _name ?? ProcessName; init => _name = value ?? ""; }
 
     /// <summary>The version that the list of workers shows: 1 to 128 printable ASCII characters, or null for none.
     /// Default: the informational version of the application, if it has that form.</summary>
-    public string? Version { get; init; } = IsVersion(ApplicationVersion) ? ApplicationVersion : null;
+    public string? Version
+    {
+        get => _version is { } named ? named.Text : DefaultVersion;
+        init => _version = new(value);
+    }
 
     /// <summary>How long a stopping worker lets its jobs run before it cancels them: up to a day. Default: 20 s.
     /// </summary>
-    public TimeSpan StopWithin { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan StopWithin { get => _stopWithin ?? TimeSpan.FromSeconds(20); init => _stopWithin = value; }
 
     /// <summary>The length to which the worker extends the leases of its running jobs: 1 s to an hour. The jobs of a
     /// killed worker return after this time, or after the route's <see cref="RouteSpec.Lease"/> if that is longer.
     /// Running jobs survive an outage of two thirds of it. Default: 30 s, or 5 minutes while a debugger is attached.
     /// </summary>
-    public TimeSpan Renewal { get; init; } = RenewalDefault;
+    public TimeSpan Renewal { get => _renewal ?? RenewalDefault; init => _renewal = value; }
 
     /// <summary>Receives each failure that the worker survives, and the end of a repeated one, with a
     /// description.</summary>
@@ -55,7 +70,7 @@ public sealed record WorkerOptions
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
     /// <summary>The length of all leases while a breakpoint may stop the renewals; otherwise null.</summary>
-    internal TimeSpan? DebugLease => Renewal == RenewalDefault && IsDebugged() ? RenewalOfDebugger : null;
+    internal TimeSpan? DebugLease => _renewal is null && IsDebugged() ? RenewalOfDebugger : null;
 
     internal void Check()
     {
@@ -73,6 +88,20 @@ public sealed record WorkerOptions
         }
     }
 
+    /// <summary>Returns these options, with the defaults for those that were not set.</summary>
+    internal WorkerOptions Over(WorkerOptions defaults) => this with
+    {
+        _slots = _slots ?? defaults._slots,
+        _name = _name ?? defaults._name,
+        _version = _version ?? defaults._version,
+        _stopWithin = _stopWithin ?? defaults._stopWithin,
+        _renewal = _renewal ?? defaults._renewal,
+        OnError = OnError ?? defaults.OnError,
+        Logger = Logger ?? defaults.Logger,
+    };
+
     private static bool IsVersion(string? text) => !string.IsNullOrWhiteSpace(text)
         && text.Length <= VersionCharsMax && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+
+    private readonly record struct Optional(string? Text);
 }

@@ -1,25 +1,42 @@
 namespace TimeMachine.Client;
 
 /// <summary>The settings and services that all parts of one worker share.</summary>
-internal sealed class WorkerParts(
-    string route, WorkerOptions options, WorkerCalls calls, TimeProvider time, WorkerLog log)
+internal sealed class WorkerParts
 {
-    private readonly long _createdAt = time.GetTimestamp();
+    private readonly long _createdAt;
 
-    public string Route => route;
+    public WorkerParts(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time, WorkerShare share)
+    {
+        _createdAt = time.GetTimestamp();
+        Route = route;
+        Options = options;
+        Calls = calls;
+        Time = time;
+        Share = share;
+        Log = new WorkerLog(route, options);
+        Meter = new WorkerMeter(route, options.Meters, Log);
+        Health = new WorkerHealth(route, time, share.Outages);
+    }
 
-    public WorkerOptions Options => options;
+    public string Route { get; }
 
-    public WorkerCalls Calls => calls;
+    public WorkerOptions Options { get; }
 
-    public TimeProvider Time => time;
+    public WorkerCalls Calls { get; }
+
+    public TimeProvider Time { get; }
 
     /// <summary>The time since the worker was created.</summary>
-    public TimeSpan Now => time.GetElapsedTime(_createdAt);
+    public TimeSpan Now => Time.GetElapsedTime(_createdAt);
 
-    public WorkerLog Log { get; } = log;
+    public WorkerShare Share { get; }
 
-    public WorkerMeter Meter { get; } = new(route, options.Meters, log);
+    public WorkerLog Log { get; }
 
-    public WorkerHealth Health { get; } = new(route, time);
+    public WorkerMeter Meter { get; }
+
+    public WorkerHealth Health { get; }
+
+    /// <summary>Returns a tracker for a kind of request, whose failures the other workers may share.</summary>
+    public RepeatedFailure NewFailure() => new(Time, Share.Outages);
 }

@@ -30,13 +30,14 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         Activity.Current = null;
         using var ended = new CancellationTokenSource();
         using var cutOff = stop.CutOff.Register(_keeper.CutOffAll);
-        using var threads = new ReservedThreads(worker.Options.Slots);
+        using var threads = new ReservedThreads(worker.Share.Slots is null ? worker.Options.Slots : 0);
         var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
         try
         {
             while (await WaitForRoomAsync().ConfigureAwait(false))
             {
-                await PullOnceAsync().ConfigureAwait(false);
+                var jobsMax = await _puller.WaitAsync().ConfigureAwait(false);
+                await PullOnceAsync(jobsMax).ConfigureAwait(false);
                 Pace.OnSlotsTaken();
             }
         }
@@ -86,10 +87,21 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    private async Task PullOnceAsync()
+    /// <returns>The number of jobs that may begin; 0 if the worker stops.</returns>
+    private async Task<int> ReserveAsync(int jobsMax)
     {
+        var count = Math.Min(jobsMax, _free.CurrentCount);
+        return count > 0 && worker.Share.Slots is { } shared
+            ? await shared.TakeAsync(worker, count, stop.Begun).ConfigureAwait(false)
+            : count;
+    }
+
+    private async Task PullOnceAsync(int jobsMax)
+    {
+        var count = await ReserveAsync(jobsMax).ConfigureAwait(false);
         var sentAt = worker.Now;
-        var pulled = await _puller.TryPullAsync(_free.CurrentCount, _receipts.IsOffered).ConfigureAwait(false);
+        var pulled = count > 0 ? await _puller.TryPullAsync(count, _receipts.IsOffered).ConfigureAwait(false) : null;
+        worker.Share.Slots?.Return(worker, count - (pulled?.Jobs.Count ?? 0));
         if (pulled is not { Jobs.Count: > 0 })
         {
             return;
@@ -119,7 +131,10 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     {
         try
         {
-            await RunAndSettleAsync(job).ConfigureAwait(false);
+            if (await RunInSharedSlotAsync(job).ConfigureAwait(false) is { } settlement)
+            {
+                await Settler.SettleAsync(job.Held, settlement).ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -128,7 +143,21 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    private async Task RunAndSettleAsync(ArrivedJob job)
+    /// <summary>The limit on an application's handlers does not count the wait for a report.</summary>
+    private async Task<Settlement?> RunInSharedSlotAsync(ArrivedJob job)
+    {
+        try
+        {
+            return await HandleAsync(job).ConfigureAwait(false);
+        }
+        finally
+        {
+            worker.Share.Slots?.Return(worker, 1);
+        }
+    }
+
+    /// <returns>Null if there is nothing to report.</returns>
+    private async Task<Settlement?> HandleAsync(ArrivedJob job)
     {
         var held = job.Held;
 
@@ -140,13 +169,14 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             _keeper.Hold(held);
         }
 
-        if (verdict != JobVerdict.Drop)
+        if (verdict == JobVerdict.Drop)
         {
-            var settlement = verdict == JobVerdict.Begin && MayBegin(held)
-                ? await runner.RunAsync(held, handler, () => ReportLateDone(held)).ConfigureAwait(false)
-                : new Settlement(held.Job.Lease, Settlement.Release);
-            await Settler.SettleAsync(held, settlement).ConfigureAwait(false);
+            return null;
         }
+
+        return verdict == JobVerdict.Begin && MayBegin(held)
+            ? await runner.RunAsync(held, handler, () => ReportLateDone(held)).ConfigureAwait(false)
+            : new Settlement(held.Job.Lease, Settlement.Release);
     }
 
     private bool MayBegin(HeldJob held)

@@ -15,9 +15,10 @@ internal sealed record RegisteredWorker(
     /// <summary>Creates the worker, and a handler that gives each job a service scope and the middleware.</summary>
     public (JobWorker Worker, JobHandler Handler) Create(IServiceProvider services)
     {
-        var worker = services.GetRequiredService<TimeMachineClient>().Worker(Route, Options with
+        var options = services.GetService<JobDefaults>()?.Worker is { } defaults ? Options.Over(defaults) : Options;
+        var worker = services.GetRequiredService<WorkerPool>().Create(Route, options with
         {
-            Logger = Options.Logger ?? services.GetService<ILogger<JobWorker>>(),
+            Logger = options.Logger ?? services.GetService<ILogger<JobWorker>>(),
             Meters = services.GetService<IMeterFactory>(),
             IsHosted = true,
         });

@@ -1,13 +1,16 @@
 namespace TimeMachine.Client;
 
 /// <summary>Follows the failures of one kind since the last success. Thread-safe.</summary>
-internal sealed class RepeatedFailure(TimeProvider time)
+/// <param name="time">The clock.</param>
+/// <param name="outages">Decides about the log if other workers may have the same failure.</param>
+internal sealed class RepeatedFailure(TimeProvider time, Outages? outages = null)
 {
     public static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(30);
     private readonly Lock _gate = new();
     private volatile Series? _series;
+    private OutageCause? _cause;
 
     /// <summary>The text of the last failure, and the time since the first; null after a success.</summary>
     public (string Text, TimeSpan Duration)? Current =>
@@ -16,6 +19,25 @@ internal sealed class RepeatedFailure(TimeProvider time)
     /// <summary>The pause before the next try; null after a success. It doubles with each failure, and its random part
     /// spreads the tries of many workers.</summary>
     public TimeSpan? Pause => _series?.Backoff * ((1 + Random.Shared.NextDouble()) / 2);
+
+    /// <summary>Returns <see cref="Pause"/>, or the longer one that a node has asked for.</summary>
+    public TimeSpan PauseAfter(RequestError error)
+    {
+        var asked = error.RetryAfter ?? TimeSpan.Zero;
+        return TimeSpan.FromTicks(Math.Clamp(asked.Ticks, Pause?.Ticks ?? 0, PauseMax.Ticks));
+    }
+
+    /// <summary>Notes a failed request. Without an error, no node has given a result in time.</summary>
+    /// <returns>Whether to log this failure.</returns>
+    public bool Note(string text, RequestError? error)
+    {
+        lock (_gate)
+        {
+            _cause = error is null ? OutageCause.Unavailable : Outages.CauseOf(error);
+            var isDue = Note(text);
+            return outages is not null && _cause is { } cause ? outages.Note(cause) : isDue;
+        }
+    }
 
     /// <returns>Whether to log this failure.</returns>
     public bool Note(string text)
@@ -36,14 +58,14 @@ internal sealed class RepeatedFailure(TimeProvider time)
         }
     }
 
-    /// <returns>Whether this success follows a failure.</returns>
+    /// <returns>Whether to log a recovery.</returns>
     public bool End()
     {
         lock (_gate)
         {
             var hasFailed = _series is not null;
             _series = null;
-            return hasFailed;
+            return hasFailed && (outages is null || _cause is not { } cause || outages.End(cause));
         }
     }
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace TimeMachine.Client;
 
 /// <summary>The current problems of one worker. Thread-safe.</summary>
-internal sealed class WorkerHealth(string route, TimeProvider time)
+internal sealed class WorkerHealth(string route, TimeProvider time, Outages? outages)
 {
     /// <summary>With so many abandoned handlers, a worker pulls no more jobs.</summary>
     public const int AbandonedMax = 100;
@@ -15,12 +15,12 @@ internal sealed class WorkerHealth(string route, TimeProvider time)
     private readonly ConcurrentDictionary<HeldJob, string> _abandoned = new();
 
     /// <summary>The pulls that a node has refused for good.</summary>
-    public RepeatedFailure Refusals { get; } = new(time);
+    public RepeatedFailure Refusals { get; } = new(time, outages);
 
     /// <summary>The pulls that have failed otherwise.</summary>
-    public RepeatedFailure Pulls { get; } = new(time);
+    public RepeatedFailure Pulls { get; } = new(time, outages);
 
-    public RepeatedFailure Reports { get; } = new(time);
+    public RepeatedFailure Reports { get; } = new(time, outages);
 
     public bool IsFullOfAbandoned => _abandoned.Count >= AbandonedMax;
 

@@ -19,6 +19,11 @@ internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsRece
     }
 }
 
+internal sealed record WatchBody(
+    IReadOnlyList<string> Routes, [property: JsonPropertyName("wait_ms")] TimeSpan Wait, string Worker);
+
+internal sealed record WatchedRoutes(IReadOnlyList<string> Ready, IReadOnlyList<string> Missing);
+
 internal sealed record ExtendBody(
     IReadOnlyList<string> Leases,
     [property: JsonPropertyName("lease_ms")] TimeSpan? Length,

@@ -2,11 +2,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Client;
 
-/// <summary>The three requests of a worker, for the route at <paramref name="path"/>. A call tries each node at most
-/// once, so that the worker learns of a failure at once. It fails only with <see cref="TimeMachineException"/>.
+/// <summary>The requests of a worker, for the route or the watch at <paramref name="path"/>. A call tries each node at
+/// most once, so that the worker learns of a failure at once. It fails only with <see cref="TimeMachineException"/>.
 /// </summary>
-/// <remarks>Pulls stay with one node, because jobs that were claimed for one pull wait there for the next.</remarks>
-internal sealed class WorkerCalls(RestConnection connection, string path, string? version)
+/// <remarks>Pulls and watches stay with one node of <paramref name="home"/>, because jobs that were claimed for one
+/// pull wait there for the next.</remarks>
+internal sealed class WorkerCalls(RestConnection connection, string path, string? version, NodeAddresses home)
 {
     /// <summary>With the longest ids and progress, a request for so many leases stays within the limit of a body.
     /// </summary>
@@ -17,8 +18,6 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// <summary>A node responds within 2 s. After this time, the next node still has time before a first lease ends.
     /// A pull gets this time on top of its wait.</summary>
     private static readonly TimeSpan TryMax = TimeSpan.FromSeconds(2.5);
-
-    private readonly NodeAddresses _home = connection.Nodes.Staying();
 
     /// <summary>Gets the refusal after which a request is repeated without the additions of protocol 2.</summary>
     public Action<RequestError>? OnFallback { get; set; }
@@ -32,13 +31,24 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     {
         var request = PullOf(body) with { TryTimeout = TryMax, UsesReceipts = offersReceipts, HasLargeResponse = true };
         return TryEachAsync(
-            _home, url => TryAsync(url, request, ClientJson.Default.PulledJobs, cancellationToken), stop);
+            home, url => TryAsync(url, request, ClientJson.Default.PulledJobs, cancellationToken), stop);
+    }
+
+    public Task<WatchedRoutes> WatchAsync(WatchBody body, CancellationToken token)
+    {
+        var request = Post("", body, ClientJson.Default.WatchBody) with
+        {
+            TryTimeout = TryMax,
+            ExtraTime = body.Wait,
+            WorkerVersion = version,
+        };
+        return TryEachAsync(home, url => TryAsync(url, request, ClientJson.Default.WatchedRoutes, token), token);
     }
 
     /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.
     /// </summary>
     public Task<PulledJobs> PullOneAsync(string worker, CancellationToken token) =>
-        TryAsync(_home[0], PullOf(new(Max: 1, TimeSpan.Zero, worker)), ClientJson.Default.PulledJobs, token);
+        TryAsync(home[0], PullOf(new(Max: 1, TimeSpan.Zero, worker)), ClientJson.Default.PulledJobs, token);
 
     /// <summary>Sends one try of a receipt. The first goes to the node of the pulls, and each repeat to the next one.
     /// </summary>
@@ -46,7 +56,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
         ExtendBody body, int tryIndex, TimeSpan limit, CancellationToken cancellationToken)
     {
         var request = ExtendOf(body) with { TryTimeout = limit, UsesReceipts = true };
-        var url = _home.UrlAfter(tryIndex);
+        var url = home.UrlAfter(tryIndex);
         var response = await TryAsync(url, request, ClientJson.Default.LeaseResults, cancellationToken)
             .ConfigureAwait(false);
         return response.Results;
@@ -72,7 +82,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
         try
         {
             var request = Post("/settle", body, ClientJson.Default.SettleBody);
-            return await SendAsync(_home, request, cancellationToken).ConfigureAwait(false);
+            return await SendAsync(home, request, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.HasAdditions)
         {

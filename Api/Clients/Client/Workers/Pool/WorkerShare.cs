@@ -1,0 +1,4 @@
+namespace TimeMachine.Client;
+
+/// <summary>The parts that a worker shares with the others of its application. Each is null if it has none.</summary>
+internal sealed record WorkerShare(RouteWatcher? Watcher = null, HandlerSlots? Slots = null, Outages? Outages = null);
