@@ -38,7 +38,7 @@ public sealed partial class LevelGateTests
         ClaimJob: Attempt Route RouteRevision RouteCreated Mode TimeoutMs AttemptsMax RetryForMs Due SendBy Supersedes
           OnDead=1 LeaseMs=3 AwaitsReceipt=4
         ExtendClaim: Claim LeaseMs Note=4
-        WorkNote: Worker Progress Sequence
+        WorkNote: Worker Progress Sequence Process=6
         AttemptDetails: Worker ErrorType ErrorStack
         SettleLease: Route Salt
         OnDeadTerms: Route VNodeCount

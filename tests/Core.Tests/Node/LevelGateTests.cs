@@ -90,6 +90,7 @@ public sealed partial class LevelGateTests
         ["JobCommandKind.ExtendNotedClaim"] = new ExtendClaim { Note = new("w") }.LevelNeeded,
         ["ExtendClaim.Note"] = new ExtendClaim { Note = new("w") }.LevelNeeded,
         ["ExtendLease.Note"] = new ExtendLease { Key = default, Lease = default, Note = new("w") }.LevelNeeded,
+        ["WorkNote.Process"] = new ExtendClaim { Note = new("w") { Process = 1 } }.LevelNeeded,
         ["RecordOutcome.Details"] = new SettleLease { Details = AttemptDetails.Of("w") }.LevelNeeded,
         ["RecordOutcome.Progress"] = new SettleLease { Progress = "1" }.LevelNeeded,
         ["JobContent.Progress"] = new JobContent { Progress = "1" }.LevelNeeded,

@@ -1326,7 +1326,7 @@ class PulledJob(TypedDict):
     lease_ms: 'int'
     """The length of the first lease, in milliseconds from this response."""
     timeout_ms: 'int'
-    """How long the attempt may take, in milliseconds."""
+    """How long the attempt may take, in milliseconds; 2147483647 for no limit."""
     schedule: NotRequired['str | None']
     """The schedule that created the job. Absent for other jobs."""
     nominal_time: NotRequired['int | None']
@@ -1466,7 +1466,7 @@ class Route(TypedDict):
     mode: 'Literal["at_least_once", "at_most_once"]'
     """How often a job without its own `mode` may be sent."""
     timeout_ms: 'int'
-    """How long an attempt may take, in milliseconds."""
+    """How long an attempt may take, in milliseconds; -1 for no limit."""
     lease_ms: NotRequired['int | None']
     """The first lease of a job, in milliseconds. Only a pull route has it."""
     attempts_max: 'int'
@@ -1619,7 +1619,7 @@ class RoutePatch(TypedDict):
     """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
     timeout_ms: NotRequired['int | None']
     """How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a
-    day, by default an hour."""
+    day, by default an hour, or -1 for no limit."""
     lease_ms: NotRequired['int | None']
     """For a pull route: the first lease of a job, in milliseconds. Default: 5000."""
     attempts_max: NotRequired['int | None']
@@ -1681,7 +1681,7 @@ class RouteSpec(TypedDict):
     """How often a job without its own `mode` may be sent. Default: `at_least_once`."""
     timeout_ms: NotRequired['int | None']
     """How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a
-    day, by default an hour."""
+    day, by default an hour, or -1 for no limit."""
     lease_ms: NotRequired['int | None']
     """For a pull route: the first lease of a job, in milliseconds. Default: 5000."""
     attempts_max: NotRequired['int | None']

@@ -3597,7 +3597,7 @@ export interface components {
             lease_ms: number;
             /**
              * Format: int64
-             * @description How long the attempt may take, in milliseconds.
+             * @description How long the attempt may take, in milliseconds; 2147483647 for no limit.
              */
             timeout_ms: number;
             /** @description The schedule that created the job. Absent for other jobs. */
@@ -3798,7 +3798,7 @@ export interface components {
             mode: "at_least_once" | "at_most_once";
             /**
              * Format: int64
-             * @description How long an attempt may take, in milliseconds.
+             * @description How long an attempt may take, in milliseconds; -1 for no limit.
              */
             timeout_ms: number;
             /**
@@ -4038,7 +4038,7 @@ export interface components {
             mode?: "at_least_once" | "at_most_once" | null;
             /**
              * Format: int64
-             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour.
+             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour, or -1 for no limit.
              * @example 10000
              */
             timeout_ms?: number | null;
@@ -4134,7 +4134,7 @@ export interface components {
             mode?: "at_least_once" | "at_most_once" | null;
             /**
              * Format: int64
-             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour.
+             * @description How long an attempt may take, in milliseconds: at most 60000, by default 10000. For a pull route: at most a day, by default an hour, or -1 for no limit.
              * @example 10000
              */
             timeout_ms?: number | null;
@@ -9318,7 +9318,7 @@ export interface operations {
                 /**
                  * @example {
                  *       "routes": [
-                 *         "work"
+                 *         "reports"
                  *       ],
                  *       "wait_ms": 1000,
                  *       "worker": "swagger"
