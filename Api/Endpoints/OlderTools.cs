@@ -9,6 +9,11 @@ internal static class OlderTools
 
     private static readonly Version Newest = new(0, 3, 2);
 
+    /// <summary>Released builds of <c>tm</c> refuse to import a listed job with a field of feature level 6. Their
+    /// version number does not tell them from newer ones.</summary>
+    public static bool IsTm(HttpRequest request) =>
+        request.Headers.UserAgent.ToString().StartsWith("time-machine-tm/", StringComparison.Ordinal);
+
     public static bool HasSent(HttpRequest request)
     {
         // Before 0.3, tm had the name of its client.

@@ -93,7 +93,8 @@ internal sealed class JobEndpoints(
 
         var page = await grains.Jobs(db, collection).ListAsync(query);
         var isForOlderTool = OlderTools.HasSent(request);
-        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool));
+        var isForTm = OlderTools.IsTm(request);
+        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool, isForTm));
         return new(new JobPageResponse(jobs, page.Cursor), page.Error);
     }
 
@@ -175,7 +176,7 @@ internal sealed class JobEndpoints(
     private async Task<ApiResult<JobResponse>> GetAsync(string db, string collection, string id, HttpRequest request)
     {
         var reply = await calls.GetAsync(new(db, collection), id);
-        return new(new JobResponse(reply.Job!, OlderTools.HasSent(request)), reply.Error);
+        return new(new JobResponse(reply.Job!, OlderTools.HasSent(request), OlderTools.IsTm(request)), reply.Error);
     }
 
     /// <summary>Create or replace a job</summary>

@@ -4,7 +4,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>A job.</summary>
-internal readonly struct JobResponse(Job job, bool isForOlderTool) : IVersioned
+internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm) : IVersioned
 {
     /// <summary>The id of the job.</summary>
     /// <example>swagger-1</example>
@@ -58,7 +58,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool) : IVersioned
 
     /// <summary>When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below
     /// feature level 6.</summary>
-    public long? StartedAt => isForOlderTool ? null : job.StartedAtMs;
+    public long? StartedAt => isForOlderTool || isForTm ? null : job.StartedAtMs;
 
     /// <summary>When the job finished, in milliseconds since 1970. Absent if it is unfinished.</summary>
     public long? FinishedAt => job.FinishedAtMs;

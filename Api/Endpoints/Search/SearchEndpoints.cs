@@ -46,7 +46,8 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
 
         var page = await grains.Search(db).FindAsync(selector, query);
         var isForOlderTool = OlderTools.HasSent(request);
-        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool));
+        var isForTm = OlderTools.IsTm(request);
+        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool, isForTm));
         return new(new JobPageResponse(jobs, page.Cursor), page.Error);
     }
 

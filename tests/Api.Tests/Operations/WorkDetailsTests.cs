@@ -49,6 +49,20 @@ public sealed class WorkDetailsTests : IAsyncLifetime
         Assert.Null((await SendAsync("GET", Job))["started_at"]);
     }
 
+    [Theory]
+    [InlineData(Job)]
+    [InlineData(ApiHost.Collection)]
+    [InlineData("/job/shop")]
+    public async Task A_released_tm_gets_no_start_because_it_could_not_import_the_job(string path)
+    {
+        await NextAsync();
+
+        var answer = await _host.SendAsync("GET", path, null, ("User-Agent", "time-machine-tm/0.4.1-dev"));
+
+        Assert.Contains("claimed", answer.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("started_at", answer.Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_lapse_names_the_worker_and_passes_its_progress_on()
     {
