@@ -25,7 +25,7 @@ import { address, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
 import { caller, hasScope, may } from "./state/session";
 import { useStore } from "./state/store";
-import { visible } from "./text/visible";
+import { setTitle } from "./state/title";
 
 export interface PageProps {
   db: string;
@@ -49,7 +49,7 @@ function Console() {
   const subject = JSON.stringify([page, params.db, params.id, params.id && params.collection]);
 
   useEffect(() => {
-    document.title = visible([params.id ?? section?.title, params.db, "Time Machine DB"].filter(Boolean).join(" · "));
+    setTitle(params.id ?? section?.title, params.db);
     main.current!.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [subject]);

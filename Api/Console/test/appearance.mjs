@@ -103,7 +103,7 @@ scenario("On a phone, the first screen of Jobs shows jobs, and the filter unfold
   await page.getByRole("button", { name: /^Filter/ }).click();
   await page.getByLabel("Id begins with").fill("cart-18000");
   await button(page, "Search").click();
-  await link(page, "cart-18000").click();
+  await link(page, "reminders cart-18000").click();
   await region(page, "Timeline").waitFor();
 }, { viewport: phone });
 

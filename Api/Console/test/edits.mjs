@@ -49,11 +49,11 @@ scenario("A schedule is previewed while it is typed, created, found by its name,
 
   await page.getByLabel("Find jobs and schedules").fill("digest");
   await page.getByLabel("Find jobs and schedules").press("Enter");
-  await link(page, "weekly-digest").click();
+  await link(page, "reports / weekly-digest").click();
   await button(page, "Delete").click();
   await confirm(page, "Delete");
 
-  await link(page, "daily-sales").waitFor();
+  await link(page, "reports daily-sales").waitFor();
   assert.ok(!(await readText("/schedule/shop")).includes("weekly-digest"));
 });
 
@@ -168,12 +168,12 @@ scenario("A schedule whose route was deleted needs attention until it is saved a
   await cluster.send("PUT", "/route/orphaned/hook", { webhook_url: `${recipient.url}/adopted` });
   await show(page, "now", { db: "orphaned" });
 
-  await link(page, "Schedule a is failing").click();
+  await link(page, "reports: schedule a is failing").click();
   await button(page, "Edit").click();
   await confirm(page, "Save");
 
   await recipient.waitFor(1, ({ path }) => path === "/adopted");
-  await page.getByRole("heading", { name: "Schedule a active" }).waitFor();
+  await page.getByRole("heading", { name: "reports schedule a active" }).waitFor();
   await cluster.send("DELETE", "/schedule/orphaned/reports/a");
 });
 
@@ -187,7 +187,7 @@ scenario("Now admits a partial check of schedules, and reports a lost job that w
   await show(page, "now", { db: "sampled" });
 
   await page.getByText("Only some of the schedules were checked").waitFor();
-  await link(page, "Schedule s0 is failing").waitFor();
+  await link(page, "reports: schedule s0 is failing").waitFor();
 });
 
 scenario("An edit of a job sends nothing if its date does not exist, or if nothing was changed", async (page) => {
@@ -215,13 +215,13 @@ for (const [state, attempts_max] of [["dead", 1], ["retrying", 9]]) {
     await waitForState(db, state, 1);
     await show(page, "now", { db });
 
-    await link(page, "Schedule sales is failing").click();
-    await page.getByRole("heading", { name: "Schedule sales failing" }).waitFor();
+    await link(page, "reports: schedule sales is failing").click();
+    await page.getByRole("heading", { name: "reports schedule sales failing" }).waitFor();
     await page.getByText(refusalText).waitFor();
     await cluster.send("PATCH", `/route/${db}/hook`, { webhook_url: `${recipient.url}/repaired` });
     await cluster.send("POST", `/job/${db}/reports/${encodeURIComponent(id)}/${state === "dead" ? "redrive" : "run"}`);
 
-    await page.getByRole("heading", { name: "Schedule sales active" }).waitFor();
+    await page.getByRole("heading", { name: "reports schedule sales active" }).waitFor();
   });
 }
 
@@ -232,7 +232,7 @@ scenario("An edit of a job keeps its milliseconds, its other fields and the digi
   await cluster.send("PUT", path, withMeta(others));
   await show(page, "collections", { db: "updated" });
   await link(page.getByRole("row").filter({ hasText: "orders" }), "2").click();
-  await link(page.getByRole("row").filter({ hasText: "12345678901234567890.10" }), "a").click();
+  await link(page.getByRole("row").filter({ hasText: "12345678901234567890.10" }), "orders a").click();
 
   await button(page, "Edit").click();
   await field(page, "Tags").fill("customer=7");

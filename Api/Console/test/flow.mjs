@@ -24,7 +24,7 @@ scenario("A waiting job links to its blocker, and giving that up frees the lane"
   await show(page, "job", { db: "lanes", collection: "invoices", id: "{customer-7}second" });
   await page.getByText(/It waits in its lane, behind/).waitFor();
   await screenshot(page, "job-in-lane");
-  await link(page, "{customer-7}first").click();
+  await link(page, "invoices first").click();
   await button(page, "Give up").waitFor();
   await link(page, "Now").click();
   const blocked = link(region(page, "Needs attention"), "Lane customer-7 is blocked, 1 job waits");
@@ -53,14 +53,14 @@ scenario("A new job gets a lane, and a copy and an edit keep it", async (page) =
   await button(page, "Copy as new").click();
   await field(page, "Id").fill("b");
   await confirm(page, "Create");
-  await page.getByRole("heading", { name: "Job {k}b" }).waitFor();
+  await region(page, "Details").getByText("{k}b", { exact: true }).waitFor();
   await button(page, "Edit").click();
   await field(page, "Data (meta)").fill("2");
   await confirm(page, "Save");
 
   const edited = await read("/job/keyed/c/{k}b");
   assert.deepEqual([edited.meta, edited.lane], [2, lane]);
-  assert.match(await region(page, "With curl").textContent(), /"lane":/);
+  assert.match(await page.locator(".commands").textContent(), /"lane":/);
 
   await region(page, "Data (meta)").getByText("2", { exact: true }).waitFor();
   await button(page, "Edit").click();
@@ -83,11 +83,11 @@ scenario("The search finds a job of a lane by its id alone, also in another data
   await page.getByText("No other job was found.").waitFor();
   await screenshot(page, "job-found-in-lane");
 
-  assert.deepEqual(await found.locator("li a").allTextContents(), ["{ada}invoice-71"]);
+  assert.deepEqual(await found.locator("td.main").allTextContents(), ["invoices invoice-71"]);
   await link(found, "Show as a list").click();
   await page.getByText("1 job matches").waitFor();
-  await link(page.getByRole("table"), "{ada}invoice-71").click();
-  await page.getByRole("heading", { name: "Job {ada}invoice-71" }).waitFor();
+  await link(page.getByRole("table", { name: "Jobs", exact: true }), "invoices invoice-71").click();
+  await page.getByRole("heading", { name: "invoices invoice-71" }).waitFor();
 });
 
 scenario("The limits of a lane are set and removed, and neither a new job nor an edit resets them", async (page) => {
@@ -243,7 +243,7 @@ scenario("An alert is set in the form, and its overdue schedule needs attention"
   await recipient.waitFor(1, ({ id, path }) => path === "/pager" && id.includes("@dead-"));
 
   await show(page, "now", { db: "alerts" });
-  await link(region(page, "Needs attention"), "Schedule sales is overdue").click();
+  await link(region(page, "Needs attention"), "reports: schedule sales is overdue").click();
   await page.getByText(/It has missed its deadline/).waitFor();
   await screenshot(page, "schedule-overdue");
   await button(page, "Pause").click();

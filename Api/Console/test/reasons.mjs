@@ -22,7 +22,7 @@ scenario("Two clicks lead from Now to the recipient's words, the webhook-id and 
   await region(page, "Needs attention").getByText(refusalText).waitFor();
 
   await link(page, "Show the dead jobs").click();
-  await link(page, "a").click();
+  await link(page, "mails a").click();
 
   await page.locator(".note").getByText(refusalText).waitFor();
   const { webhook_id } = await cluster.send("GET", "/job/why/mails/a");
@@ -72,7 +72,7 @@ scenario("A direction override in a name is shown as a code, but links and copie
   await cluster.send("POST", `/job/turned/${encodeURIComponent(name)}`, job);
   await show(page, "jobs", { db: "turned" });
 
-  await link(page, shown).click();
+  await link(page, `${shown} ${shown}`).click();
   await button(page, "Copy the data").click();
   await page.waitForFunction((text) => document.title.startsWith(text), shown);
 
@@ -103,7 +103,7 @@ scenario("A tag with a comma is found elsewhere with the same filter, and a repl
   await page.reload();
 
   await link(page, "Found in the database addressed").click();
-  await link(page, "order-0").waitFor();
+  await link(page, "orders order-0").waitFor();
   await bulk(page, "Replay matching");
 
   await page.getByText("removes them 1 d after").waitFor();

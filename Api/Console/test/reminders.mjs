@@ -16,7 +16,7 @@ scenario("Reminders have their own list, and the filter finds one by its grain o
     put("orleans-reminders:shop", `order:${n}:pay`, { reminder: { grain: `order/${n}`, name: "pay" } })));
 
   await show(page, "schedules", { db: "grains" });
-  await link(page, "weekly").waitFor();
+  await link(page, "reports weekly").waitFor();
   assert.equal(await rows.count(), 1);
 
   await link(page, "Orleans reminders").click();

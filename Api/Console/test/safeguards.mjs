@@ -212,7 +212,7 @@ scenario("A search in the wrong database leads to the right one", async (page) =
   await page.getByText("No job was found in the database astray.").waitFor();
   await link(page, "Found in the database awaited").click();
 
-  await link(page, "order-0").waitFor();
+  await link(page, "orders order-0").waitFor();
   await page.getByLabel("Database").selectOption("astray");
   await page.getByText("No job was found in the database astray.").waitFor();
 });
@@ -227,7 +227,7 @@ scenario("Now shows expired jobs, and failing routes of other databases", async 
 
   await link(page, "The database ailing").waitFor();
   await link(page, "1 job expired in the last hour").click();
-  await link(page, "old").click();
+  await link(page, "orders old").click();
 
   await page.getByText("It had no attempt.").waitFor();
 });

@@ -40,7 +40,7 @@ visit("An operator follows a link, signs in, cancels jobs and signs out", async 
   assert.deepEqual(await findingsOf(page, "sign-in"), []);
   await page.screenshot({ path: join(root, "artifacts/console/sign-in.png") });
   await signInAs(page, "operator");
-  await link(page, "order-1").waitFor();
+  await link(page, "orders order-1").waitFor();
   assert.equal(page.url(), `${home}#/jobs?db=shop&collection=orders`);
   await page.reload();
 

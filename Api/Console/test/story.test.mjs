@@ -65,7 +65,7 @@ visit("A job that fails and then succeeds is followed from Now to its worker and
 
   await button(page, "Redrive").click();
   await confirm(page, "Redrive 1 job");
-  await page.getByRole("heading", { name: "Job receipt-1728 succeeded" }).waitFor();
+  await page.getByRole("heading", { name: "receipts receipt-1728 succeeded" }).waitFor();
   assert.match(await last.textContent(), /Resultsucceeded.*Started\d{4}-.*Run time[\d.]+ m?s/);
   await page.getByRole("status").filter({ hasText: /./ }).waitFor({ state: "detached" });
   await screenshots(page, "story-succeeded");

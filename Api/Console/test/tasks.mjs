@@ -22,7 +22,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await link(page, /^Route sms is/).click();
   await page.getByText("It does not know this path").first().waitFor();
   await screenshot(page, "route");
-  await link(page, /^Show the job /).click();
+  await link(page, "Show the job").click();
   await page.getByText("Failed. The cluster gave up after 3 attempts.").waitFor();
   await screenshot(page, "job");
   await link(page, "Show the route").click();
@@ -88,8 +88,9 @@ scenario("An operation without a filter warns, and changes no more jobs than wer
   const { jobs } = await cluster.send("GET", "/job/wide");
   assert.deepEqual(jobs.map(({ state }) => state).sort(), ["cancelled", "cancelled", "cancelled", "scheduled"]);
   assert.equal(await link(page, /^All jobs with/).count(), 0);
+  const left = jobs.find(({ state }) => state === "scheduled");
   await page.getByText("Jobs that match this filter now: 1").getByRole("link").click();
-  await link(page, jobs.find(({ state }) => state === "scheduled").id).waitFor();
+  await link(page, `${left.collection} ${left.id}`).waitFor();
   assert.equal(await page.locator("tbody tr").count(), 1);
 });
 
@@ -105,7 +106,7 @@ scenario("The address restores a filter and a page of the list", async (page) =>
   await link(page, "First page").waitFor();
   await page.reload();
 
-  await link(page, "order-69").waitFor();
+  await link(page, "orders order-69").waitFor();
   assert.equal(await page.getByLabel("Id begins with").inputValue(), "order-");
   assert.equal(await button(page, "scheduled 70").getAttribute("aria-pressed"), "true");
   assert.equal(await page.locator("tbody tr").count(), 20);
@@ -140,7 +141,7 @@ scenario("A job is found and cancelled with the keyboard alone", async (page) =>
   };
 
   await page.keyboard.type("/order-2\n");
-  await tabTo(link(page, "order-2"));
+  await tabTo(link(page, "orders order-2"));
   await tabTo(button(page, "Cancel"));
   await tabTo(button(page, "Cancel 1 job"));
 
@@ -220,7 +221,7 @@ scenario("A meta is shown and copied byte for byte", async (page) => {
   await page.getByLabel(/^Time \(/).fill("2090-07-01 12:00");
   await confirm(page, "Create");
 
-  await page.getByRole("heading", { name: "Job copy scheduled" }).waitFor();
+  await page.getByRole("heading", { name: "copy scheduled" }).waitFor();
   await page.getByLabel("Exact bytes").check();
   assert.equal(await meta.textContent(), exactMeta);
   const name = encodeURIComponent(longName);
@@ -229,10 +230,10 @@ scenario("A meta is shown and copied byte for byte", async (page) => {
 
 scenario("A schedule shows its times in both zones, and can be run and paused", async (page) => {
   await show(page, "schedules", { db: "shop" });
-  await link(page, "sync-stock").waitFor();
+  await link(page, "upkeep sync-stock").waitFor();
   await screenshot(page, "schedules");
 
-  await link(page, "monthly-invoices").click();
+  await link(page, "reports monthly-invoices").click();
   const first = page.getByRole("table", { name: "Next times" }).getByRole("row").nth(1);
   assert.match(await first.textContent(), /-01 02:00:00.* 1[89]:00:00$/);
   await button(page, "Run now").click();

@@ -135,10 +135,10 @@ scenario("An address with the state claimed lists the running jobs, and names bo
   await show(page, "jobs", { db: "worded", state: "claimed" });
 
   await page.getByRole("button", { name: "running 1", pressed: true }).waitFor();
-  await link(page.getByRole("table"), "0").click();
+  await link(page.getByRole("table"), "orders 0").click();
 
-  await page.getByRole("heading", { name: "Job 0 running" }).waitFor();
-  await region(page, "Details").getByText("running (claimed in REST and tm)").waitFor();
+  await page.getByRole("heading", { name: "orders 0 running" }).waitFor();
+  await region(page, "Details").getByText(/^State in REST and tmclaimed$/).waitFor();
 });
 
 scenario("Many reasons are folded, and an incomplete count says so", async (page) => {

@@ -1,5 +1,6 @@
 // The reads that several pages share.
 import { cached } from "../state/cache";
+import { type Filter, queryOf } from "../text/filter";
 import { ok, okIfSupported, okOrNull, rest } from "./client";
 import type { ClusterHealth, JobQuery, States } from "./types";
 
@@ -7,6 +8,9 @@ const pageSizeMax = 1_000;
 
 /** One call of readPages sends at most this many requests. It then returns what it has, and a cursor. */
 const pageCountMax = 8;
+
+/** A browser opens six connections to a node. A long series of reads must leave some of them to the page. */
+const batchSize = 3;
 
 /** A search by name reads at most this many schedules, because the nodes cannot filter them. */
 const searchedCountMax = pageCountMax * pageSizeMax;
@@ -64,11 +68,21 @@ export const readRoute = (db: string, id: string, signal: AbortSignal) =>
 export const readRoutes = (db: string, signal: AbortSignal, cursor?: string) =>
   ok(rest.GET("/route/{db}", { params: { path: { db }, query: { limit: pageSizeMax, cursor } }, signal }));
 
+export const readJob = (db: string, collection: string, id: string, signal: AbortSignal) =>
+  okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params: { path: { db, collection, id } }, signal }));
+
+export const readJobs = (db: string, filter: Filter, size: number, signal?: AbortSignal) =>
+  readPages(size, undefined, async (limit, cursor) => {
+    const params = { path: { db }, query: { ...queryOf(filter), limit, cursor } };
+    const page = await ok(rest.GET("/job/{db}", { params, signal }));
+    return { items: page.jobs, cursor: page.cursor };
+  });
+
 export const countJobs = (db: string, query: JobQuery, signal: AbortSignal) =>
   ok(rest.GET("/count/{db}", { params: { path: { db }, query }, signal }));
 
 /** Returns the number of jobs in each state for the first 8,000 routes that have jobs. */
-export async function countByRoute(db: string, signal: AbortSignal): Promise<Map<string, States>> {
+export async function countByRoute(db: string, signal?: AbortSignal): Promise<Map<string, States>> {
   const { items } = await readPages(pageCountMax * pageSizeMax, undefined, async (_, cursor) => {
     const params = { path: { db }, query: { limit: pageSizeMax, cursor } };
     const page = await ok(rest.GET("/count/{db}/routes", { params, signal }));
@@ -93,4 +107,13 @@ export async function readPages<T>(
     all.cursor = page.cursor;
   }
   return all;
+}
+
+/** Reads a value for each item, a few at a time. */
+export async function inBatches<T, R>(items: T[], read: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  for (let start = 0; start < items.length; start += batchSize) {
+    results.push(...await Promise.all(items.slice(start, start + batchSize).map(read)));
+  }
+  return results;
 }

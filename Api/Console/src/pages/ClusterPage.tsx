@@ -7,7 +7,7 @@ import { Table } from "../parts/Table";
 import { useLive } from "../state/live";
 import { bytes, count, plural, sum } from "../text/numbers";
 import { duration } from "../text/times";
-import { Concerns } from "./now/Attention";
+import { ConcernList } from "./now/ConcernList";
 import { clusterConcerns, freeShareMin, skewMsMax } from "./now/concerns";
 
 /** Under load, a healthy replica is a few entries behind its leader. */
@@ -23,7 +23,7 @@ export function ClusterPage({ params: { q } }: PageProps) {
         const concerns = clusterConcerns(health, cluster);
         return (
           <>
-            {concerns.length > 0 ? <Card title="Needs attention"><Concerns concerns={concerns} /></Card>
+            {concerns.length > 0 ? <Card title="Needs attention"><ConcernList concerns={concerns} /></Card>
               : <Note tone="good">All nodes respond, and every vnode has a leader.</Note>}
             <Nodes cluster={cluster} />
             <p class="muted">

@@ -4,13 +4,16 @@ import type { Schedule } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Code, Empty, Facts, Heading, Loaded, Name, Note, Pager, StateBadge, Time } from "../parts/basics";
 import { Dialog, open } from "../parts/Dialog";
+import { ScheduleName, typeLink } from "../parts/JobName";
 import { ListFilter, matches } from "../parts/ListFilter";
 import { type Column, Table } from "../parts/Table";
 import { go, jobLink, link, routeLink, scheduleLink } from "../state/address";
 import { shownZone } from "../state/clock";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
+import { useTitle } from "../state/title";
 import { indent, rawField } from "../text/json";
+import { runText, scheduleNaming, scheduleText, typeOf } from "../text/names";
 import { count } from "../text/numbers";
 import { longReason } from "../text/reasons";
 import { absolute, duration } from "../text/times";
@@ -64,7 +67,7 @@ export function SchedulesPage({ db, params }: PageProps) {
   const sample = useLive((signal) => readSchedules(db, rowCountMax, signal), [db], 60_000);
   const hasReminders = sample.value?.items.some(isReminder);
   const found = (list.value?.items ?? [])
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || keyOf(a).localeCompare(keyOf(b)));
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || scheduleText(a).localeCompare(scheduleText(b)));
   const rows = found.slice(0, rowCountMax);
   return (
     <>
@@ -78,7 +81,7 @@ export function SchedulesPage({ db, params }: PageProps) {
       </Heading>
       <Loaded live={list}>{({ cursor, isPartial }) => (
         <>
-          {rows.length > 0 ? <Table label="Schedules" rows={rows} keyOf={keyOf} columns={columns} />
+          {rows.length > 0 ? <Table label="Schedules" rows={rows} keyOf={keyOf} columns={columnsOf(rows)} />
             : q || cursor || reminders ? <Empty>No schedule {(start || cursor) && "on this page "}matches.</Empty>
             : <Empty>There are no schedules. A schedule creates a job at each of its times.</Empty>}
           {found.length > rowCountMax && (
@@ -92,17 +95,17 @@ export function SchedulesPage({ db, params }: PageProps) {
   );
 }
 
-const columns: Column<Schedule>[] = [
-  {
-    title: "Schedule",
-    kind: "main",
-    cell: (schedule) => (
-      <>
-        <Name text={reminderLabel(schedule) ?? schedule.id} href={scheduleLink(schedule)} />
-        <small><Name text={schedule.collection} /></small>
-      </>
-    ),
-  },
+function nameOf(schedule: Schedule) {
+  const reminder = reminderLabel(schedule);
+  if (!reminder) return <ScheduleName schedule={schedule} />;
+  return <><Name text={reminder} href={scheduleLink(schedule)} /><small><Name text={schedule.collection} /></small></>;
+}
+
+const hasOtherRoute = (schedule: Schedule) => schedule.route !== typeOf(schedule);
+
+/** By default, a route has the name of its type. It is shown only where it differs. */
+const columnsOf = (rows: Schedule[]): (Column<Schedule> | false)[] => [
+  { title: "Schedule", kind: "main", cell: nameOf },
   { title: "State", kind: "state", cell: stateBadge },
   { title: "Timing", cell: timing },
   { title: "Next", cell: ({ next: [first] }) => first && <Time at={first.at} withDate /> },
@@ -111,7 +114,10 @@ const columns: Column<Schedule>[] = [
     kind: "minor",
     cell: ({ next: [first], time_zone }) => <><time>{first && localText(first)}</time><small>{time_zone}</small></>,
   },
-  { title: "Route", cell: ({ route }) => <Name text={route} href={routeLink(route)} /> },
+  rows.some(hasOtherRoute) && {
+    title: "Route",
+    cell: (schedule) => hasOtherRoute(schedule) && <Name text={schedule.route} href={routeLink(schedule.route)} />,
+  },
   {
     title: "Last job",
     cell: ({ collection, finished_jobs }) => finished_jobs.slice(-1).map(({ id, state }) => (
@@ -129,9 +135,11 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
     return { schedule: schedule!, meta: rawField(text, "meta") };
   }, [db, collection, id]);
   const found = live.value?.schedule;
+  const { type, label } = scheduleNaming(found ?? { collection, id });
+  useTitle(found && scheduleText(found), db);
   return (
     <>
-      <Heading title={`Schedule ${id}`} badge={found && stateBadge(found)}>
+      <Heading title={type} label={`schedule ${label}`} badge={found && stateBadge(found)}>
         {live.value && may("write", db) && <ScheduleButtons {...live.value} />}
       </Heading>
       <Loaded live={live}>{({ schedule, meta }) => (
@@ -172,7 +180,8 @@ function FailureNote({ schedule: { db, route, failure } }: { schedule: CheckedSc
   );
 }
 
-function confirmDelete({ db, collection, id, version }: Schedule) {
+function confirmDelete(schedule: Schedule) {
+  const { db, collection, id, version } = schedule;
   const params = { path: { db, collection, id }, header: { ...ifMatch(version), "Idempotency-Key": randomText() } };
   const submit = async () => {
     await ok(rest.DELETE("/schedule/{db}/{collection}/{id}", { params }));
@@ -180,7 +189,7 @@ function confirmDelete({ db, collection, id, version }: Schedule) {
     return "The schedule is deleted.";
   };
   open(
-    <Dialog title={`Delete the schedule ${id}`} confirm="Delete" isDangerous onSubmit={submit}>
+    <Dialog title={`Delete the schedule ${scheduleText(schedule)}`} confirm="Delete" isDangerous onSubmit={submit}>
       <p>{changes.pause.effect} Its finished jobs stay readable. This cannot be undone.</p>
     </Dialog>,
   );
@@ -202,7 +211,8 @@ const afterPause = {
   none: "The times that it has missed during the pause are skipped.",
 };
 
-function confirm(change: keyof typeof changes, { db, collection, id, missed }: Schedule) {
+function confirm(change: keyof typeof changes, schedule: Schedule) {
+  const { db, collection, id, missed } = schedule;
   const { verb, effect, result } = changes[change];
   const params = { path: { db, collection, id }, header: { "Idempotency-Key": randomText() } };
   const submit = async () => {
@@ -210,7 +220,7 @@ function confirm(change: keyof typeof changes, { db, collection, id, missed }: S
     return result;
   };
   open(
-    <Dialog title={`${verb}: ${id}`} confirm={verb} onSubmit={submit}>
+    <Dialog title={`${verb}: ${scheduleText(schedule)}`} confirm={verb} onSubmit={submit}>
       <p>{effect} {change === "resume" && afterPause[missed]}</p>
     </Dialog>,
   );
@@ -232,8 +242,12 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     Timing: timing(schedule),
     Warning: schedule.warning,
     "Time zone": schedule.time_zone,
-    Collection: <Name text={schedule.collection} href={link("jobs", { collection: schedule.collection })} />,
-    Route: <Name text={schedule.route} href={routeLink(schedule.route)} />,
+    Type: <Name text={typeOf(schedule)} href={typeLink(schedule)} />,
+    Collection: schedule.collection !== typeOf(schedule)
+      && <Name text={schedule.collection} href={link("jobs", { collection: schedule.collection })} />,
+    Route: (
+      <Name text={hasOtherRoute(schedule) ? schedule.route : "same as the type"} href={routeLink(schedule.route)} />
+    ),
     "Last success": schedule.last_success_at ? <Time at={schedule.last_success_at} withDate /> : "none is known",
     Alert: schedule.alert && (
       <>
@@ -263,7 +277,11 @@ function History({ schedule: { collection, open_jobs, finished_jobs, skipped } }
       <Card title="Newest jobs">
         {jobs.length === 0 ? <Empty>It has created no job yet.</Empty> : (
           <Table label="Newest jobs" rows={jobs} keyOf={({ id }) => id} columns={[
-            { title: "Job", kind: "main", cell: ({ id }) => <Name text={id} href={jobLink({ collection, id })} /> },
+            {
+              title: "Job",
+              kind: "main",
+              cell: ({ id }) => <Name text={runText(id)} href={jobLink({ collection, id })} />,
+            },
             { title: "State", cell: ({ state }) => (state ? <StateBadge state={state} /> : "unfinished") },
           ]} />
         )}

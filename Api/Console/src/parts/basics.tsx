@@ -68,9 +68,18 @@ export function Time({ at, withDate }: { at: number; withDate?: boolean }) {
   );
 }
 
-export const Heading = ({ title, badge, children }: Parent & { title: string; badge?: ComponentChildren }) => (
+interface HeadingProps extends Parent {
+  title: string;
+  /** Follows the title in a lighter type. */
+  label?: string;
+  badge?: ComponentChildren;
+}
+
+export const Heading = ({ title, label = "", badge, children }: HeadingProps) => (
   <div class="heading">
-    <h1 class={title.length > 60 ? "long" : undefined}>{title} {badge}</h1>
+    <h1 class={title.length + label.length > 60 ? "long" : undefined}>
+      {title} {label && <><span class="label">{label}</span> </>}{badge}
+    </h1>
     <div class="buttons">{children}</div>
   </div>
 );

@@ -3,6 +3,7 @@ import type { Action, Job } from "../../api/types";
 import { Name } from "../../parts/basics";
 import { Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { shownZone } from "../../state/clock";
+import { jobText } from "../../text/names";
 import { plural } from "../../text/numbers";
 import { absolute, parseDuration, parseTime } from "../../text/times";
 import { act, countsOf, type Outcome, rules, sentenceOf } from "./actions";
@@ -38,7 +39,9 @@ export function ActionDialog({ action, jobs, onDone }: { action: Action; jobs: J
   return (
     <Dialog title={title} confirm={title} isDangerous={destroys} onSubmit={submit}>
       <ul>
-        {left.slice(0, namedCountMax).map((job) => <li><Name text={`${job.collection} / ${job.id}`} /></li>)}
+        {left.slice(0, namedCountMax).map((job) => (
+          <li><Name text={job.lane ? `${jobText(job)}, in the lane ${job.lane.key}` : jobText(job)} /></li>
+        ))}
         {left.length > namedCountMax && <li>and {left.length - namedCountMax} more</li>}
       </ul>
       <p>

@@ -2,8 +2,8 @@ import { useRef } from "preact/hooks";
 import { useEvents } from "../../api/events";
 import type { JobEvent } from "../../api/types";
 import { Card, Empty, Failure, Name, StateBadge } from "../../parts/basics";
+import { MentionedJob } from "../../parts/JobName";
 import { Table } from "../../parts/Table";
-import { jobLink } from "../../state/address";
 import { tick } from "../../state/clock";
 import { useStore } from "../../state/store";
 import { type Filter, queryOf, timeNames } from "../../text/filter";
@@ -35,9 +35,9 @@ export function Changes({ db, filter }: { db: string; filter: Filter }) {
       {filter.reason && <p class="muted">These changes ignore the reason of the filter.</p>}
       {seen.count === 0 ? <Empty>Waiting for a matching job to change.</Empty> : (
         <Table label="Changes" rows={seen.newest} keyOf={(event) => event.number} columns={[
-          { title: "Job", kind: "main", cell: (event) => <Name text={event.id} href={jobLink(event)} /> },
+          { title: "Job", kind: "main", cell: (event) => <MentionedJob job={event} /> },
           { title: "Became", cell: (event) => (event.deleted ? "deleted" : <StateBadge state={event.state} />) },
-          { title: "Route", cell: (event) => <Name text={event.route} /> },
+          { title: "Route", cell: (event) => event.route !== event.collection && <Name text={event.route} /> },
           { title: "At", cell: (event) => <time>{precise(event.at)}</time> },
         ]} />
       )}

@@ -1,16 +1,17 @@
 import { readActivity, readRoute } from "../../api/reads";
 import type { Job } from "../../api/types";
 import { Note, stateTones, Time } from "../../parts/basics";
-import { jobLink, routeLink } from "../../state/address";
+import { MentionedJob } from "../../parts/JobName";
+import { routeLink } from "../../state/address";
 import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { absolute, duration, lateMs, minute } from "../../text/times";
-import { shortened } from "../../text/visible";
 import { lacksWorker } from "../routes/health";
 import { ResponseText } from "../routes/Keeping";
 import { isOverdue } from "./pace";
+import { Elapsed, runTimeOf } from "./RunTime";
 
 const blockedText = "It had no attempt. Its trigger time may have been in the past, its route may have been "
   + "paused, held or at its limit, or the cluster may have been down. The nodes log each pause of a route.";
@@ -34,7 +35,8 @@ export function Diagnosis({ job }: { job: Job }) {
 }
 
 function FlowReasons({ job }: { job: Job }) {
-  const blocker = job.blocked_by && <a href={jobLink({ ...job, id: job.blocked_by })}>{shortened(job.blocked_by)}</a>;
+  const { collection, blocked_by: id, lane } = job;
+  const blocker = id && <MentionedJob job={{ collection, id, lane }} />;
   const sending = job.waits_in_lane ? "It opens" : "It will start";
   return (
     <>
@@ -55,12 +57,12 @@ function headline(job: Job, isLate: boolean) {
         ? <>Not started, although it was due <Time at={job.trigger_time} />.</>
         : <>Not started yet: it is due {due}.</>;
     case "claimed":
-      return "Running.";
+      return job.started_at ? <>Running for <Elapsed since={job.started_at} />.</> : "Running.";
     case "retrying":
       if (job.waits_in_lane) return "Not finished yet.";
       return <>Not finished yet. The next attempt {isLate ? "was" : "is"} due {due}.</>;
     case "delivered":
-      return job.last_status ? `Succeeded. The recipient responded with status ${job.last_status}.` : "Succeeded.";
+      return successText(job);
     case "dead":
       return `Failed. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
     case "unknown":
@@ -70,6 +72,12 @@ function headline(job: Job, isLate: boolean) {
     case "expired":
       return `Expired. It did not succeed within ${duration(job.expire_after_ms ?? 0)} of its trigger time.`;
   }
+}
+
+function successText(job: Job): string {
+  const runTime = runTimeOf(job);
+  const start = runTime ? `Succeeded in ${runTime}.` : "Succeeded.";
+  return job.last_status ? `${start} The recipient responded with status ${job.last_status}.` : start;
 }
 
 /** Returns why the job's route does not start it. The job itself does not record that. */

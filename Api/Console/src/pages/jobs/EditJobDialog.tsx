@@ -6,6 +6,7 @@ import { Dialog, Field, type FormValues, MetaField, NameField } from "../../part
 import { shownZone } from "../../state/clock";
 import { parseTags, tagsText } from "../../text/filter";
 import { checkedMeta, withRawMeta } from "../../text/json";
+import { jobText } from "../../text/names";
 import { absolute, parseTime } from "../../text/times";
 import { LaneFields } from "../lanes/LaneFields";
 import { editedLaneOf, keyOfId, laneTextsOf } from "../lanes/lanes";
@@ -41,7 +42,7 @@ export function EditJobDialog({ job, meta }: { job: Job; meta?: string }) {
     return "The job is saved.";
   };
   return (
-    <Dialog title={`Edit the job ${job.id}`} confirm="Save" onSubmit={submit}>
+    <Dialog title={`Edit the job ${jobText(job)}`} confirm="Save" onSubmit={submit}>
       {job.state === "retrying" && (
         <Note tone="warn">
           An earlier attempt may have run. The edited job is a new job for its worker or recipient, with a new

@@ -6,6 +6,9 @@ import { useLive } from "../../state/live";
 import { type Filter, queryOf } from "../../text/filter";
 import { findInLanes } from "../lanes/FoundInLanes";
 
+/** In each other database, so many collections are checked for shared lanes. */
+const collectionCountMax = 5;
+
 /** Repeats a search with all its conditions in other databases. Users often do not know the database of a job. */
 export function Elsewhere({ db, filter }: { db: string; filter: Filter }) {
   const { others, isAll } = useOtherDatabases(db);
@@ -13,9 +16,11 @@ export function Elsewhere({ db, filter }: { db: string; filter: Filter }) {
     const pages = [];
     for (const other of others) {
       const params = { path: { db: other }, query: { ...queryOf(filter), limit: 1 } };
-      const { jobs, cursor } = await ok(rest.GET("/job/{db}", { params, signal }));
-      const inLanes = await findInLanes(other, filter, signal);
-      pages.push({ db: other, jobs: [...jobs, ...inLanes.items], cursor: cursor ?? inLanes.cursor });
+      const [{ jobs, cursor }, inLanes] = await Promise.all([
+        ok(rest.GET("/job/{db}", { params, signal })), findInLanes(other, filter, signal, collectionCountMax),
+      ]);
+      const isPartial = Boolean(cursor) || inLanes.isPartial || inLanes.lists.some(({ hasMore }) => hasMore);
+      pages.push({ db: other, jobs: [...jobs, ...inLanes.items], isPartial });
     }
     return pages;
   }, [others, filter], Infinity);
@@ -23,7 +28,7 @@ export function Elsewhere({ db, filter }: { db: string; filter: Filter }) {
   if (error) return <Failure error={error}> The other databases were not searched.</Failure>;
   if (!value) return <p>Searching the other databases…</p>;
   const found = value.filter(({ jobs }) => jobs.length > 0);
-  const isComplete = isAll && value.every(({ cursor }) => !cursor);
+  const isComplete = isAll && value.every(({ isPartial }) => !isPartial);
   return found.length === 0
     ? <p>{isComplete ? "The other databases have none either." : "Other databases were searched only in part."}</p>
     : <>{found.map(({ db }) => <p><a href={link("jobs", { db, ...filter })}>Found in the database {db}</a></p>)}</>;

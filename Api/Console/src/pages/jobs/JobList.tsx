@@ -4,18 +4,22 @@ import type { Page } from "../../api/reads";
 import type { Job } from "../../api/types";
 import { Badge, Empty, Excerpt, Loaded, Name, Pager, StateBadge, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
+import { JobName } from "../../parts/JobName";
 import { Menu } from "../../parts/Menu";
 import { type Column, Table } from "../../parts/Table";
-import { address, jobLink, link, routeLink } from "../../state/address";
+import { address, link, routeLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { filterOf } from "../../text/filter";
+import { typeOf, typeTag } from "../../text/names";
 import { plural } from "../../text/numbers";
 import { shortReason } from "../../text/reasons";
+import { laneLink } from "../lanes/lanes";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
 import { Elsewhere } from "./Elsewhere";
 import { isOverdue, listPaceMs } from "./pace";
+import { RunTime } from "./RunTime";
 
 /** The list shows a meta from its text, so that large numbers keep their digits. */
 type Row = Job & { metaText?: string };
@@ -26,6 +30,8 @@ interface Props<T> {
   read: (signal: AbortSignal) => Promise<T>;
   /** Whether the page shows jobs that have the searched id behind the key of a lane. */
   isFoundInLanes: boolean;
+  /** Whether the search in shared lanes may have missed a type. */
+  mayMissTypes: boolean;
   /** Shown above the list while no job is selected. */
   summary: (hasFailed: boolean) => ComponentChildren;
   footer: (page: T) => ComponentChildren;
@@ -37,7 +43,8 @@ interface Selection {
   chosen: Job[];
 }
 
-export function JobList<T extends Page<Row>>({ db, cursor, read, isFoundInLanes, summary, footer }: Props<T>) {
+export function JobList<T extends Page<Row>>(props: Props<T>) {
+  const { db, cursor, read, isFoundInLanes, mayMissTypes, summary, footer } = props;
   const page = useLive<T>(read, [], listPaceMs);
   const [selection, setSelection] = useState<Selection>();
   const rows = selection?.rows ?? page.value?.items ?? [];
@@ -63,11 +70,11 @@ export function JobList<T extends Page<Row>>({ db, cursor, read, isFoundInLanes,
       <Loaded live={page}>{(value) => (
         <>
           {rows.length > 0 ? (
-            <Table label="Jobs" columns={[may("write", db) && check, ...columns]} rows={rows}
+            <Table label="Jobs" columns={[may("write", db) && check, ...columnsOf(rows)]} rows={rows}
               keyOf={(job) => `${job.collection}\n${job.id}`} />
           ) : value.cursor ? <Empty>No job was found so far. The search continues on the next page.</Empty>
             : isFoundInLanes ? <Empty>No other job was found.</Empty>
-            : <NoJob db={db} />}
+            : <NoJob db={db} mayMissTypes={mayMissTypes} />}
           <Pager current={cursor} next={value.cursor} />
           {footer(value)}
         </>
@@ -76,12 +83,13 @@ export function JobList<T extends Page<Row>>({ db, cursor, read, isFoundInLanes,
   );
 }
 
-function NoJob({ db }: { db: string }) {
+function NoJob({ db, mayMissTypes }: { db: string; mayMissTypes: boolean }) {
   const { id_prefix, tags } = address.value.params;
   return (
     <div class="empty">
       <p>No job was found in the database {db}.</p>
       {id_prefix && <p>The search matches the start of an id, or a whole id behind the key of a lane.</p>}
+      {mayMissTypes && <p>A rare type in a shared lane may have been missed. Search for TYPE:{id_prefix}.</p>}
       {(id_prefix || tags) && <Elsewhere db={db} filter={filterOf(address.value.params)} />}
       <p>By default, finished jobs are kept for a day, and dead ones for a week.</p>
     </div>
@@ -104,12 +112,25 @@ const Selected = ({ jobs, clear }: { jobs: Job[]; clear: () => void }) => (
   </>
 );
 
-export const Tags = ({ job }: { job: Job }) => (
+/** The tag of the type is left out, because the job's name shows it. */
+export const tagsOf = (job: Job) => Object.entries(job.tags ?? {}).filter(([name]) => name !== typeTag);
+
+export const Tags = ({ job, children }: { job: Job; children?: ComponentChildren }) => (
   <span class="tags">
-    {Object.entries(job.tags ?? {}).map(([name, value]) => (
+    {children}
+    {tagsOf(job).map(([name, value]) => (
       <a href={link("jobs", { tags: `${name}=${value}` })} title={`${name}=${value}`}>{name}={value}</a>
     ))}
   </span>
+);
+
+const nameOf = (job: Job) => (
+  <>
+    <JobName job={job} />
+    <Tags job={job}>
+      {job.lane && <a href={laneLink(job.collection, job.lane.key)} title={job.lane.key}>lane {job.lane.key}</a>}
+    </Tags>
+  </>
 );
 
 export const JobBadges = ({ job }: { job: Job }) => (
@@ -132,18 +153,21 @@ function resultOf({ attempts, attempt_count, last_status }: Job) {
   );
 }
 
-const columns: Column<Row>[] = [
-  { title: "Job", kind: "main", cell: (job) => <><Name text={job.id} href={jobLink(job)} /><Tags job={job} /></> },
+const hasOtherRoute = (job: Job) => job.route !== typeOf(job);
+
+/** By default, a route has the name of its type. It is shown only where it differs. */
+const columnsOf = (rows: Row[]): (Column<Row> | false)[] => [
+  { title: "Job", kind: "main", cell: nameOf },
   { title: "State", kind: "state", cell: (job) => <JobBadges job={job} /> },
-  {
-    title: "Route, collection",
-    cell: ({ route, collection }) =>
-      <><Name text={route} href={routeLink(route)} /><small><Name text={collection} /></small></>,
+  rows.some(hasOtherRoute) && {
+    title: "Route",
+    cell: (job) => hasOtherRoute(job) && <Name text={job.route} href={routeLink(job.route)} />,
   },
   {
     title: "Due or finished",
     cell: (job) => <Time at={job.finished_at ?? job.next_attempt_at ?? job.trigger_time} withDate />,
   },
+  { title: "Run time", kind: "number", cell: (job) => <RunTime job={job} /> },
   { title: "Data", kind: "minor", cell: ({ metaText }) => metaText && <Excerpt text={metaText} /> },
   { title: "Last result", cell: resultOf },
 ];

@@ -5,13 +5,16 @@ import type { Job } from "../../api/types";
 import type { PageProps } from "../../App";
 import { Card, Code, Facts, Failure, Heading, Loaded, Name, Note, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
+import { typeLink } from "../../parts/JobName";
 import { link, routeLink, scheduleLink, workerLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
+import { useTitle } from "../../state/title";
 import { curl } from "../../text/curl";
 import { indent, rawField, withRawMeta } from "../../text/json";
+import { jobNaming, jobText, scheduleIdOf, scheduleNaming, typeOf } from "../../text/names";
 import { count } from "../../text/numbers";
-import { restNameHint, stateWord } from "../../text/states";
+import { restNameHint } from "../../text/states";
 import { duration } from "../../text/times";
 import { GiveUpDialog } from "../lanes/GiveUpDialog";
 import { laneLink, limitsText } from "../lanes/lanes";
@@ -20,10 +23,11 @@ import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
 import { Diagnosis } from "./Diagnosis";
 import { EditJobDialog, isEditable } from "./EditJobDialog";
-import { JobBadges, Tags } from "./JobList";
+import { JobBadges, Tags, tagsOf } from "./JobList";
 import { LastAttempt, lastAttemptOf } from "./LastAttempt";
 import { NewJobDialog } from "./NewJobDialog";
 import { paceMs } from "./pace";
+import { RunTime } from "./RunTime";
 import { Timeline } from "./Timeline";
 
 interface Found {
@@ -41,9 +45,11 @@ export function JobPage({ db, params: { collection = "", id = "" } }: PageProps)
     if (text === null) return null;
     return { job: JSON.parse(text) as Job, meta: rawField(text, "meta"), progress: rawField(text, "progress") };
   }, [db, collection, id], (value) => (value ? paceMs(value.job) : 3_000));
+  const { type, label } = jobNaming(found.value?.job ?? { collection, id });
+  useTitle(found.value && jobText(found.value.job), db);
   return (
     <>
-      <Heading title={`Job ${id}`} badge={found.value && <JobBadges job={found.value.job} />}>
+      <Heading title={type} label={label} badge={found.value && <JobBadges job={found.value.job} />}>
         {found.value && may("write", db) && <JobButtons {...found.value} />}
       </Heading>
       <Loaded live={found}>{(value) => value ? <Story {...value} /> : (
@@ -61,7 +67,7 @@ const JobButtons = ({ job, meta }: Found) => (
     {isEditable(job) && <button onClick={() => open(<EditJobDialog job={job} meta={meta} />)}>Edit</button>}
     <button onClick={() => open(<NewJobDialog db={job.db} original={job} meta={meta} />)}>Copy as new</button>
     {job.lane && job.state === "retrying" && (
-      <button onClick={() => open(<GiveUpDialog {...job} />)}>Give up</button>
+      <button onClick={() => open(<GiveUpDialog db={job.db} job={job} />)}>Give up</button>
     )}
     {actions.filter((action) => fits(action, job)).map((action) => (
       <button key={action} class={rules[action].destroys ? "destroys" : undefined}
@@ -92,24 +98,29 @@ function Story({ job, meta, progress }: Found) {
 }
 
 function Details({ job, progress }: Found) {
-  const schedule = job.nominal_time ? job.id.slice(0, job.id.lastIndexOf("@")).replace(/^\{|\}$/g, "") : undefined;
+  const scheduleId = scheduleIdOf(job.id);
+  const schedule = scheduleId === undefined ? undefined : { ...job, id: scheduleId };
+  const type = typeOf(job);
   const route = useLive((signal) => readRoute(job.db, job.route, signal), [job.db, job.route], Infinity);
   const mayBeWebhook = route.error !== undefined || (route.value !== undefined && route.value?.type !== "pull");
-  const restName = restNameHint(job.state);
   return (
     <Card title="Details">
       <Facts facts={{
-        State: <>{stateWord(job.state)} {restName && <span class="muted">({restName})</span>}</>,
+        Type: <Name text={type} href={typeLink(job)} />,
+        "Stored id": jobNaming(job).label !== job.id && <code>{job.id}</code>,
+        "State in REST and tm": restNameHint(job.state) && <code>{job.state}</code>,
+        "Run time": job.started_at && <RunTime job={job} />,
         "Running on": job.worker && <Name text={job.worker} href={workerLink(job.worker)} />,
-        Collection: <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
-        Route: <Name text={job.route} href={routeLink(job.route)} />,
+        Collection: job.collection !== type
+          && <Name text={job.collection} href={link("jobs", { collection: job.collection })} />,
+        Route: <Name text={job.route === type ? "same as the type" : job.route} href={routeLink(job.route)} />,
         Lane: job.lane && (
           <><Name text={job.lane.key} href={laneLink(job.collection, job.lane.key)} />{limitsText(job.lane)}</>
         ),
         Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
-        Schedule: schedule && <Name text={schedule} href={scheduleLink({ ...job, id: schedule })} />,
+        Schedule: schedule && <Name text={scheduleNaming(schedule).label} href={scheduleLink(schedule)} />,
         "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
-        Tags: Object.keys(job.tags ?? {}).length > 0 && <Tags job={job} />,
+        Tags: tagsOf(job).length > 0 && <Tags job={job} />,
         Attempts: count(job.attempt_count),
         Lateness: job.lateness_ms != null && duration(job.lateness_ms),
         Mode: job.mode?.replaceAll("_", " "),
@@ -144,7 +155,8 @@ function Commands({ job, meta }: Found) {
   const path = ["job", db, collection, id];
   const body = meta && withRawMeta({ trigger_time, route, tags, mode, expire_after_ms, lane }, meta);
   return (
-    <Card title="With curl">
+    <details class="commands">
+      <summary>This job with curl</summary>
       <h3>Read</h3>
       <Code label="the command that reads the job" text={curl("GET", path)} />
       {fits("redrive", job) && (
@@ -156,6 +168,6 @@ function Commands({ job, meta }: Found) {
       {body && !job.nominal_time && (
         <><h3>Create or replace</h3><Code label="the command that creates it" text={curl("PUT", path, { body })} /></>
       )}
-    </Card>
+    </details>
   );
 }

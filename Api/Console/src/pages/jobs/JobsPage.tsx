@@ -58,12 +58,12 @@ export function JobsPage({ db, params }: PageProps) {
       </Heading>
       {filter.id_prefix && <FoundSchedules db={db} text={filter.id_prefix} />}
       <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
-      <FoundInLanes id={filter.id_prefix} found={inLanes} />
+      <FoundInLanes found={inLanes} />
       <StateButtons filter={filter} counted={counted} counts={counts.value} />
       {hasFailureGroups(filter) && <FailureGroups db={db} filter={filter} isEdited={isEdited} />}
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
-        isFoundInLanes={Boolean(inLanes.value?.items.length)}
+        isFoundInLanes={Boolean(inLanes.value?.items.length)} mayMissTypes={Boolean(inLanes.value?.isPartial)}
         summary={(hasFailed) => counts.value
           ? <Matches db={db} filter={filter} counts={counts.value} isEdited={isEdited} />
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>

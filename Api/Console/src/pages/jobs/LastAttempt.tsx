@@ -5,6 +5,7 @@ import { workerLink } from "../../state/address";
 import { fillLink } from "../../text/links";
 import { isHandedBack, shortReason } from "../../text/reasons";
 import { duration, precise } from "../../text/times";
+import { hasRunTime } from "./RunTime";
 
 export interface AttemptProps {
   job: Job;
@@ -22,9 +23,6 @@ export function toneOf(attempt: Attempt): Tone {
   if (isHandedBack(attempt)) return "plain";
   return attempt.error ? "bad" : "good";
 }
-
-/** Without a result, the cluster knows only how long it has waited. */
-const hasRunTime = ({ error }: Attempt) => error !== "lease_expired" && error !== "leader_lost";
 
 export function LastAttempt({ job, attempt, templates }: AttemptProps) {
   const { worker, at, ms, error_type, error_stack, trace_id } = attempt;

@@ -7,13 +7,14 @@ import { go, jobLink } from "../../state/address";
 import { shownZone } from "../../state/clock";
 import { parseTags, tagsText } from "../../text/filter";
 import { checkedMeta, withRawMeta } from "../../text/json";
+import { typeTag } from "../../text/names";
 import { isRelative, parseDuration, parseTime } from "../../text/times";
 import { LaneFields } from "../lanes/LaneFields";
 import { keyOfId, laneOf } from "../lanes/lanes";
 
 /** In a lane that .NET types share, the id names the job's type. A copy without that name would block the lane. */
 function typedIdOf(original?: Job): string | undefined {
-  const type = original?.tags?.["job-type"];
+  const type = original?.tags?.[typeTag];
   return original?.lane && type ? `${type}:copy-${Date.now().toString(36)}` : undefined;
 }
 

@@ -23,12 +23,15 @@ export function Timeline({ job, templates }: { job: Job; templates?: LinkTemplat
     { at: job.trigger_time, tone: "plain", title: "Trigger time" },
     ...attempts.map((attempt) => stepOf(attempt, job)),
   ];
+  if (job.started_at) {
+    steps.push({ at: job.started_at, tone: "busy", title: `Attempt ${job.attempt_count}`, detail: "running" });
+  }
   if (job.next_attempt_at && job.next_attempt_at !== job.trigger_time) {
     steps.push({ at: job.next_attempt_at, tone: "busy", title: "Next attempt" });
   }
   if (job.finished_at) {
     const detail = shortReason({ status: job.last_status });
-    const title = `Finished: ${stateWord(job.state)}`;
+    const title = job.state === "delivered" ? "Finished" : `Finished: ${stateWord(job.state)}`;
     steps.push({ at: job.finished_at, tone: stateTones[job.state], title, detail });
   }
   return (

@@ -1,9 +1,11 @@
 import { ok, rest } from "../../api/client";
 import { useIdempotencyKey } from "../../api/idempotency";
 import { Dialog } from "../../parts/Dialog";
+import { jobText, type Stored } from "../../text/names";
 
 /** The node refuses the request unless the job still waits for another attempt. */
-export function GiveUpDialog({ db, collection, id }: Record<"db" | "collection" | "id", string>) {
+export function GiveUpDialog({ db, job }: { db: string; job: Stored }) {
+  const { collection, id } = job;
   const keyOf = useIdempotencyKey();
   const submit = async () => {
     const params = { path: { db, collection, id }, header: keyOf(id) };
@@ -11,7 +13,7 @@ export function GiveUpDialog({ db, collection, id }: Record<"db" | "collection" 
     return "The job is dead, and its place in the lane is free.";
   };
   return (
-    <Dialog title={`Give up the job ${id}`} confirm="Give up" isDangerous onSubmit={submit}>
+    <Dialog title={`Give up the job ${jobText(job)}`} confirm="Give up" isDangerous onSubmit={submit}>
       <p>The job becomes dead, and the next job of its lane can begin without it. No route is notified.</p>
       <p>It keeps its data. You can redrive it later, but other jobs of its lane may have run by then.</p>
     </Dialog>

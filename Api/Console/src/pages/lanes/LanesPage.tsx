@@ -3,8 +3,8 @@ import type { LaneSummary } from "../../api/types";
 import type { PageProps } from "../../App";
 import { Badge, Empty, Heading, Loaded, Name, StateBadge, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
+import { MentionedJob } from "../../parts/JobName";
 import { type Column, Table } from "../../parts/Table";
-import { jobLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
@@ -55,9 +55,9 @@ const columns: Column<LaneSummary>[] = [
   { title: "Blocked since", cell: ({ waiting_since }) => waiting_since && <Time at={waiting_since} /> },
   {
     title: "Blocked by",
-    cell: ({ collection, blocker }) => blocker && (
+    cell: ({ collection, key, blocker }) => blocker && (
       <>
-        <Name text={blocker.id} href={jobLink({ collection, id: blocker.id })} />
+        <MentionedJob job={{ collection, id: blocker.id, lane: { key } }} />
         <small>
           {plural(blocker.attempt_count, "attempt")}
           {blocker.next_attempt_at && <>, due <Time at={blocker.next_attempt_at} /></>}
@@ -86,6 +86,6 @@ function Remedy({ db, lane: { collection, blocker, waiting_count } }: { db: stri
   if (!may("write", db)) return <>A key with the scope write can give the job up.</>;
   return (
     <button aria-label={`Give up ${blocker.id}`}
-      onClick={() => open(<GiveUpDialog db={db} collection={collection} id={blocker.id} />)}>Give up</button>
+      onClick={() => open(<GiveUpDialog db={db} job={{ collection, id: blocker.id }} />)}>Give up</button>
   );
 }

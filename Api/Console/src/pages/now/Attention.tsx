@@ -1,9 +1,10 @@
 import { ok, rest } from "../../api/client";
 import {
-  countByRoute, countJobs, readCluster, readHealth, readLanes, readOverdueSchedules, readRoutes, readSchedules,
+  countByRoute, countJobs, inBatches, readCluster, readHealth, readJob, readLanes, readOverdueSchedules, readRoutes,
+  readSchedules,
 } from "../../api/reads";
 import type { Activity, States } from "../../api/types";
-import { Card, Excerpt, Failure, Note } from "../../parts/basics";
+import { Card, Failure, Note } from "../../parts/basics";
 import { link } from "../../state/address";
 import { now } from "../../state/clock";
 import { type Live, useLive } from "../../state/live";
@@ -14,13 +15,18 @@ import { duration, lateMs } from "../../text/times";
 import { routeRows } from "../routes/health";
 import { checkSchedules } from "../schedules/failures";
 import { withoutReminders } from "../schedules/reminders";
+import { groupByCause } from "./causes";
+import { ConcernList } from "./ConcernList";
 import {
-  clusterConcerns, type Concern, laneConcerns, limitConcerns, routeConcerns, scheduleConcerns, stateConcerns,
+  clusterConcerns, type Concern, isBlocked, laneConcern, limitConcerns, routeConcern, scheduleConcerns, stateConcerns,
 } from "./concerns";
 import { failureFilterOf, findCommonFailure } from "./failures";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
-const namedCountMax = 5;
+/** The console reads the failed jobs of this many routes, and the first job of this many blocked lanes. */
+const readRouteCountMax = 40;
+const readLaneCountMax = 20;
+
 const laneCountMax = 100;
 const scheduleCountMax = 1_000;
 
@@ -46,26 +52,36 @@ export function Attention({ db, activity, states }: Props) {
     return { items, isPartial: isPartial || Boolean(page.cursor) };
   }, [db], 60_000);
   const missed = useLive((signal) => readOverdueSchedules(db, signal), [db], 10_000);
-  const lanes = useLive((signal) => readLanes(db, laneCountMax, signal), [db], 10_000);
+  const lanes = useLive((signal) => readBlockedLanes(db, signal), [db], 10_000);
 
   const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
   const closed = routes.value && byRoute.value && closedRoutesOf(rows);
   const overdue = useLive(async (signal) => closed && countLate(db, closed, signal), [db, closed], 5_000);
 
   // A job has its reason for as long as it is stored, whereas the activity covers only an hour.
-  const filters = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, namedCountMax)
-    .map(failureFilterOf);
+  const filters = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, readRouteCountMax)
+    .sort((a, b) => a.id.localeCompare(b.id)).map(failureFilterOf);
   const failures = useLive(
-    (signal) => Promise.all(filters.map((filter) => findCommonFailure(db, filter, signal))), [db, filters], 15_000);
-  const ofRoutes = firstOf(routeConcerns(rows, Boolean(overdue.value?.total), failures.value), "route");
+    (signal) => inBatches(filters, (filter) => findCommonFailure(db, filter, signal)), [db, filters], 15_000);
+  const byId = new Map(rows.map((row) => {
+    const failure = failures.value?.find((found) => found?.job.route === row.id);
+    return [row.id, routeConcern(row, Boolean(overdue.value?.total), failure)];
+  }));
+  const trouble = {
+    routes: new Map(rows.map(({ id, route }) => [id, route])),
+    causes: new Map([...byId].map(([id, concern]) => [id, concern?.cause])),
+  };
+  const ofRoutes = [...byId.values()].filter((concern) => concern !== undefined);
   const deadRouteCount = [...byRoute.value?.values() ?? []].filter(({ dead }) => dead > 0).length;
   const areDeadNamed = deadRouteCount > 0 && ofRoutes.filter(({ deadHref }) => deadHref).length === deadRouteCount;
-  const blocked = laneConcerns(lanes.value?.lanes ?? [], now());
+  const blocked = (lanes.value ?? []).map(({ lane, front }) => laneConcern(lane, front, trouble));
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
-    ...firstOf(blocked, "lane"),
-    ...ofRoutes,
-    ...firstOf(scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? []), "schedule"),
+    ...groupByCause([
+      ...ofRoutes,
+      ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
+      ...blocked,
+    ]),
     ...(states.value ? stateConcerns(states.value.states, areDeadNamed) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0)] : []),
     ...(overdue.value === null ? [uncounted()] : []),
@@ -82,7 +98,7 @@ export function Attention({ db, activity, states }: Props) {
   return (
     <>
       {error && <Failure error={error}> Some checks failed, so problems may be missing here.</Failure>}
-      {concerns.length > 0 ? <Card title="Needs attention"><Concerns concerns={concerns} /></Card>
+      {concerns.length > 0 ? <Card title="Needs attention"><ConcernList concerns={concerns} /></Card>
         : error ? null
         : checks.some((check) => check.value === undefined) ? <div class="note plain loading">Checking…</div>
         : routes.value?.routes.length === 0 ? (
@@ -101,22 +117,13 @@ export function Attention({ db, activity, states }: Props) {
   );
 }
 
-export const Concerns = ({ concerns }: { concerns: Concern[] }) => (
-  <ul class="concerns">
-    {concerns.map(({ tone, title, detail, message, href, jobHref, deadHref }) => (
-      <li class={tone}>
-        <a href={href}>{title}</a> <span>{detail}</span>{" "}
-        {jobHref && <a href={jobHref}>Show a failed job</a>} {deadHref && <a href={deadHref}>Show the dead jobs</a>}
-        {message && <Excerpt text={message} />}
-      </li>
-    ))}
-  </ul>
-);
-
-export function firstOf(concerns: Concern[], noun: "route" | "schedule" | "lane"): Concern[] {
-  if (concerns.length <= namedCountMax) return concerns;
-  const title = `${plural(concerns.length - namedCountMax, `more ${noun}`)} with problems`;
-  return [...concerns.slice(0, namedCountMax), { tone: "warn", title, href: link(`${noun}s`) }];
+/** Only the job in front of a lane has its type and the reason for its failure. */
+async function readBlockedLanes(db: string, signal: AbortSignal) {
+  const all = await readLanes(db, laneCountMax, signal);
+  const blocked = all?.lanes.filter((lane) => isBlocked(lane, now())) ?? [];
+  const fronts = await inBatches(blocked.slice(0, readLaneCountMax), async ({ collection, blocker }) =>
+    blocker && readJob(db, collection, blocker.id, signal));
+  return blocked.map((lane, index) => ({ lane, front: fronts[index] ?? undefined }));
 }
 
 interface Count {

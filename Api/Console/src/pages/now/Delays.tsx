@@ -4,7 +4,7 @@ import { routeLink } from "../../state/address";
 import { count, plural } from "../../text/numbers";
 import { absolute, duration } from "../../text/times";
 import { shortened } from "../../text/visible";
-import { Concerns, firstOf } from "./Attention";
+import { ConcernList } from "./ConcernList";
 import type { Concern } from "./concerns";
 import type { Due } from "./due";
 
@@ -19,7 +19,7 @@ export function Delays({ range, due: { routes = [], routes_omitted, exact } }: {
         These are estimates{exact ? "" : " from a sample"}. They assume one attempt for each job.
         {routes_omitted ? ` They leave out ${plural(routes_omitted, "route")}.` : ""}
       </small>
-      <Concerns concerns={firstOf(delayed.map(concernOf), "route")} />
+      <ConcernList concerns={delayed.map(concernOf)} />
     </Card>
   );
 }

@@ -1,13 +1,16 @@
 // Decides what needs attention. The thresholds are those of deploy/monitoring/alerts.yml.
-import type { Cluster, ClusterHealth, ClusterNode, Database, LaneSummary, Schedule, States } from "../../api/types";
+import type {
+  Cluster, ClusterHealth, ClusterNode, Database, Job, LaneSummary, Route, Schedule, States,
+} from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
+import { jobText, scheduleNaming, typeOf } from "../../text/names";
 import { bytes, count, plural } from "../../text/numbers";
-import { longReason } from "../../text/reasons";
 import { absolute, duration, lateMs } from "../../text/times";
 import { shortened } from "../../text/visible";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
 import type { CheckedSchedule } from "../schedules/failures";
+import { blockedLanes, type Cause, causeOf, noWorker, paused, scheduleCause } from "./causes";
 import type { CommonFailure } from "./failures";
 
 export const skewMsMax = 500;
@@ -17,82 +20,129 @@ export interface Concern {
   tone: "bad" | "warn";
   title: string;
   detail?: string;
-  /** The recipient or the worker has sent this text. */
-  message?: string | null;
+  cause?: Cause;
+  /** The type of the affected jobs. */
+  type?: string;
   href: string;
   /** This link leads to a job that has the problem. */
   jobHref?: string;
   /** This link leads to the dead jobs that the concern counts. */
   deadHref?: string;
+  /** This link leads to the dead jobs of all routes that have the same reason. */
+  reasonHref?: string;
+  /** The concerns that share the cause. */
+  parts?: Concern[];
+}
+
+/** What is known about the routes, by their ids. A lane or a schedule often has the trouble of its route. */
+export interface RouteTrouble {
+  routes: Map<string, Route | undefined>;
+  causes: Map<string, Cause | undefined>;
 }
 
 /** A concern that exists only if its condition holds. */
 const when = (condition: unknown, concern: Concern) => (condition ? [concern] : []);
 
 /** The counts of a route include future jobs. So a missing worker is a concern only if the database has late jobs. */
-export function routeConcerns(
-  rows: RouteRow[], hasLateJobs: boolean, failures: (CommonFailure | undefined)[] = [],
-): Concern[] {
-  return rows.flatMap(({ id, route, activity, states }): Concern[] => {
-    const { word, tone } = healthOf(route, activity);
-    const [name, href] = [`Route ${shortened(id)}`, routeLink(id)];
-    const title = `${name} is ${word}`;
-    const waitingCount = states ? states.scheduled + states.retrying : 0;
-    const waiting = waitingCount > 0 ? ` It has ${plural(waitingCount, "job")} to run, now or later.` : "";
-    const worker = lacksWorker(route, activity) ? " No worker is connected." : "";
-    if (word === "paused" && waiting) return [{ tone: "warn", title, detail: waiting, href }];
-    if (word === "no worker" && waiting && hasLateJobs) {
-      return [{ tone: "warn", title: `${name} has no worker`, detail: worker + waiting, href }];
-    }
-    const failed = (["retrying", "dead"] as const)
-      .flatMap((state) => (states?.[state] ? plural(states[state], `${state} job`) : [])).join(" and ");
-    const { job, share } = failures.find((failure) => failure?.job.route === id) ?? {};
-    const error = job?.attempts?.at(-1) ?? (tone === "bad" ? activity?.last_error : undefined);
-    const detail = [longReason(error ?? {}), share].filter(Boolean).join(" ") + worker;
-    const deadHref = states?.dead ? link("jobs", { route: id, state: "dead" }) : undefined;
-    const shared = { message: error?.message, href, jobHref: job && jobLink(job), deadHref };
-    return tone === "bad" ? [{ ...shared, tone, title, detail: (failed && `It has ${failed}. `) + detail }]
-      : when(failed, { ...shared, tone: states?.dead ? "bad" : "warn", title: `${name} has ${failed}`, detail });
-  });
+export function routeConcern(row: RouteRow, hasLateJobs: boolean, failure?: CommonFailure): Concern | undefined {
+  const { id, route, activity, states } = row;
+  const { word } = healthOf(route, activity);
+  const waitingCount = states ? states.scheduled + states.retrying : 0;
+  const detail = `It has ${plural(waitingCount, "job")} to run, now or later.`;
+  const waiting = { tone: "warn", type: id, detail, href: routeLink(id) } as const;
+  if (word === "paused" && waitingCount > 0) {
+    return { ...waiting, title: `Route ${shortened(id)} is paused`, cause: paused };
+  }
+  if (word === "no worker" && waitingCount > 0 && hasLateJobs) {
+    return { ...waiting, title: `Route ${shortened(id)} has no worker`, cause: noWorker };
+  }
+  return failureConcern(row, failure);
+}
+
+function failureConcern({ id, route, activity, states }: RouteRow, failure?: CommonFailure): Concern | undefined {
+  const { word, tone } = healthOf(route, activity);
+  const isFailing = tone === "bad";
+  const failed = (["retrying", "dead"] as const)
+    .flatMap((state) => (states?.[state] ? plural(states[state], `${state} job`) : [])).join(" and ");
+  if (!isFailing && !failed) return undefined;
+  const { job, share } = failure ?? {};
+  const type = job ? typeOf(job) : id;
+  const name = job && type === id ? shortened(type) : `Route ${shortened(id)}`;
+  const sentences = [
+    isFailing && failed && `It has ${failed}.`,
+    type !== id && `A failed job has the type ${shortened(type)}.`,
+    share,
+    lacksWorker(route, activity) && noWorker.detail,
+  ];
+  return {
+    tone: isFailing || states?.dead ? "bad" : "warn",
+    title: `${name} ${isFailing ? `is ${word}` : `has ${failed}`}`,
+    detail: sentences.filter(Boolean).join(" "),
+    cause: causeOf(job?.attempts?.at(-1) ?? activity?.last_error, route),
+    type,
+    href: routeLink(id),
+    jobHref: job && jobLink(job),
+    deadHref: states?.dead ? link("jobs", { route: id, state: "dead" }) : undefined,
+    reasonHref: job?.reason ? link("jobs", { reason: job.reason, state: "dead" }) : undefined,
+  };
 }
 
 /** A due job that waits for a place is normal. It is a concern behind a failing job, or once it is late. */
-export const laneConcerns = (lanes: LaneSummary[], nowMs: number): Concern[] =>
-  lanes.flatMap(({ collection, key, blocker, waiting_count, waiting_since }): Concern[] => {
-    const isFailing = blocker?.state === "retrying";
-    if (waiting_since == null || (!isFailing && nowMs - waiting_since < lateMs)) return [];
-    const cause = isFailing ? ` The job in front has failed ${plural(blocker.attempt_count, "attempt")}.` : "";
-    return [{
-      tone: isFailing ? "bad" : "warn",
-      title: `Lane ${shortened(key)} is blocked, ${plural(waiting_count, "job")} wait${waiting_count === 1 ? "s" : ""}`,
-      detail: `Its next job in ${shortened(collection)} has been due since ${absolute(waiting_since)}.${cause}`,
-      href: link("lanes"),
-      jobHref: isFailing ? jobLink({ collection, id: blocker.id }) : undefined,
-    }];
-  });
+export const isBlocked = ({ blocker, waiting_since }: LaneSummary, nowMs: number) =>
+  waiting_since != null && (blocker?.state === "retrying" || nowMs - waiting_since >= lateMs);
 
-/** Overdue schedules come first. One that is also failing is listed once, with its failure. */
-export function scheduleConcerns(schedules: CheckedSchedule[], overdue: Schedule[]): Concern[] {
-  const failing = new Map(failureConcerns(schedules).map((concern) => [concern.href, concern]));
-  const missed = overdue.map((schedule): Concern => {
-    const href = scheduleLink(schedule);
-    const { detail = "", message } = failing.get(href) ?? {};
-    const title = `Schedule ${shortened(schedule.id)} is overdue`;
-    failing.delete(href);
-    return { tone: "bad", title, detail: `${overdueText(schedule)} ${detail}`, message, href };
-  });
-  return [...missed, ...failing.values()];
+/** `front` is the job that blocks the lane. It is absent if it was not read. */
+export function laneConcern(lane: LaneSummary, front: Job | undefined, trouble: RouteTrouble): Concern {
+  const { collection, key, blocker, waiting_count, waiting_since } = lane;
+  const isFailing = blocker?.state === "retrying";
+  const name = front ? `${shortened(jobText(front))} is in front, and` : "The job in front";
+  const sentences = [
+    `Its next job in ${shortened(collection)} has been due since ${absolute(waiting_since!)}.`,
+    isFailing && `${name} has failed ${plural(blocker.attempt_count, "attempt")}.`,
+    blocker?.state === "claimed" && `${name} is running.`,
+  ];
+  return {
+    tone: isFailing ? "bad" : "warn",
+    title: `Lane ${shortened(key)} is blocked, ${plural(waiting_count, "job")} wait${waiting_count === 1 ? "s" : ""}`,
+    detail: sentences.filter(Boolean).join(" "),
+    cause: (front && front.state !== "claimed" ? causeOfJob(front, trouble) : undefined) ?? blockedLanes,
+    type: front ? typeOf(front) : collection,
+    href: link("lanes"),
+    jobHref: isFailing ? jobLink({ collection, id: blocker.id }) : undefined,
+  };
 }
 
-/** A paused schedule is left out, because somebody has already dealt with it. */
-const failureConcerns = (schedules: CheckedSchedule[]): Concern[] =>
-  schedules.flatMap(({ failure, ...schedule }) => !failure || schedule.state === "paused" ? [] : {
-    tone: "bad",
-    title: `Schedule ${shortened(schedule.id)} is failing`,
-    detail: `${failure.text} ${longReason(failure.job?.attempts?.at(-1) ?? {})}`,
-    message: failure.job?.attempts?.at(-1)?.message,
-    href: scheduleLink(schedule),
+const causeOfJob = ({ attempts, route }: Job, { routes, causes }: RouteTrouble) =>
+  causeOf(attempts?.at(-1), routes.get(route)) ?? causes.get(route);
+
+/** Overdue schedules come first. One that is also failing is listed once, with its failure. A paused schedule is left
+ * out, because somebody has already dealt with it. */
+export function scheduleConcerns(checked: CheckedSchedule[], overdue: Schedule[], trouble: RouteTrouble): Concern[] {
+  const failing = new Map(checked.filter(({ failure, state }) => failure && state !== "paused")
+    .map((schedule) => [scheduleLink(schedule), schedule]));
+  const missed = overdue.map((schedule) => {
+    const failure = failing.get(scheduleLink(schedule))?.failure;
+    failing.delete(scheduleLink(schedule));
+    return scheduleConcern({ ...schedule, failure }, true, trouble);
   });
+  return [...missed, ...[...failing.values()].map((schedule) => scheduleConcern(schedule, false, trouble))];
+}
+
+function scheduleConcern(schedule: CheckedSchedule, isOverdue: boolean, trouble: RouteTrouble): Concern {
+  const { failure, route } = schedule;
+  const { type, label } = scheduleNaming(schedule);
+  const ofRoute = failure?.isSkip ? undefined : trouble.causes.get(route);
+  const cause = failure?.job ? causeOfJob(failure.job, trouble) : ofRoute;
+  return {
+    tone: "bad",
+    title: `${shortened(type)}: schedule ${shortened(label)} is ${isOverdue ? "overdue" : "failing"}`,
+    detail: [isOverdue && overdueText(schedule), failure?.text].filter(Boolean).join(" "),
+    cause: cause ?? (failure && scheduleCause(failure.text)),
+    type,
+    href: scheduleLink(schedule),
+    jobHref: failure?.job && jobLink(failure.job),
+  };
+}
 
 /** The dead jobs get no concern of their own if those of their routes name them all. */
 export const stateConcerns = ({ dead, unknown }: States, areDeadNamed: boolean): Concern[] => [

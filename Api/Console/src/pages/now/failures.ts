@@ -1,10 +1,11 @@
 // Finds the failure that stands for a route on Now: its most frequent one, because the last one may be an outlier.
-import { ok, okIfSupported, rest } from "../../api/client";
-import { readPages } from "../../api/reads";
+import { okIfSupported, rest } from "../../api/client";
+import { readJobs } from "../../api/reads";
 import type { Job } from "../../api/types";
 import { type Filter, queryOf } from "../../text/filter";
 import { atLeast } from "../../text/numbers";
 import { healthOf, type RouteRow } from "../routes/health";
+import { errorKeyOf } from "./causes";
 
 /** The nodes group only dead jobs by their reasons. The console compares so many retrying jobs itself. */
 const sampleSize = 20;
@@ -28,27 +29,18 @@ async function findAmongDead(db: string, filter: Filter, signal: AbortSignal): P
   const params = { path: { db }, query: queryOf(filter) };
   const counts = await okIfSupported(rest.GET("/count/{db}/reasons", { params, signal }));
   const [first, second] = counts?.reasons ?? [];
-  const [job] = await readJobs(db, { ...filter, ...(first && { reason: first.reason }) }, 1, signal);
+  const { items: [job] } = await readJobs(db, { ...filter, ...(first && { reason: first.reason }) }, 1, signal);
   const share = second && `This is the most frequent reason, with ${atLeast(first!.total, counts!.exact)} of them.`;
   return job && { job, share };
 }
 
 async function findAmongRetrying(db: string, filter: Filter, signal: AbortSignal): Promise<CommonFailure | undefined> {
   const groups = new Map<string, Job[]>();
-  for (const job of await readJobs(db, filter, sampleSize, signal)) {
-    const { status, error, error_type, message } = job.attempts?.at(-1) ?? {};
-    const cause = JSON.stringify([status, error, error_type, message?.replace(/\S*\d\S*/g, "*")]);
+  for (const job of (await readJobs(db, filter, sampleSize, signal)).items) {
+    const last = job.attempts?.at(-1);
+    const cause = `${last?.error_type} ${errorKeyOf(last ?? {})}`;
     groups.set(cause, [...groups.get(cause) ?? [], job]);
   }
   const job = [...groups.values()].sort((a, b) => b.length - a.length)[0]?.[0];
   return job && { job };
-}
-
-async function readJobs(db: string, filter: Filter, size: number, signal: AbortSignal): Promise<Job[]> {
-  const { items } = await readPages(size, undefined, async (limit, cursor) => {
-    const params = { path: { db }, query: { ...queryOf(filter), limit, cursor } };
-    const page = await ok(rest.GET("/job/{db}", { params, signal }));
-    return { items: page.jobs, cursor: page.cursor };
-  });
-  return items;
 }

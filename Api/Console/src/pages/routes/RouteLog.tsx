@@ -1,7 +1,7 @@
-import { Badge, Empty, Excerpt, Name, Time, type Tone } from "../../parts/basics";
+import { Badge, Empty, Excerpt, Time, type Tone } from "../../parts/basics";
 import type { History } from "../../parts/History";
+import { MentionedJob } from "../../parts/JobName";
 import { Table } from "../../parts/Table";
-import { jobLink } from "../../state/address";
 import { longReason, shortReason } from "../../text/reasons";
 import { absolute } from "../../text/times";
 
@@ -14,7 +14,7 @@ export const RecentAttempts = ({ attempts }: Pick<History, "attempts">) => (atte
         kind: "main",
         cell: (attempt) => (
           <>
-            {attempt.job && <Name text={attempt.job.id} href={jobLink(attempt.job)} />}
+            {attempt.job && <MentionedJob job={attempt.job} />}
             {attempt.message ? <Excerpt text={attempt.message} />
               : attempt.error && <small>{longReason(attempt)}</small>}
           </>

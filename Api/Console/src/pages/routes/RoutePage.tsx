@@ -13,7 +13,6 @@ import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { duration } from "../../text/times";
-import { shortened } from "../../text/visible";
 import { BulkDialog } from "../jobs/BulkDialog";
 import { DeleteRouteDialog } from "./DeleteRouteDialog";
 import { healthOf, lacksWorker } from "./health";
@@ -52,9 +51,7 @@ export function RoutePage({ db, params }: PageProps) {
         <Note tone={health.tone === "bad" ? "bad" : "warn"}>
           <strong>Last error, <Time at={activity.last_error.at} />.</strong>{" "}
           {longReason(activity.last_error)}{" "}
-          {activity.last_error.job && (
-            <a href={jobLink(activity.last_error.job)}>Show the job {shortened(activity.last_error.job.id)}</a>
-          )}
+          {activity.last_error.job && <a href={jobLink(activity.last_error.job)}>Show the job</a>}
           <ResponseText db={db} route={id} outcome={activity.last_error} />
           {activity.held && (
             <p>

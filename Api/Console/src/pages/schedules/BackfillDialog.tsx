@@ -4,6 +4,7 @@ import type { Schedule } from "../../api/types";
 import { Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { reachedTime, shownZone } from "../../state/clock";
 import { useWhileTyping } from "../../state/live";
+import { scheduleText } from "../../text/names";
 import { plural } from "../../text/numbers";
 import { absolute, parseTime } from "../../text/times";
 import { timingOf } from "./fields";
@@ -26,8 +27,8 @@ export function BackfillDialog({ schedule }: { schedule: Schedule }) {
     return `The backfill has created ${plural(created_count, "job")}.${others}`;
   };
   return (
-    <Dialog title={`Backfill the schedule ${id}`} onSubmit={submit} onValues={setTyped} isBlocked={!timeCount}
-      confirm={timeCount ? `Backfill ${timesText(timeCount)}` : "Backfill"}>
+    <Dialog title={`Backfill the schedule ${scheduleText(schedule)}`} onSubmit={submit} onValues={setTyped}
+      isBlocked={!timeCount} confirm={timeCount ? `Backfill ${timesText(timeCount)}` : "Backfill"}>
       <p>Each past time in this range gets a job, unless it has had one. The jobs run now, even during a pause.</p>
       <div class="fields">
         <Field label={`From (${shownZone()})`} name="from" required hint="Examples: -7d, 2030-01-31 18:00." />

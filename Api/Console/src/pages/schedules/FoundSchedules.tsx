@@ -1,6 +1,7 @@
 import { Failure, Name, Note } from "../../parts/basics";
 import { link, scheduleLink } from "../../state/address";
 import { useLive } from "../../state/live";
+import { scheduleText } from "../../text/names";
 import { plural } from "../../text/numbers";
 import { hasName, readCandidates, reminderLabel } from "./reminders";
 
@@ -16,7 +17,7 @@ export function FoundSchedules({ db, text }: { db: string; text: string }) {
       <div class="buttons">
         <span>The search has found {plural(found.length, "schedule")}{value?.cursor && " so far"}.</span>
         {found.slice(0, namedCountMax).map((schedule) => (
-          <Name text={reminderLabel(schedule) ?? schedule.id} href={scheduleLink(schedule)} />
+          <Name text={reminderLabel(schedule) ?? scheduleText(schedule)} href={scheduleLink(schedule)} />
         ))}
         {(found.length > namedCountMax || value?.cursor) && <a href={link("schedules", { q: text })}>Show more</a>}
       </div>

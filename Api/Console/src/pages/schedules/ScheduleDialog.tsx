@@ -6,6 +6,7 @@ import { Check, Choice, Dialog, Field, type FormValues, MetaField, NameField, Zo
 import { go, scheduleLink } from "../../state/address";
 import { shownZone } from "../../state/clock";
 import { checkedMeta, withRawMeta } from "../../text/json";
+import { scheduleText } from "../../text/names";
 import { alertChangeOf, alertTextsOf } from "./alert";
 import { changesOf, type FieldName, type Kind, kindOf, textOf } from "./fields";
 import { Preview } from "./Preview";
@@ -35,8 +36,8 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
     return "The schedule is saved.";
   };
   return (
-    <Dialog title={schedule ? `Edit the schedule ${schedule.id}` : "New schedule"} confirm="Save" onSubmit={submit}
-      onValues={setTyped}>
+    <Dialog title={schedule ? `Edit the schedule ${scheduleText(schedule)}` : "New schedule"} confirm="Save"
+      onSubmit={submit} onValues={setTyped}>
       <div class="fields">
         {!schedule && <><Field label="Id" name="id" required /><NameField db={db} name="collection" /></>}
         <NameField db={db} name="route" initial={schedule?.route} />

@@ -1,4 +1,4 @@
-import { okOrNull, rest } from "../../api/client";
+import { readJob } from "../../api/reads";
 import type { Job, JobState, Schedule } from "../../api/types";
 
 /** One check reads the jobs of at most this many schedules. It judges the others by their own history. */
@@ -8,6 +8,8 @@ interface Failure {
   text: string;
   /** The job is absent if it was never created, has been removed, or was not read. */
   job?: Job;
+  /** True if the schedule could not create a job. */
+  isSkip?: boolean;
 }
 
 export interface CheckedSchedule extends Schedule {
@@ -42,7 +44,8 @@ function skipOf({ skipped, filled }: Schedule): Failure | undefined {
   const skip = skipped.at(-1);
   const cause = skip && filled.every(({ last_at }) => last_at < skip.last_at) && skipCauses[skip.reason];
   if (!cause) return undefined;
-  return { text: `Its last time was skipped, because ${cause}. This notice stays until its next time gets a job.` };
+  const text = `Its last time was skipped, because ${cause}. This notice stays until its next time gets a job.`;
+  return { text, isSkip: true };
 }
 
 function lossOf(schedule: Schedule): Failure | undefined {
@@ -54,8 +57,7 @@ function lossOf(schedule: Schedule): Failure | undefined {
 async function readFailure(schedule: Schedule, signal: AbortSignal): Promise<Failure | undefined> {
   const lost = lostJobOf(schedule);
   for (const id of [lost?.id, schedule.open_jobs[0]].filter((id) => id !== undefined)) {
-    const params = { path: { db: schedule.db, collection: schedule.collection, id } };
-    const job = await okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params, signal }));
+    const job = await readJob(schedule.db, schedule.collection, id, signal);
     if (!job && id === lost?.id) return { text: `${lostText(lost.state)} That job is no longer stored.` };
     if (job && isLost(job.state)) return { text: lostText(job.state), job };
     if (job && !job.finished_at && job.attempts?.some(({ error }) => error)) {

@@ -2,6 +2,7 @@
 import { readSchedules, readSearchedSchedules } from "../../api/reads";
 import type { Schedule } from "../../api/types";
 import { matches } from "../../parts/ListFilter";
+import { typeOf } from "../../text/names";
 
 const reminderCollections = "orleans-reminders:";
 const foundCountMax = 200;
@@ -30,7 +31,7 @@ export function reminderLabel(schedule: Schedule): string | undefined {
 }
 
 export const hasName = (text: string | undefined, schedule: Schedule) =>
-  matches(text, schedule.id, reminderLabel(schedule));
+  matches(text, schedule.id, reminderLabel(schedule) ?? typeOf(schedule));
 
 /** Reads the schedules among which a search looks. Many reminders would crowd out its matches, so the first page also
  * has the other schedules, and the reminders of the grain that the text names. */
