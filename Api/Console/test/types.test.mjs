@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { findingsOf } from "./accessibility.mjs";
-import { button, link, region, screenshot, show, signIn, startBrowser } from "./browser.mjs";
+import { button, confirm, link, region, screenshot, show, signIn, startBrowser } from "./browser.mjs";
 import { hostileText, patienceMs, sender, startNode } from "./cluster.mjs";
 import { range } from "./shop.mjs";
 
@@ -196,6 +196,47 @@ visit("Thirty types without a worker make one box, and so do thirty with one err
   await page.reload();
   await link(page, "type-10, type-11 and 28 more types fail with the same error").waitFor();
   assert.equal(await boxes.count(), 1);
+});
+
+visit("A route keeps, loses and gets its unlimited timeout in the dialog", "endless", async (page, db) => {
+  const save = async (label, text) => {
+    await page.reload();
+    await button(page, "Edit").click();
+    await page.getByLabel(label).fill(text);
+    await confirm(page, "Save");
+    return (await send("GET", "/route/endless/scan")).timeout_ms;
+  };
+  await send("PUT", "/route/endless/scan", { type: "pull", timeout_ms: -1 });
+
+  await show(page, "route", { db: db.name, id: "scan" });
+
+  await region(page, "Settings").getByText("none, while the worker is alive").waitFor();
+  await button(page, "Edit").click();
+  assert.equal(await page.getByLabel("Timeout").inputValue(), "none");
+  assert.equal(await save("Running jobs, at most", "1"), -1);
+  assert.equal(await save("Timeout", "2h"), 120 * minute);
+  assert.equal(await save("Timeout", "none"), -1);
+});
+
+visit("A schedule shows, keeps and drops the replacement of retries", "replacing", async (page, db) => {
+  const path = "/schedule/replacing/scan/main";
+  const save = async (change) => {
+    await page.reload();
+    await button(page, "Edit").click();
+    await page.getByText("More settings").click();
+    await change();
+    await confirm(page, "Save");
+    return (await send("GET", path)).replace_retries;
+  };
+  await db.routes("scan");
+  await send("PUT", path, { route: "scan", dates: ["2090-01-01T00:00"], replace_retries: true, meta: {} });
+
+  await show(page, "schedule", { db: db.name, collection: "scan", id: "main" });
+
+  await region(page, "Settings").getByText("a new run cancels earlier ones").waitFor();
+  assert.equal(await save(() => page.getByLabel("Jitter").fill("1s")), true);
+  assert.equal(await save(() => page.getByLabel("A new run cancels").uncheck()), undefined);
+  assert.equal(await save(() => page.getByLabel("A new run cancels").check()), true);
 });
 
 /** Runs a test in a database of its own, and fails it if the page has had an error or a violation. */

@@ -43,3 +43,6 @@ export type JobQuery = NonNullable<paths["/job/{db}"]["get"]["parameters"]["quer
 
 export const jobStates: JobState[] =
   ["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"];
+
+/** The timeout_ms of a pull route whose attempts have no time limit. */
+export const noTimeout = -1;

@@ -263,6 +263,7 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     "Paused route": schedule.pause_with_route && "its times count as missed",
     Tags: schedule.tags && Object.entries(schedule.tags).map((tag) => tag.join("=")).join(", "),
     Overlap: schedule.overlap,
+    Retries: schedule.replace_retries && "a new run cancels earlier ones that wait for a retry",
     "Delay by jitter": schedule.delay_ms > 0 && duration(schedule.delay_ms),
     "Regular jobs": count(schedule.created_count) + (schedule.count ? ` of ${count(schedule.count)}` : "")
       + " (without backfills and extra runs)",

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
-import type { Route, RoutePatch } from "../../api/types";
+import { noTimeout, type Route, type RoutePatch } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { exactDuration, parseDuration } from "../../text/times";
@@ -30,6 +30,21 @@ const retryNumbers = [
 const numbersOf = (isPull: boolean) => [...(isPull ? pullNumbers : webhookNumbers), ...retryNumbers];
 
 const isDuration = (name: string) => name.endsWith("_ms");
+
+const noLimitText = "none";
+
+function textOf(name: string, value?: number | null): string {
+  if (!value) return "";
+  if (name === "timeout_ms" && value === noTimeout) return noLimitText;
+  return isDuration(name) ? exactDuration(value) : String(value);
+}
+
+/** An empty field is sent as null, which restores its default. */
+function valueOf(name: string, text?: string): number | null {
+  if (!text) return null;
+  if (name === "timeout_ms" && text.toLowerCase() === noLimitText) return noTimeout;
+  return isDuration(name) ? parseDuration(text) : Number(text);
+}
 
 /** Edits a route, or creates one if there is none. */
 export function RouteDialog({ db, route }: { db: string; route?: Route }) {
@@ -62,14 +77,11 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
         )}
         <Choice label="Mode" name="mode" options={["at_least_once", "at_most_once"]}
           initial={route?.mode ?? "at_least_once"} />
-        {numbersOf(isPull).map(({ name, label, empty }) => {
-          const value = route?.[name];
-          const text = !value ? "" : isDuration(name) ? exactDuration(value) : String(value);
-          return (
-            <Field key={name} label={label} name={name} defaultValue={text} placeholder={empty}
-              pattern={isDuration(name) ? undefined : "[0-9]+"} />
-          );
-        })}
+        {numbersOf(isPull).map(({ name, label, empty }) => (
+          <Field key={name} label={label} name={name} defaultValue={textOf(name, route?.[name])} placeholder={empty}
+            pattern={isDuration(name) ? undefined : "[0-9]+"}
+            hint={isPull && name === "timeout_ms" && `Type ${noLimitText} for no time limit.`} />
+        ))}
         <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
           defaultValue={route?.on_dead ?? ""} />
       </div>
@@ -109,12 +121,9 @@ const Credentials = ({ route }: { route?: Route }) => (
   </details>
 );
 
-/** An empty field is sent as null, which restores its default. */
 function settingsOf(values: FormValues, isPull: boolean): RoutePatch {
-  const read = (name: string, text = values[name]) =>
-    !text ? null : isDuration(name) ? parseDuration(text) : Number(text);
   return {
-    ...Object.fromEntries(numbersOf(isPull).map(({ name }) => [name, read(name)])),
+    ...Object.fromEntries(numbersOf(isPull).map(({ name }) => [name, valueOf(name, values[name])])),
     mode: values.mode as RoutePatch["mode"],
     on_dead: values.on_dead || null,
     prefer_new: "prefer_new" in values,

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { ok, rest } from "../../api/client";
 import { countJobs, readActivity, readRoute } from "../../api/reads";
-import type { Route, RouteActivity } from "../../api/types";
+import { noTimeout, type Route, type RouteActivity } from "../../api/types";
 import type { PageProps } from "../../App";
 import { Badge, Card, Facts, Failure, Heading, Loaded, Note, Time } from "../../parts/basics";
 import { Dialog, open } from "../../parts/Dialog";
@@ -143,7 +143,7 @@ const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
     Address: !isPull && <code>{route.method} {route.webhook_url}</code>,
     Mode: route.mode.replaceAll("_", " "),
     "First lease": route.lease_ms && duration(route.lease_ms),
-    Timeout: duration(route.timeout_ms),
+    Timeout: route.timeout_ms === noTimeout ? "none, while the worker is alive" : duration(route.timeout_ms),
     "Gives up": route.gives_up?.text
       ?? `after ${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
     "Pause after a failure": pauseText(route),

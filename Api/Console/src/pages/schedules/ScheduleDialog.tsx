@@ -120,6 +120,9 @@ function Options({ schedule, countsFromStart }: { schedule?: Schedule; countsFro
         <Field label="Send the alert to" name="alert_route" defaultValue={alert.alert_route} placeholder="a route" />
       </div>
       <Check name="alert_recovery" isOn={schedule?.alert?.on_recovery}>After an alert, also report the recovery</Check>
+      <Check name="replace_retries" isOn={schedule?.replace_retries}>
+        A new run cancels earlier ones that wait for a retry
+      </Check>
       <Check name="pause_with_route" isOn={schedule?.pause_with_route}>Create no jobs while the route is paused</Check>
     </details>
   );

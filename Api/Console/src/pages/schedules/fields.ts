@@ -31,6 +31,7 @@ const formats = {
   dates: locals, time_zone: text, start_at: time, end_at: time, count: whole, exclude_dates: locals,
   route: text, tags: { show: tagsText, read: parseTags }, mode: text, expire_after_ms: span, missed: text,
   missed_window_ms: span, pause_with_route: flag, overlap: text, jitter_ms: span, keep_last: whole,
+  replace_retries: flag,
 } satisfies Partial<Record<keyof SchedulePatch, Format<unknown>>>;
 
 export type FieldName = keyof typeof formats;
@@ -50,7 +51,7 @@ const timingNames = ({ kind }: FormValues): FieldName[] =>
 
 const otherNames: FieldName[] = [
   "route", "tags", "mode", "expire_after_ms", "missed", "missed_window_ms", "pause_with_route", "overlap", "jitter_ms",
-  "keep_last",
+  "keep_last", "replace_retries",
 ];
 
 export const kindOf = (schedule?: Schedule) =>
