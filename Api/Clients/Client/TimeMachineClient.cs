@@ -37,6 +37,8 @@ public sealed partial class TimeMachineClient : IDisposable
 
     internal RestConnection Connection => _connection;
 
+    internal PutSchedules PutSchedules { get; } = new();
+
     internal TimeProvider Time => _connection.Time;
 
     /// <summary>Calls <see cref="Declarations.SupplyRoutesAsync"/>. It is null if nothing is declared.</summary>
@@ -85,6 +87,7 @@ public sealed partial class TimeMachineClient : IDisposable
 
     private async Task<RestResponse> RunAsync(RestRequest request, CancellationToken token)
     {
+        PutSchedules.Note(request);
         var response = await RunWithRoutesAsync(request, token).ConfigureAwait(false);
         if (request.IsChange)
         {

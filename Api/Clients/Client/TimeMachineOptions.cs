@@ -41,6 +41,10 @@ public sealed class TimeMachineOptions
     /// to false for an instance that only schedules jobs. Default: true.</summary>
     public bool RunsJobs { get; set; } = true;
 
+    /// <summary>The name under which the database remembers what this application declares: up to 200 characters,
+    /// without braces. Give each program or role in a database its own. Default: the host's application name.</summary>
+    public string? Application { get; set; }
+
     /// <summary>How long a failing request is repeated: 0 to 1 day, 30 s by default. With 0 it is sent once.
     /// Otherwise each address is tried at least once, even if that takes longer.</summary>
     /// <remarks>A change that may already have taken effect is repeated for at most 45 s, because the cluster
@@ -90,6 +94,7 @@ public sealed class TimeMachineOptions
         AddAll(WebhookSecrets, section.GetSection(nameof(WebhookSecrets)));
         ApiKey = section[nameof(ApiKey)] ?? ApiKey;
         Database = section[nameof(Database)] ?? Database;
+        Application = section[nameof(Application)] ?? Application;
         Proxy = section[nameof(Proxy)] ?? Proxy;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
         Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
@@ -16,6 +17,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 {
     private readonly MemoryCluster _cluster;
     private readonly WebApplication _rest;
+    private readonly ConcurrentQueue<Declarations> _connected = [];
 
     private TimeMachineTestServer(MemoryCluster cluster, WebApplication rest)
     {
@@ -99,12 +101,15 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
     /// <summary>Creates the pull routes of an application's workers, and runs their handlers during
     /// <see cref="AdvanceAsync"/>, one job after the other. It also creates the routes and schedules that the
     /// application declares, and connects its outbox. <see cref="ConnectAsync"/> includes this.</summary>
+    /// <remarks>Connecting a second version of an application is a deployment: the options and schedules that it no
+    /// longer declares are removed.</remarks>
     /// <param name="services">The application's services. Its host need not run.</param>
     public async Task ConnectWorkersAsync(IServiceProvider services)
     {
-        var database = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Database;
+        var options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+        var database = options.Database;
         var declared = await DeclareAsync(services).ConfigureAwait(false);
-        foreach (var registered in services.GetServices<RegisteredWorker>())
+        foreach (var registered in options.RunsJobs ? services.GetServices<RegisteredWorker>() : [])
         {
             if (!declared.Contains(registered.Route))
             {
@@ -124,6 +129,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
         if (services.GetService<Declarations>() is { } declarations)
         {
             await declarations.ApplyAllAsync(CancellationToken.None).ConfigureAwait(false);
+            await declarations.RunRoundAsync(TimeSpan.Zero, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -153,10 +159,16 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
     /// <summary>Creates the routes that an application declares, and returns their ids. A put would reset their
     /// settings.</summary>
-    private static async Task<HashSet<string?>> DeclareAsync(IServiceProvider services)
+    private async Task<HashSet<string?>> DeclareAsync(IServiceProvider services)
     {
         if (services.GetService<Declarations>() is { } declarations)
         {
+            foreach (var earlier in _connected)
+            {
+                declarations.Succeed(earlier);
+            }
+
+            _connected.Enqueue(declarations);
             await declarations.WaitForRoutesAsync(CancellationToken.None).ConfigureAwait(false);
         }
 

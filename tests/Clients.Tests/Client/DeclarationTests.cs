@@ -201,7 +201,7 @@ public sealed class DeclarationTests : IAsyncLifetime
             return Task.CompletedTask;
         };
 
-        await Build(Hook, network, builder => builder
+        await Build(Hook with { AttemptsMax = 4 }, network, builder => builder
             .AddSchedule(job, new Recurrence { Every = Hour, EndAt = _cluster.Time.GetUtcNow() - Hour }, "ended")
             .AddSchedule(job, "@daily", "daily")).StartAsync();
 

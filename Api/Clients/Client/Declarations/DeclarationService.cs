@@ -19,7 +19,7 @@ internal sealed partial class DeclarationService(
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         // A test server applies the declarations itself, after it has created the routes that are not declared.
-        if (testServer is not null)
+        if (testServer is not null || !declarations.IsOn)
         {
             return;
         }
@@ -38,7 +38,7 @@ internal sealed partial class DeclarationService(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             try
             {
@@ -47,7 +47,7 @@ internal sealed partial class DeclarationService(
             }
             catch (TimeMachineException failure)
             {
-                LogFailed(failure.Message);
+                LogFailed(isFirst ? LogLevel.Warning : LogLevel.Debug, failure.Message);
                 await Task.Delay(Pause, client.Time, stoppingToken).ConfigureAwait(false);
             }
             catch (InvalidOperationException) when (_hasStarted && !stoppingToken.IsCancellationRequested)
@@ -62,6 +62,6 @@ internal sealed partial class DeclarationService(
     [LoggerMessage(LogLevel.Warning, "The application starts before the cluster has its routes and schedules.")]
     private partial void LogUnfinished();
 
-    [LoggerMessage(LogLevel.Warning, "{Reason} The application keeps trying.")]
-    private partial void LogFailed(string reason);
+    [LoggerMessage("{Reason} The application keeps trying.")]
+    private partial void LogFailed(LogLevel level, string reason);
 }

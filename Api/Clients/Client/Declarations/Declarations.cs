@@ -1,19 +1,72 @@
+using System.Net;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
-/// <summary>Applies the declarations of an application. It is thread-safe.</summary>
-internal sealed partial class Declarations(
+/// <summary>Applies the declarations of an application, and keeps them in force. It is thread-safe.</summary>
+/// <remarks>The model is in docs/adr/0070-a-record-of-declarations.md.</remarks>
+internal sealed class Declarations(
     IEnumerable<Declaration> all,
     TimeMachineClient client,
     JobTypes types,
     IOptions<TimeMachineOptions> options,
-    ILogger<Declarations>? log = null) : IDisposable
+    IServiceProvider services) : IAsyncDisposable, IDisposable
 {
+    private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(30);
+
+    /// <summary>During a deployment, the end of the other code should be noticed soon.</summary>
+    private static readonly TimeSpan OverlapPause = TimeSpan.FromSeconds(5);
+
+    /// <summary>Without a record, there is nothing to keep in force.</summary>
+    private static readonly TimeSpan NoRecordPause = TimeSpan.FromMinutes(5);
+
+    /// <summary>An unreachable cluster delays a stop by at most this time.</summary>
+    private static readonly TimeSpan LeaveWait = TimeSpan.FromSeconds(2);
+
+    private readonly string _hostName = services.GetService<IHostEnvironment>()?.ApplicationName
+        ?? Assembly.GetEntryAssembly()?.GetName().Name ?? "";
+
+    private readonly TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _disposed = new();
+    private readonly SemaphoreSlim _turn = new(1);
     private readonly Lock _gate = new();
+    private DeclarationContext? _context;
+    private Removals? _removals;
     private Task? _routes;
+    private volatile bool _hasLeft;
+
+    /// <summary>Whether the application declares anything.</summary>
+    public bool HasAny => all.Any();
+
+    /// <summary>Completes when all declarations have been applied once.</summary>
+    public Task Applied => HasAny ? _applied.Task : Task.CompletedTask;
+
+    /// <summary>Whether this instance declares and removes anything.</summary>
+    public bool IsOn => options.Value.RunsJobs;
+
+    /// <summary>The time from one round to the next.</summary>
+    public TimeSpan Pause { get; private set; } = UsualPause;
+
+    public bool IsDisposed => _disposed.IsCancellationRequested;
+
+    public ILogger Log { get; } = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
+
+    private DeclarationContext Context
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _context ??= new(
+                    client, WantedState.AllOf(all, types, options.Value), options.Value.Application, _hostName);
+            }
+        }
+    }
 
     /// <summary>Waits until the routes exist. Concurrent callers share one try. After a failure, the next caller starts
     /// another one, so a job need not wait for the host or for a pause.</summary>
@@ -23,7 +76,7 @@ internal sealed partial class Declarations(
         {
             if (_routes is null or { IsFaulted: true })
             {
-                _routes = ApplyAsync(all.Where(static one => one.RouteId is not null), _disposed.Token);
+                _routes = ApplyAsync(routes: true, _disposed.Token);
             }
 
             return _routes.WaitAsync(token);
@@ -34,6 +87,12 @@ internal sealed partial class Declarations(
     /// <returns>Null if the routes exist now. Otherwise the request fails with the returned error.</returns>
     public async Task<RequestError?> SupplyRoutesAsync(RequestError refusal, CancellationToken token)
     {
+        if (!IsOn)
+        {
+            const string Hint = "This instance declares no routes, because RunsJobs is false. Start one that does.";
+            return refusal with { Message = $"{refusal.Message} {Hint}" };
+        }
+
         try
         {
             await WaitForRoutesAsync(token).ConfigureAwait(false);
@@ -49,36 +108,215 @@ internal sealed partial class Declarations(
         }
     }
 
-    /// <inheritdoc cref="Declaration.ApplyAsync" path="/exception"/>
+    /// <summary>Creates what is missing, and sets the named fields.</summary>
+    /// <exception cref="TimeMachineException">A later try may succeed.</exception>
+    /// <exception cref="InvalidOperationException">The cluster has refused a declaration.</exception>
     public async Task ApplyAllAsync(CancellationToken token)
     {
         await WaitForRoutesAsync(token).ConfigureAwait(false);
-        await ApplyAsync(all.Where(static one => one.RouteId is null), token).ConfigureAwait(false);
+        await ApplyAsync(routes: false, token).ConfigureAwait(false);
+        _applied.TrySetResult();
     }
 
-    public void Dispose()
-    {
-        _disposed.Cancel();
-        _disposed.Dispose();
-    }
-
-    private async Task ApplyAsync(IEnumerable<Declaration> declarations, CancellationToken token)
-    {
-        foreach (var declared in declarations)
+    /// <summary>Reads the record. Then it removes what no running code declares, and applies again what code that has
+    /// gone has changed. Only a started application may call this.</summary>
+    /// <param name="pause">The time since the previous round, or since the last failed one.</param>
+    /// <param name="token">Cancels the round.</param>
+    /// <exception cref="TimeMachineException">A later round may succeed.</exception>
+    public Task RunRoundAsync(TimeSpan pause, CancellationToken token) => InTurnAsync(
+        async context =>
         {
-            foreach (var warning in declared.WarningsOf(types))
+            try
             {
-                client.Warnings.Note($"The {declared.Name}", warning);
+                await (_hasLeft ? Task.CompletedTask : RunRoundAsync(context, pause, token)).ConfigureAwait(false);
             }
-
-            var declaration = declared.WithTypes?.Invoke(types) ?? declared;
-            if (!await declaration.ApplyAsync(client, options.Value, token).ConfigureAwait(false) && log is not null)
+            catch (NoRecordException failure)
             {
-                LogEnded(log, declaration.Name);
+                WarnOfNoRecord(failure);
+                Pause = NoRecordPause;
+            }
+        },
+        token);
+
+    /// <summary>Tells the other instances that this one has stopped. If that fails, they find it out later.</summary>
+    public async Task LeaveAsync(CancellationToken token)
+    {
+        var hasLeft = _hasLeft;
+        _hasLeft = true;
+        try
+        {
+            if (!hasLeft && _context is { HasJoined: true })
+            {
+                await InTurnAsync(UnlistAsync, token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception error)
+            when (error is TimeMachineException or NoRecordException or OperationCanceledException
+                or ObjectDisposedException)
+        {
+            DeclarationWatch.LogFailed(Log, LogLevel.Debug, error);
+        }
+
+        async Task UnlistAsync(DeclarationContext context)
+        {
+            await context.Store.ReadAsync(token).ConfigureAwait(false);
+            if (context.Store.Exists)
+            {
+                await context.Store.UpdateAsync(context.Presence.Leave, token).ConfigureAwait(false);
             }
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The {Name} was not created, because it has no time in the future.")]
-    private static partial void LogEnded(ILogger logger, string name);
+    public async Task LeaveSoonAsync()
+    {
+        using var patience = new CancellationTokenSource(LeaveWait);
+        await LeaveAsync(patience.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>A test server runs no rounds, so it says which of its earlier applications this one replaces. One that
+    /// still exists and declares only other things is another application.</summary>
+    public void Succeed(Declarations earlier)
+    {
+        if (IsOn && earlier != this && earlier._context?.Presence is { } presence
+            && (earlier.IsDisposed || presence.SharesDeclarationWith(Context.Presence)))
+        {
+            Context.Presence.Ended.Add(presence.InstanceId);
+        }
+    }
+
+    /// <summary>A host whose start has failed is disposed of without a stop.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        await LeaveSoonAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>The source and the semaphore have no timers or handles, and a call may still use them.</summary>
+    public void Dispose() => _disposed.Cancel();
+
+    private async Task InTurnAsync(Func<DeclarationContext, Task> work, CancellationToken token)
+    {
+        if (!IsOn)
+        {
+            return;
+        }
+
+        await _turn.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            await work(Context).ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private Task ApplyAsync(bool routes, CancellationToken token) => InTurnAsync(
+        async context =>
+        {
+            foreach (var declared in all.Where(one => one.Key.IsRoute == routes))
+            {
+                foreach (var warning in declared.WarningsOf(types))
+                {
+                    client.Warnings.Note($"The {declared.Name}", warning);
+                }
+            }
+
+            var wanted = context.Wanted.FindAll(one => one.Key.IsRoute == routes);
+            foreach (var one in wanted.Where(static one => one.Declaration.CheckAsync is not null))
+            {
+                await ExplainAsync(one, () => one.Declaration.CheckAsync!(client, token)).ConfigureAwait(false);
+            }
+
+            if (wanted.Count > 0)
+            {
+                await ExplainAsync(wanted[0], () => ApplyAsync(wanted, token)).ConfigureAwait(false);
+            }
+        },
+        token);
+
+    private async Task ApplyAsync(List<WantedState> wanted, CancellationToken token)
+    {
+        try
+        {
+            await new DeclarationPass(Context, hasStarted: false).RunAsync(wanted, token).ConfigureAwait(false);
+        }
+        catch (NoRecordException failure)
+        {
+            foreach (var one in wanted)
+            {
+                await ExplainAsync(one, () => Context.Requests.SetAsync(one, token)).ConfigureAwait(false);
+            }
+
+            WarnOfNoRecord(failure);
+        }
+    }
+
+    private async Task ExplainAsync(WantedState wanted, Func<Task> call)
+    {
+        try
+        {
+            await call().ConfigureAwait(false);
+        }
+        catch (TimeMachineException failure) when (!DeclaredRequests.IsExplained(failure))
+        {
+            throw Context.Requests.Explain(wanted.Key, failure);
+        }
+    }
+
+    private async Task RunRoundAsync(DeclarationContext context, TimeSpan pause, CancellationToken token)
+    {
+        var record = await context.Store.ReadAsync(token).ConfigureAwait(false);
+        if (!context.Store.Exists && !HasAny)
+        {
+            Pause = NoRecordPause;
+            return;
+        }
+
+        context.Presence.Observe(record, pause);
+        Action<DeclarationRecord> show = context.HasJoined ? context.Presence.Renew : context.Presence.Join;
+        if (await context.Store.UpdateAsync(show, token).ConfigureAwait(false) is not { } renewed)
+        {
+            return;
+        }
+
+        context.HasJoined = true;
+        Pause = renewed is { Codes.Count: > 1, IsShared: false } ? OverlapPause : UsualPause;
+        if (context.Wanted.FindAll(one => IsDue(one, renewed)) is { Count: > 0 } due)
+        {
+            await new DeclarationPass(context, hasStarted: true).RunAsync(due, token).ConfigureAwait(false);
+        }
+
+        _removals ??= new(context, Log);
+        await _removals.RunAsync(renewed, token).ConfigureAwait(false);
+    }
+
+    private bool IsDue(WantedState wanted, DeclarationRecord record)
+    {
+        var presence = Context.Presence;
+        if (presence.IsOutranked(record, wanted.Key))
+        {
+            return false;
+        }
+
+        return record.Find(wanted.Key) is not { State: EntryState.Declared, Intended: null } entry
+            || !presence.IsOwnSignature(record, entry.By)
+            || (!record.IsShared && presence.IsOnlyOneToDeclare(record, wanted.Key)
+                && FieldPlan.HasLeftovers(wanted, entry));
+    }
+
+    private void WarnOfNoRecord(NoRecordException failure)
+    {
+        if (HasAny)
+        {
+            var isForbidden = failure.InnerException is TimeMachineException
+            {
+                Error.Status: (int)HttpStatusCode.Forbidden,
+            };
+            Context.Warn("The application cannot keep a record of its declarations, so the options and schedules that "
+                + "you remove from its code stay in force. "
+                + (isForbidden ? "The record needs a key with the scopes read and write." : failure.Message));
+        }
+    }
 }

@@ -11,8 +11,9 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddRoute(string id, string webhookUrl) =>
         AddRoute(id, new RouteSpec { WebhookUrl = webhookUrl });
 
-    /// <summary>Declares a route. Each start creates it, or sets the properties that are not null and leaves the others
-    /// as they are. <see cref="RouteSpec.IsPaused"/> applies only to a new route. A route for webhooks turns
+    /// <summary>Declares a route. Each start creates it, or sets the properties that are not null. A property that
+    /// you remove later returns to its default, unless an operator has changed it. <see cref="RouteSpec.IsPaused"/>
+    /// applies only to a new route. A route for webhooks turns
     /// <see cref="TimeMachineOptions.ReportExceptions"/> on unless you have set it.</summary>
     /// <remarks>Unless you declare secrets, a new route gets the first two
     /// <see cref="TimeMachineOptions.WebhookSecrets"/>. An existing route gets them only if at least two are listed.
@@ -43,7 +44,15 @@ public sealed partial class TimeMachineBuilder
             throw new ArgumentException($"The {declaration.Name} is already declared.");
         }
 
-        Services.AddSingleton(declaration).AddHostedService<DeclarationService>().TryAddSingleton<Declarations>();
+        Services.AddSingleton(declaration).AddHostedService<DeclarationService>();
+        return this;
+    }
+
+    /// <summary>An application without declarations needs these too, because its previous version may have had some.
+    /// </summary>
+    internal TimeMachineBuilder WithDeclarations()
+    {
+        Services.AddHostedService<DeclarationWatch>().TryAddSingleton<Declarations>();
         return this;
     }
 

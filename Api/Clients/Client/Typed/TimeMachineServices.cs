@@ -47,7 +47,7 @@ public static class TimeMachineServices
         // Singletons can use a transient scheduler too, and its middleware comes from the scope of its user.
         services.TryAddTransient<JobSpecFactory>();
         services.TryAddTransient<IJobScheduler, JobScheduler>();
-        return new TimeMachineBuilder(services);
+        return new TimeMachineBuilder(services).WithDeclarations();
     }
 
     /// <summary>Adds the client with settings from a section of the configuration: <c>Urls</c>, <c>ApiKey</c>,

@@ -1,0 +1,110 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace TimeMachine.Client;
+
+/// <summary>Runs the rounds of <see cref="Declarations"/> from the moment the host has started until it stops.
+/// </summary>
+internal sealed partial class DeclarationWatch(IServiceProvider services) : IHostedLifecycleService, IDisposable
+{
+    /// <summary>The start waits this long for the first round, so that no worker sees a removed option.</summary>
+    private static readonly TimeSpan FirstRoundWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>An unreachable cluster delays a start without declarations by at most this time.</summary>
+    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _stop = new();
+    private Declarations? _declarations;
+    private Task _rounds = Task.CompletedTask;
+
+    /// <summary>Completes when the first round has succeeded or failed.</summary>
+    public Task FirstRound => _firstRound.Task;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Another service can still fail the start in this step. A test server runs the round itself.</summary>
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        if (services.GetService<SteppedWorkers>() is null
+            && services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs)
+        {
+            var declarations = services.GetRequiredService<Declarations>();
+            _declarations = declarations;
+            services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(() => Begin(declarations));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        if (_declarations is not null && !_stop.IsCancellationRequested)
+        {
+            await _stop.CancelAsync().ConfigureAwait(false);
+            await _rounds.ConfigureAwait(false);
+            await _declarations.LeaveSoonAsync().ConfigureAwait(false);
+        }
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => StoppingAsync(cancellationToken);
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _stop.Cancel();
+
+    private void Begin(Declarations declarations)
+    {
+        var isApplied = declarations.Applied.IsCompleted;
+        _rounds = Task.Run(() => RunAsync(declarations));
+
+        // The host has no asynchronous step after a successful start.
+        if (isApplied)
+        {
+            FirstRound.Wait(declarations.HasAny ? FirstRoundWait : ShortWait);
+        }
+    }
+
+    private async Task RunAsync(Declarations declarations)
+    {
+        var time = services.GetRequiredService<TimeMachineClient>().Time;
+        var pause = TimeSpan.Zero;
+        await declarations.Applied.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!_stop.IsCancellationRequested)
+        {
+            var hasSucceeded = await TryRoundAsync(declarations, pause).ConfigureAwait(false);
+            var next = Task.Delay(declarations.Pause, time, _stop.Token);
+
+            // The other instances could not write during an outage, so that time does not count as their silence.
+            pause = hasSucceeded ? declarations.Pause : TimeSpan.Zero;
+            _firstRound.TrySetResult();
+            await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<bool> TryRoundAsync(Declarations declarations, TimeSpan pause)
+    {
+        try
+        {
+            await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
+            return true;
+        }
+#pragma warning disable CA1031 // The application must go on, and the next round tries again.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            // The workers report an outage.
+            var isExpected = failure is TimeMachineException
+                || _stop.IsCancellationRequested || declarations.IsDisposed;
+            LogFailed(declarations.Log, isExpected ? LogLevel.Debug : LogLevel.Error, failure);
+            return false;
+        }
+    }
+
+    [LoggerMessage("The record of the declarations could not be read or changed.")]
+    internal static partial void LogFailed(ILogger logger, LogLevel level, Exception failure);
+}

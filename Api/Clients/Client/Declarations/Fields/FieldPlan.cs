@@ -1,0 +1,221 @@
+namespace TimeMachine.Client;
+
+/// <summary>Compares three states of one route or schedule: what the code declares, what earlier code has set, and what
+/// is stored. A stored value that the record does not explain is an operator's.</summary>
+internal sealed class FieldPlan
+{
+    private readonly RecordEntry _entry;
+
+    /// <summary>The hashes of the stored values that belong to the code before the request.</summary>
+    private readonly Dictionary<string, string> _own = [];
+
+    /// <summary>The fields that earlier code has set, and the values that they return to.</summary>
+    private readonly JsonFields _leftovers = [];
+
+    /// <summary>The fields that a release without a record may have set.</summary>
+    private readonly List<string> _unknown = [];
+
+    public FieldPlan(WantedState wanted, StoredState? stored, RecordEntry? entry)
+    {
+        Wanted = wanted;
+        Stored = stored;
+        _entry = entry ?? new RecordEntry();
+        IsAdopted = stored is not null && entry is null or { State: EntryState.Gone };
+        if (stored is not null)
+        {
+            Compare(stored.Fields);
+        }
+    }
+
+    public WantedState Wanted { get; }
+
+    /// <summary>Null if it does not exist.</summary>
+    public StoredState? Stored { get; }
+
+    /// <summary>Whether something else than a recorded declaration has created it.</summary>
+    public bool IsAdopted { get; }
+
+    /// <summary>The fields that the request returns to their defaults.</summary>
+    public JsonFields Resets { get; } = [];
+
+    /// <summary>An operator's changes to a schedule that was removed, and now returns.</summary>
+    public JsonFields Restored => new((_entry.Kept ?? []).Where(kept =>
+        !Wanted.Create.ContainsKey(kept.Key) && FieldRules.FitsTiming(kept.Key, Wanted.Create)));
+
+    /// <summary>Whether the plan depends on the fields that other applications declare.</summary>
+    public bool HasUnnamedFields => _leftovers.Count + _unknown.Count > 0;
+
+    public bool IsChange => Stored is null || Resets.Count > 0 || Wanted.HasCredentials || HasNewValues;
+
+    private bool HasNewValues => Wanted.Named.Append("type").Any(IsNew);
+
+    /// <summary>Returns whether an entry has fields that the code no longer names.</summary>
+    public static bool HasLeftovers(WantedState wanted, RecordEntry entry) => entry.Set.Any(field =>
+        !wanted.Patch.ContainsKey(field.Key)
+        && (!wanted.Create.ContainsKey(field.Key) || field.Value != wanted.HashOf(field.Key)));
+
+    /// <summary>Leaves the fields alone that another application names.</summary>
+    public void Yield(RecordEntry ofOther)
+    {
+        foreach (var field in ofOther.Fields.Except(Wanted.Named))
+        {
+            _leftovers.Remove(field);
+            _unknown.Remove(field);
+            _own.Remove(field);
+        }
+    }
+
+    /// <summary>Chooses the <see cref="Resets"/>.</summary>
+    public void Decide(Resetting resetting)
+    {
+        if (Stored is null)
+        {
+            return;
+        }
+
+        // New values and old leftovers together would be a state that no code has declared, and may be invalid.
+        if (resetting == Resetting.Now || (resetting == Resetting.WithNewValues && HasNewValues))
+        {
+            foreach (var (field, json) in _leftovers)
+            {
+                Resets[field] = json;
+            }
+        }
+
+        // Whoever has set the dialect has set it for the stored expression.
+        if (Wanted.HasPlainCron && IsNew(FieldRules.Cron) && Stored.Fields.ContainsKey(FieldRules.Dialect))
+        {
+            Resets[FieldRules.Dialect] = JsonFields.Null;
+        }
+
+        // The default of the first backoff depends on the longest one.
+        if ((Resets.ContainsKey(FieldRules.BackoffMax) || IsNew(FieldRules.BackoffMax))
+            && !Wanted.Patch.ContainsKey(FieldRules.BackoffInitial)
+            && !FieldRules.FindChanged(Wanted.Key, Stored.Fields).Contains(FieldRules.BackoffInitial))
+        {
+            Resets[FieldRules.BackoffInitial] = JsonFields.Null;
+        }
+    }
+
+    /// <summary>Notes the old and the new values as the code's, because the process may end before or after the
+    /// request.</summary>
+    public void NoteIntent(RecordEntry entry)
+    {
+        entry.State = EntryState.Declared;
+        entry.Set = WithOwnDefaults(new(_own));
+        entry.Unknown = UnknownIn(Stored?.Fields);
+        NoteValues(entry);
+    }
+
+    /// <summary>Notes that the named values may be in force.</summary>
+    public void NoteValues(RecordEntry entry)
+    {
+        var values = Wanted.Named.Select(field => RecordEntry.IntentOf(field, Wanted.HashOf(field)));
+        entry.Intended = [.. values.Union(entry.Intended ?? [])];
+    }
+
+    /// <param name="entry">The entry to change.</param>
+    /// <param name="after">The stored fields after the request; null if they are not known.</param>
+    public void NoteResult(RecordEntry entry, JsonFields? after)
+    {
+        var set = _own.Where(field => !Resets.ContainsKey(field.Key)).ToDictionary();
+        foreach (var field in Wanted.Named)
+        {
+            set[field] = after?.HashOfField(field) ?? Wanted.HashOf(field);
+        }
+
+        entry.State = EntryState.Declared;
+        entry.Set = WithOwnDefaults(set);
+        entry.Unknown = UnknownIn(after ?? Stored?.Fields);
+        entry.Intended = null;
+        entry.Kept = null;
+    }
+
+    /// <summary>Returns a text for each field that is in force, although the code may once have set it.</summary>
+    public IEnumerable<string> FindWarnings(JsonFields after)
+    {
+        var name = Wanted.Key.Name;
+        var fields = _unknown.Where(field => IsUnchanged(field, after)).ToList();
+        if (Wanted.HasPlainCron && after.TextOf(FieldRules.Dialect) is { } dialect
+            && !_leftovers.ContainsKey(FieldRules.Dialect))
+        {
+            fields.Remove(FieldRules.Dialect);
+            yield return $"The {name} is read in the dialect {dialect}, which the code does not name. To keep it, set "
+                + "Dialect. To remove it, set Dialect for one start, and then remove that option.";
+        }
+
+        if (fields.Count > 0)
+        {
+            var values = fields.Select(field => FieldRules.IsCredential(field) ? field : $"{field} = {after[field]}");
+            yield return $"The {name} has {string.Join(", ", values)}, which the code does not name. Earlier code or "
+                + "an operator may have set this, so it stays. To keep a value, name it in the code. To reset it, "
+                + "name it for one start, and then remove it.";
+        }
+
+        if (Resets.ContainsKey(FieldRules.Dialect) && !_own.ContainsKey(FieldRules.Dialect))
+        {
+            yield return $"The {name} has a new expression, so it has lost the dialect "
+                + $"{Stored!.Fields.TextOf(FieldRules.Dialect)} of the old one. If it needs one, set Dialect.";
+        }
+    }
+
+    private void Compare(JsonFields stored)
+    {
+        foreach (var field in _entry.Fields.Union(Wanted.Named).Union(Wanted.OwnDefaults))
+        {
+            var hash = stored.HashOfField(field);
+            var isWanted = Wanted.Create.ContainsKey(field) && hash == Wanted.HashOf(field);
+
+            // A route of AddRoute has become that of a job type.
+            var lacksOwnDefault = !IsAdopted && !_entry.Fields.Contains(field) && !stored.ContainsKey(field)
+                && Wanted.OwnDefaults.Contains(field);
+            if (isWanted || lacksOwnDefault || _entry.Explains(field, hash))
+            {
+                _own[field] = hash;
+                if (!isWanted && !Wanted.Patch.ContainsKey(field))
+                {
+                    _leftovers[field] = Wanted.Create.GetValueOrDefault(field, JsonFields.Null);
+                }
+            }
+        }
+
+        _unknown.AddRange(FieldRules.FindChanged(Wanted.Key, stored).Except(Wanted.Named).Except(_own.Keys)
+            .Where(field => IsAdopted || _entry.Unknown?.GetValueOrDefault(field) == stored.HashOfField(field)));
+    }
+
+    private bool IsNew(string field) => Wanted.Patch.ContainsKey(field) && !FieldRules.IsCredential(field)
+        && Stored?.Fields.HashOfField(field) != Wanted.Patch.HashOfField(field);
+
+    private bool IsUnchanged(string field, JsonFields? now) =>
+        now?.HashOfField(field) == Stored!.Fields.HashOfField(field);
+
+    /// <summary>Operators often keep credentials out of the code, so those are reported only once.</summary>
+    private Dictionary<string, string>? UnknownIn(JsonFields? now)
+    {
+        var fields = _unknown.Where(field => IsUnchanged(field, now) && !FieldRules.IsCredential(field)).ToList();
+        return fields.Count == 0 ? null : fields.ToDictionary(static field => field, now!.HashOfField);
+    }
+
+    /// <summary>If an operator has changed such a field, its hash does not match, and so the change stays.</summary>
+    private Dictionary<string, string> WithOwnDefaults(Dictionary<string, string> set)
+    {
+        foreach (var field in Wanted.OwnDefaults)
+        {
+            set.TryAdd(field, Wanted.HashOf(field));
+        }
+
+        return set.OrderBy(static field => field.Key, StringComparer.Ordinal).ToDictionary();
+    }
+}
+
+/// <summary>When the fields that the code no longer names return to their defaults.</summary>
+internal enum Resetting
+{
+    /// <summary>Several programs share the record, and one of them may still name the fields.</summary>
+    Never,
+
+    /// <summary>The start may still fail, or other code that declares the same thing still runs.</summary>
+    WithNewValues,
+
+    Now,
+}

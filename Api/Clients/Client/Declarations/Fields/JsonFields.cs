@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
+
+namespace TimeMachine.Client;
+
+/// <summary>The fields of a JSON object, each as its exact text. So a meta stays the same byte for byte.</summary>
+internal sealed class JsonFields : Dictionary<string, string>
+{
+    public const string Null = "null";
+
+    /// <summary>The depth is that of a meta, plus the levels of a page around it.</summary>
+    public static readonly JsonDocumentOptions Deep = new() { MaxDepth = 72 };
+
+    public JsonFields()
+    {
+    }
+
+    public JsonFields(IEnumerable<KeyValuePair<string, string>> fields)
+        : base(fields)
+    {
+    }
+
+    public static JsonFields Parse(string json)
+    {
+        using var document = JsonDocument.Parse(json, Deep);
+        return Of(document.RootElement);
+    }
+
+    public static JsonFields Of(JsonElement json) =>
+        new(json.EnumerateObject().Select(static field => KeyValuePair.Create(field.Name, field.Value.GetRawText())));
+
+    public static string HashOf(string text) =>
+        XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(text)).ToString("x", CultureInfo.InvariantCulture);
+
+    /// <summary>Returns a hash that is the same for equal values of a request and of a response.</summary>
+    public string HashOfField(string name) => this.GetValueOrDefault(name, Null) switch
+    {
+        var meta when name == "meta" => HashOf(meta),
+        Null or "false" or "[]" or "{}" or "\"\"" => HashOf(Null),
+        var json => HashOf(Tidy(json)),
+    };
+
+    /// <summary>Returns the value of a field that is a text; null if it is absent.</summary>
+    public string? TextOf(string name) =>
+        TryGetValue(name, out var json) ? JsonSerializer.Deserialize(json, RecordJson.Default.String) : null;
+
+    /// <summary>Returns a copy that also has other fields. Their values win.</summary>
+    public JsonFields With(IEnumerable<KeyValuePair<string, string>> others)
+    {
+        var all = new JsonFields(this);
+        foreach (var (name, json) in others)
+        {
+            all[name] = json;
+        }
+
+        return all;
+    }
+
+    public string ToJson() => $"{{{string.Join(',', this.Select(static field => $"\"{field.Key}\":{field.Value}"))}}}";
+
+    private static string Tidy(string json)
+    {
+        using var document = JsonDocument.Parse(json);
+        return Tidy(document.RootElement);
+    }
+
+    /// <summary>The node orders the fields of an object, and escapes a text, in its own way.</summary>
+    private static string Tidy(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => string.Join('\n', json.EnumerateObject()
+            .Select(static field => $"{field.Name}\0{Tidy(field.Value)}").Order(StringComparer.Ordinal)),
+        JsonValueKind.Array => $"[{string.Join('\0', json.EnumerateArray().Select(Tidy))}]",
+        _ => json.ToString(),
+    };
+}

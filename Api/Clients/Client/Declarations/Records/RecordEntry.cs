@@ -1,0 +1,48 @@
+namespace TimeMachine.Client;
+
+/// <summary>What the code has set in one route or schedule. It has hashes of the values.</summary>
+internal sealed class RecordEntry
+{
+    public EntryState State { get; set; }
+
+    /// <summary>The code or the instance that has applied it last; null if that must be done again.</summary>
+    public string? By { get; set; }
+
+    /// <summary>The fields that the code has set, as the node shows them.</summary>
+    public Dictionary<string, string> Set { get; set; } = [];
+
+    /// <summary>The values of requests that may or may not have taken effect.</summary>
+    public List<string>? Intended { get; set; }
+
+    /// <summary>The fields that were set before the entry existed.</summary>
+    public Dictionary<string, string>? Unknown { get; set; }
+
+    /// <summary>An operator's changes to a deleted schedule, as JSON.</summary>
+    public Dictionary<string, string>? Kept { get; set; }
+
+    /// <summary>Orders the entries that are <see cref="EntryState.Gone"/>. The oldest has the lowest number.</summary>
+    public long? Order { get; set; }
+
+    [JsonIgnore]
+    public IEnumerable<string> Fields => Set.Keys.Union((Intended ?? []).Select(static one => one.Split('=')[0]));
+
+    public static string IntentOf(string field, string hash) => $"{field}={hash}";
+
+    /// <summary>Returns whether the code has set a field to the value with this hash.</summary>
+    public bool Explains(string field, string hash) => Has(field, hash) || Has(field, WantedState.AnyValue);
+
+    private bool Has(string field, string hash) =>
+        Set.GetValueOrDefault(field) == hash || Intended?.Contains(IntentOf(field, hash)) == true;
+}
+
+/// <summary>The numbers are stored.</summary>
+internal enum EntryState
+{
+    Declared = 0,
+
+    /// <summary>No code declares it. It is a route, a paused schedule, or a schedule that is being deleted.</summary>
+    Removed = 1,
+
+    /// <summary>The schedule should not exist. If it does, the record does not know who has created it.</summary>
+    Gone = 2,
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+using TimeMachine.Clients.Tests.Client;
+
+namespace TimeMachine.Clients.Tests.Deployments;
+
+/// <summary>One instance of an application, with a real host. Its clock stands still, so the test runs its rounds.
+/// </summary>
+internal sealed class Deployment : IAsyncDisposable
+{
+    /// <summary>Code that is silent for this time has gone.</summary>
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(90);
+
+    public Deployment(
+        TimeMachineTestServer cluster, Action<TimeMachineBuilder> code, Action<TimeMachineOptions>? settings = null)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "shop" });
+        var registration = builder.Services.AddTimeMachine(options =>
+        {
+            options.Urls.Add(cluster.Url);
+            options.Handler = Network;
+            options.RetryClock = Clock;
+            options.RetryFor = TimeSpan.Zero;
+            options.TryTimeout = TimeSpan.FromDays(1);
+            settings?.Invoke(options);
+        });
+        Network.After = request =>
+        {
+            Requests.Enqueue($"{request.Method} {request.RequestUri!.AbsolutePath}");
+            return Task.CompletedTask;
+        };
+        code(registration);
+        Log.AddTo(registration);
+        App = builder.Build();
+    }
+
+    public IHost App { get; }
+
+    public FakeTimeProvider Clock { get; } = new();
+
+    public FaultyNetwork Network { get; } = new();
+
+    public LogLines Log { get; } = new();
+
+    public ConcurrentQueue<string> Requests { get; } = [];
+
+    private Declarations Declarations => App.Services.GetRequiredService<Declarations>();
+
+    public async Task<Deployment> StartAsync()
+    {
+        await App.StartAsync();
+        if (Declarations.IsOn)
+        {
+            await App.Services.GetServices<IHostedService>().OfType<DeclarationWatch>().Single().FirstRound;
+        }
+
+        return this;
+    }
+
+    public Task RunRoundAsync(TimeSpan pause = default) => Declarations.RunRoundAsync(pause, CancellationToken.None);
+
+    /// <summary>Begins a start, and ends like a killed process after some requests. A round needs no host.</summary>
+    /// <returns>False if the start has needed fewer.</returns>
+    public async Task<bool> CrashAsync(int requestCount)
+    {
+        Network.Before = _ => Requests.Count < requestCount ? Task.CompletedTask : FaultyNetwork.BreakAsync();
+        var failure = await Record.ExceptionAsync(async () =>
+        {
+            await Declarations.ApplyAllAsync(CancellationToken.None);
+            await RunRoundAsync();
+        });
+        Network.Before = _ => FaultyNetwork.BreakAsync();
+        Assert.True(failure is null or TimeMachineException { Error.IsTransient: true }, $"{failure}");
+        return failure is not null;
+    }
+
+    /// <summary>The host's own farewell has a time limit, which a starved machine may exceed.</summary>
+    public async Task StopAsync()
+    {
+        await Declarations.LeaveAsync(CancellationToken.None);
+        await DisposeAsync();
+    }
+
+    public ValueTask DisposeAsync() => ((IAsyncDisposable)App).DisposeAsync();
+}
