@@ -92,8 +92,14 @@ install_beside_templates() (
         Swagger/Program.cs
     new_tests Swagger /swagger/v1/swagger.json "TimeMachine.Testing/$version" "${older[@]}"
 
+    # The build of this application starts it, to write its OpenAPI document.
+    new_project webapi Inspected "TimeMachine.Local/$version" Microsoft.Extensions.ApiDescription.Server/10.0.0
+    cp "$root/docs/samples/clients/Inspected.cs" Inspected/Program.cs
+
     printf '<Project Path="%s" />\n' ./*/*.csproj | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx
     dotnet build all.slnx -warnaserror:NU1608 -p:NuGetAudit=false "${quiet[@]}"
+    grep -q /greet Inspected/obj/Inspected.json || fail 'the build has not written the OpenAPI document'
+    [ ! -e Inspected/data ] || fail 'the build has started a local node'
     local usings
     usings=$(cat SwaggerTests/obj/*/*/*.GlobalUsings.g.cs)
     [[ $usings != *Orleans* ]] || fail 'TimeMachine.Testing imports namespaces of Orleans'

@@ -44,6 +44,10 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Calls <see cref="Declarations.SupplyRoutesAsync"/>. It is null if nothing is declared.</summary>
     internal Func<RequestError, CancellationToken, Task<RequestError?>>? SupplyRoutes { get; init; }
 
+    /// <summary>Notes the jobs that are written during the start. It is null if the application has no workers.
+    /// </summary>
+    internal OwnJobs? OwnJobs { get; init; }
+
     /// <summary>Returns the operations on a collection's jobs. <see cref="IJobScheduler"/> offers them with types.
     /// </summary>
     public JobsClient Jobs(string collection, string? database = null) => new(this, database ?? Database, collection);
@@ -92,6 +96,7 @@ public sealed partial class TimeMachineClient : IDisposable
         if (request.IsChange)
         {
             Warnings.Note(request, response);
+            OwnJobs?.Note(request, response, Database);
         }
 
         return response;

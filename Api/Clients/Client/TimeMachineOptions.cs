@@ -12,6 +12,8 @@ public sealed class TimeMachineOptions
 
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(1);
 
+    private bool? _runsJobs;
+
     /// <summary>The REST addresses of the nodes, or of a load balancer: at least one. They may contain a path.
     /// </summary>
     public IList<string> Urls { get; } = [];
@@ -39,7 +41,11 @@ public sealed class TimeMachineOptions
 
     /// <summary>Whether this instance of an application runs its workers, and declares its routes and schedules. Set it
     /// to false for an instance that only schedules jobs. Default: true.</summary>
-    public bool RunsJobs { get; set; } = true;
+    public bool RunsJobs
+    {
+        get => _runsJobs ?? true;
+        set => _runsJobs = value;
+    }
 
     /// <summary>The name under which the database remembers what this application declares: up to 200 characters,
     /// without braces. Give each program or role in a database its own. Default: the host's application name.</summary>
@@ -86,6 +92,17 @@ public sealed class TimeMachineOptions
     /// <summary>The key without the name and the scheme of its header; null for none.</summary>
     internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
 
+    internal bool HasChosenRunsJobs => _runsJobs is not null;
+
+    /// <summary>Removes the addresses of a cluster, and all that serves to reach it.</summary>
+    internal void ForgetCluster()
+    {
+        Urls.Clear();
+        ApiKey = null;
+        TokenProvider = null;
+        Proxy = null;
+    }
+
     /// <summary>Reads the settings that a section contains. A list may be one text, separated by commas.</summary>
     /// <exception cref="FormatException">A duration, a number or a boolean is malformed.</exception>
     internal void Read(IConfiguration section)
@@ -98,7 +115,7 @@ public sealed class TimeMachineOptions
         Proxy = section[nameof(Proxy)] ?? Proxy;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
         Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;
-        RunsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? RunsJobs;
+        _runsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? _runsJobs;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
         TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
         HandlersMax = NumberOf(section.GetSection(nameof(HandlersMax))) ?? HandlersMax;

@@ -1,3 +1,5 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -14,8 +16,11 @@ public static class LocalNodeExtensions
     /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
     /// <param name="directory">The directory of the jobs, absolute or relative to the content root. It is created if
     /// necessary.</param>
-    /// <remarks>The section <c>TimeMachine:LocalNode</c> of the configuration has the node's settings.</remarks>
+    /// <remarks>The section <c>TimeMachine:LocalNode</c> of the configuration has the node's settings, and its
+    /// <c>Directory</c> replaces the argument. A test host gets a temporary directory, unless the test chooses one.
+    /// </remarks>
     /// <exception cref="InvalidOperationException">The application already has a local node.</exception>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static TimeMachineBuilder UseLocalNode(this TimeMachineBuilder builder, string directory)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -26,7 +31,10 @@ public static class LocalNodeExtensions
             throw new InvalidOperationException("UseLocalNode was called twice. An application has one node.");
         }
 
-        services.AddSingleton(provider => new LocalNodeService(directory, provider));
+        // Native AOT does not know the caller.
+        var caller = RuntimeFeature.IsDynamicCodeSupported ? Assembly.GetCallingAssembly() : null;
+        services.AddSingleton<LocalNodeOffer>();
+        services.AddSingleton(provider => new LocalNodeService(new(directory, caller, provider), provider));
         services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<LocalNodeService>());
         services.AddOptions<TimeMachineOptions>().PostConfigure<IServiceProvider>(ChooseNode);
         services.AddOptions<HealthCheckServiceOptions>().Configure<LocalNodeService>(AddHealthCheck);
@@ -36,20 +44,30 @@ public static class LocalNodeExtensions
     private static void ChooseNode(TimeMachineOptions options, IServiceProvider services)
     {
         // An application that sets its options in code has not read this section.
-        var section = services.GetService<IConfiguration>()?.GetSection(TimeMachineOptions.Section);
+        var configuration = services.GetService<IConfiguration>();
+        var section = configuration?.GetSection(TimeMachineOptions.Section);
         if (options.Urls.Count == 0 && section is not null && NamesCluster(section))
         {
             options.Read(section);
         }
 
-        if (options.Urls.Count > 0 || services.GetService<SteppedWorkers>() is not null)
+        if (services.GetService<SteppedWorkers>() is not null)
         {
             return;
         }
 
-        // Jobs that are meant for a cluster must not end up on the disk of a container.
-        if (options.BearerToken is not null || !string.IsNullOrWhiteSpace(section?[nameof(options.ApiKey)]))
+        var isTest = services.GetRequiredService<HostPurpose>().IsTest;
+        if (isTest && DeveloperSettings.HasOnlyInheritedUrls(options, configuration))
         {
+            options.ForgetCluster();
+        }
+        else if (options.Urls.Count > 0)
+        {
+            return;
+        }
+        else if (options.BearerToken is not null || !string.IsNullOrWhiteSpace(section?[nameof(options.ApiKey)]))
+        {
+            // Jobs that are meant for a cluster must not end up on the disk of a container.
             throw new InvalidOperationException(
                 "The settings of Time Machine DB have an ApiKey, but no Urls. Add the addresses of the cluster, or "
                 + "remove the key to use the local node.");

@@ -1,16 +1,26 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
 /// <summary>Fails the start if a handler cannot run, and warns of each handler that no job can reach.</summary>
 internal sealed partial class HandlerStartup(IServiceProvider services) : IHostedLifecycleService
 {
+    private bool RunsJobs => services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs;
+
+    /// <summary>An instance that only schedules jobs need not have the services of their handlers.</summary>
+    private bool RunsHandlers => RunsJobs || services.GetRequiredService<JobTypes>().HasWebhookEndpoint;
+
     /// <summary>Runs before any route is declared, and before any worker takes a job.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        HandlerCheck.RunAll(services);
+        if (RunsHandlers)
+        {
+            HandlerCheck.RunAll(services);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -19,7 +29,7 @@ internal sealed partial class HandlerStartup(IServiceProvider services) : IHoste
     /// <summary>An application with a <c>Startup</c> class has mapped its webhooks only now.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        if (services.GetService<ILogger<JobTypes>>() is not { } log)
+        if (!RunsJobs || services.GetService<ILogger<JobTypes>>() is not { } log)
         {
             return Task.CompletedTask;
         }

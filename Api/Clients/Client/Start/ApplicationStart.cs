@@ -17,6 +17,8 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
     private readonly IHostApplicationLifetime? _lifetime = services.GetService<IHostApplicationLifetime>();
     private readonly ILogger _log = services.GetService<ILogger<JobWorker>>() ?? NullLogger<JobWorker>.Instance;
     private CancellationToken _ofHost;
+    private Task _inspection = Task.CompletedTask;
+    private volatile bool _haveServicesStarted;
 
     /// <summary>Whether a tool has loaded the program only to inspect it. It then never counts as started.</summary>
     public bool IsInspected => purpose.Inspector is not null;
@@ -57,7 +59,7 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
     public async Task WaitAsync(string name, Task hasWork, CancellationToken token)
     {
         var started = WaitAsync(token);
-        if (await Task.WhenAny(started, hasWork).ConfigureAwait(false) != started)
+        if (await Task.WhenAny(started, hasWork.WaitAsync(token)).ConfigureAwait(false) != started)
         {
             await started.WaitAsync(Patience, Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!started.IsCompleted && !token.IsCancellationRequested && !IsInspected && !HasFailed)
@@ -73,16 +75,25 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         _ofHost = cancellationToken;
+        if (IsInspected && IsByHost)
+        {
+            _inspection = new InspectedStart(services, _log).EndIfStuckAsync(_lifetime!, () => _haveServicesStarted);
+        }
+
         return Task.CompletedTask;
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _haveServicesStarted = true;
+        return Task.CompletedTask;
+    }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StopAsync(CancellationToken cancellationToken) => _inspection.WaitAsync(cancellationToken);
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

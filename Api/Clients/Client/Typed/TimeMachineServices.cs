@@ -37,6 +37,7 @@ public static class TimeMachineServices
                 provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value,
                 provider.GetService<ILogger<TimeMachineClient>>())
             {
+                OwnJobs = HasWorkers(provider) ? provider.GetRequiredService<OwnJobs>() : null,
                 SupplyRoutes = provider.GetServices<Declaration>().Any()
                     ? (refusal, token) => provider.GetRequiredService<Declarations>().SupplyRoutesAsync(refusal, token)
                     : null,
@@ -63,10 +64,18 @@ public static class TimeMachineServices
     {
         services.TryAddSingleton(provider => new HostPurpose(services, provider.GetService<IHostEnvironment>()));
         services.TryAddSingleton<ApplicationStart>();
+        services.TryAddSingleton<EarlyWork>();
+        services.TryAddSingleton(static provider => new OwnJobs(provider.GetRequiredService<ApplicationStart>().Time));
         services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>());
     }
+
+    /// <summary>A test server runs the workers itself.</summary>
+    private static bool HasWorkers(IServiceProvider services) =>
+        services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs
+        && services.GetServices<RegisteredWorker>().Any()
+        && services.GetService<SteppedWorkers>() is null;
 
     private sealed class Validator : IValidateOptions<TimeMachineOptions>
     {

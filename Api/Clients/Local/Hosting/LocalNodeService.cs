@@ -12,7 +12,7 @@ namespace TimeMachine.Local;
 /// them, so that workers can report their last jobs.</summary>
 internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
-    private const string Section = "TimeMachine:LocalNode";
+    public const string Section = "TimeMachine:LocalNode";
 
     /// <summary>A failure within this time fails the application's start. A later one fails the health check.</summary>
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(30);
@@ -20,6 +20,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly CancellationTokenSource _stop = new();
     private readonly IServiceProvider _services;
     private readonly ILogger _log;
+    private readonly TestDirectory? _temporary;
     private readonly LocalDirectory _directory;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
@@ -27,12 +28,12 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private Task _report = Task.CompletedTask;
 
     /// <exception cref="InvalidOperationException">The configuration changes a setting that is fixed.</exception>
-    public LocalNodeService(string path, IServiceProvider services)
+    public LocalNodeService(DirectoryChoice choice, IServiceProvider services)
     {
-        var root = services.GetService<IHostEnvironment>()?.ContentRootPath ?? Environment.CurrentDirectory;
         _services = services;
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("TimeMachine.LocalNode") ?? NullLogger.Instance;
-        _directory = new LocalDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, root)));
+        _temporary = choice.IsInheritedByTest() ? new TestDirectory(_log) : null;
+        _directory = new LocalDirectory(_temporary?.FullPath ?? choice.FullPath);
         var settings = ReadSettings(services.GetService<IConfiguration>());
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
@@ -41,7 +42,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
 
     public LocalNodeHandler Handler { get; }
 
-    /// <summary>False if the settings name a cluster or a test server.</summary>
+    /// <summary>False if the settings name a cluster or a test server, or a tool inspects the program.</summary>
     public bool IsInUse => _services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Handler == Handler;
 
     /// <summary>Starts the node unless that was done. A program may schedule jobs before its host starts.</summary>
@@ -87,7 +88,8 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
 
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        if (!IsInUse && _services.GetService<SteppedWorkers>() is null)
+        var isInspected = _services.GetRequiredService<ApplicationStart>().IsInspected;
+        if (!IsInUse && !isInspected && _temporary is null && _services.GetService<SteppedWorkers>() is null)
         {
             _report = new LeftJobs(_directory, _log).ReportAsync(_stop.Token);
         }
@@ -118,6 +120,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         var given = configuration?.GetSection(Section).AsEnumerable(makePathsRelative: true) ?? [];
         var settings = given.Where(static setting => setting.Value is not null)
+            .Where(static setting => !setting.Key.Equals(DirectoryChoice.Setting, StringComparison.OrdinalIgnoreCase))
             .ToDictionary(static setting => setting.Key, static setting => setting.Value!);
         return settings.Keys.FirstOrDefault(LocalSettings.IsFixed) is { } name
             ? throw new InvalidOperationException(
@@ -153,6 +156,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         try
         {
             WarnAboutMemory();
+            using var temporary = _temporary?.Open();
             await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception error)

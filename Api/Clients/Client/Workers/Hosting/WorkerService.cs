@@ -17,7 +17,7 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
     private JobWorker? _worker;
     private Task _run = Task.CompletedTask;
 
-    private ApplicationStart Start => field ??= services.GetRequiredService<ApplicationStart>();
+    private EarlyWork EarlyWork => field ??= services.GetRequiredService<EarlyWork>();
 
     public IEnumerable<WorkerProblem> FindProblems()
     {
@@ -31,7 +31,7 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
             return [];
         }
 
-        return Start.HasStarted
+        return EarlyWork.IsOver
             ? _worker.FindProblems()
             : [new(registered.Route, "The worker waits for the application's start.", IsSevere: false)];
     }
@@ -88,13 +88,14 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
     {
         try
         {
-            await Start.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await worker.RunAsync(handler, _stop.Token, _hurry.Token).ConfigureAwait(false);
+            await EarlyWork.RunAsync(registered.Route, handler, RunWithAsync, _stop.Token).ConfigureAwait(false);
         }
         catch (Exception error)
         {
             worker.Log.Error("The worker has ended because of an internal error. Restart the application.", error);
             throw;
         }
+
+        Task RunWithAsync(JobHandler chosen, CancellationToken stop) => worker.RunAsync(chosen, stop, _hurry.Token);
     }
 }
