@@ -85,6 +85,7 @@ public sealed partial class DocumentTests
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
     [InlineData("docs/job-types.md")]
+    [InlineData("docs/job-data.md")]
     [InlineData("docs/local-node.md")]
     [InlineData("Api/Clients/Local/README.md")]
     [InlineData("docs/aspire.md")]

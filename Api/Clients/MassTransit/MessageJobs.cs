@@ -14,6 +14,8 @@ internal sealed partial class MessageJobs(
     /// <summary>The pauses double from 20 ms, and add up to 10 s.</summary>
     private const int ClaimedTriesMax = 10;
 
+    public required MessageCheck Check { get; init; }
+
     public async Task<ScheduledMessage<T>> ScheduleSend<T>(
         Uri destinationAddress,
         DateTime scheduledTime,
@@ -33,8 +35,9 @@ internal sealed partial class MessageJobs(
 
         // As in MassTransit itself, a time that is not UTC is local.
         var at = new DateTimeOffset(scheduledTime.ToUniversalTime());
-        await StoreAsync(StoredMessage.Of(destinationAddress, context, at), at, token, cancellationToken)
-            .ConfigureAwait(false);
+        var stored = StoredMessage.Of(destinationAddress, context, at);
+        Check.ReadBack(stored, context);
+        await StoreAsync(stored, at, token, cancellationToken).ConfigureAwait(false);
         return new ScheduledMessageHandle<T>(token, scheduledTime, destinationAddress, message);
     }
 

@@ -26,8 +26,8 @@ public static class MessageSchedulerExtensions
                 : null));
 
         // AddHandler would warn an application that only schedules messages.
-        builder.Services.AddScoped<IJobHandler<StoredMessage>, StoredMessageHandler>();
-        return builder.AddJob<StoredMessage>(collection, route);
+        builder.Services.AddScoped<IJobHandler<StoredMessage>, StoredMessageHandler>().AddSingleton<MessageCheck>();
+        return builder.AddJob(collection, route, StoredMessage.Json);
     }
 
     /// <summary>Lets consumers, sagas and scheduled redelivery use the scheduler.</summary>
@@ -64,6 +64,7 @@ public static class MessageSchedulerExtensions
         var bus = services.GetRequiredService<IBus>();
         var jobs = new ScopedJobs(scope?.GetRequiredService<IJobScheduler>(), services);
         var log = services.GetRequiredService<ILogger<MessageJobs>>();
-        return new MessageScheduler(new MessageJobs(bus, scope, consuming, jobs, log), bus.Topology);
+        var check = services.GetRequiredService<MessageCheck>();
+        return new MessageScheduler(new MessageJobs(bus, scope, consuming, jobs, log) { Check = check }, bus.Topology);
     }
 }

@@ -1,6 +1,7 @@
 using System.Net.Mime;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using MassTransit.Context;
 using MassTransit.Serialization;
 
@@ -11,6 +12,11 @@ namespace TimeMachine.MassTransit;
 /// <remarks>Stored jobs have this form, so properties may be added but not renamed.</remarks>
 internal sealed record StoredMessage
 {
+    /// <summary>The registration names this contract, so that <c>UseJson</c> does not change the stored form.
+    /// </summary>
+    public static JsonTypeInfo<StoredMessage> Json { get; } =
+        (JsonTypeInfo<StoredMessage>)JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredMessage));
+
     public required Uri Destination { get; init; }
 
     public required string ContentType { get; init; }

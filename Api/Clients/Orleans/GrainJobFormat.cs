@@ -24,7 +24,7 @@ internal sealed class GrainJobFormat<T>(
             return WithOwner(base.Write(data));
         }
 
-        var (plain, isExact) = TryJson(data, binary);
+        var (plain, copy, isExact) = TryJson(data, binary);
         if (isExact)
         {
             return WithOwner(plain!);
@@ -33,14 +33,14 @@ internal sealed class GrainJobFormat<T>(
         // A silo of the release 0.2.0 cannot read the text in the place of the data, and so fails the attempt.
         var stub = $$"""{"grain":{{JsonSerializer.Serialize(data.Grain)}},"data":"see '{{BinaryMember}}'"}""";
         var meta = WithBinary(plain ?? stub, binary);
-        if (Encoding.UTF8.GetByteCount(meta) <= MetaBytesMax)
+        if (Encoding.UTF8.GetByteCount(meta) > MetaBytesMax)
         {
-            return meta;
+            // The two forms also differ in harmless ways, such as a shared string. That must not make a job too large.
+            meta = IsJsonEnough(data, copy) ? WithOwner(plain!) : WithBinary(stub, binary);
         }
 
-        // The two forms also differ in harmless ways, such as a shared string. That must not make a job too large.
-        var isJsonEnough = plain is not null && TypeLosses.Find(Json).Count == 0;
-        return isJsonEnough ? WithOwner(base.Write(data)) : WithBinary(stub, binary);
+        _ = TryReadBack(meta, out _);
+        return meta;
     }
 
     public override GrainJob<T>? Read(string meta, bool requireFit)
@@ -90,22 +90,25 @@ internal sealed class GrainJobFormat<T>(
     }
 
     /// <summary>Writes the JSON, reads it back, and compares the two objects by their bytes in a grain call.</summary>
-    private (string? Plain, bool IsExact) TryJson(GrainJob<T> job, byte[] binary)
+    private (string? Plain, GrainJob<T>? Copy, bool IsExact) TryJson(GrainJob<T> job, byte[] binary)
     {
         string? plain = null;
         try
         {
             plain = JsonSerializer.Serialize(job, Json);
-            var copy = JsonSerializer.Deserialize(plain, Json)!.Data;
-            return (plain, binary.AsSpan().SequenceEqual(TrySerialize(copy)));
+            var copy = JsonSerializer.Deserialize(plain, Json)!;
+            return (plain, copy, binary.AsSpan().SequenceEqual(TrySerialize(copy.Data)));
         }
 #pragma warning disable CA1031 // A type that is made for Orleans may fail in any way as JSON. Its bytes are stored.
         catch (Exception)
 #pragma warning restore CA1031
         {
-            return (plain, false);
+            return (plain, null, false);
         }
     }
+
+    private bool IsJsonEnough(GrainJob<T> job, GrainJob<T>? copy) =>
+        copy is not null && TypeLosses.Find(Json).Count == 0 && ValueLosses.Find(job, copy, Json).Count == 0;
 
     private string WithBinary(string meta, byte[] binary) =>
         With(WithOwner(meta), BinaryMember, $"\"{Convert.ToBase64String(binary)}\"");

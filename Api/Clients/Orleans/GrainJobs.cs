@@ -34,6 +34,7 @@ public static class GrainJobs
             Losses = losses.Count == 0 || GrainSerializers.Standalone.CanSerialize<T>() ? [] : losses,
             FormatOf = (services, report) => new GrainJobFormat<T>(
                 json, report, GrainSerializers.Of(services), options.ServiceId ?? ServiceIdOf(services, options.Route)),
+            IsHandledBy = services => ServiceIdOf(services, options.Route) is not null,
         });
 
         // A process that only schedules has no grain factory, and the check of its services must not ask for one.

@@ -11,6 +11,7 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
 {
     private static readonly Uri Queue = new("queue:Reminder");
     private readonly Channel<ConsumeContext<Reminder>> _consumed = Channel.CreateUnbounded<ConsumeContext<Reminder>>();
+    private readonly LogLines _log = new();
     private TestApplication _app = null!;
     private IServiceScope _scope = null!;
 
@@ -26,6 +27,7 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
             services.Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true);
             services.PostConfigure<UsageTelemetryOptions>(options => options.Enabled = false);
             Register(timeMachine);
+            _log.AddTo(timeMachine);
         });
         _scope = _app.Services.CreateScope();
     }
@@ -34,6 +36,7 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
     {
         _scope.Dispose();
         await _app.DisposeAsync();
+        _log.Dispose();
     }
 
     [Fact]
@@ -52,6 +55,17 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
         Assert.Single(_app.Cluster.Deliveries);
         Assert.Equal(2, (await NextAsync()).Message.Cart);
         Assert.Equal(CancelOutcome.Delivered, await jobs.CancelMessageAsync(kept.TokenId));
+    }
+
+    [Fact]
+    public async Task A_message_that_the_bus_cannot_read_is_logged_once()
+    {
+        await Scheduler.ScheduleSend(Queue, Tomorrow, new Reminder(1));
+
+        await Scheduler.ScheduleSend(Queue, Tomorrow, new Unreadable(1));
+        await Scheduler.ScheduleSend(Queue, Tomorrow, new Unreadable(2));
+
+        Assert.Contains("This bus cannot read the Unreadable", Assert.Single(_log));
     }
 
     [Fact]
@@ -190,6 +204,11 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
     }
 
     public sealed record Reminder(int Cart, DateTime? RepeatAt = null);
+
+    public sealed class Unreadable(int cartId)
+    {
+        public int Cart { get; set; } = cartId;
+    }
 
     public sealed class ReminderConsumer(Channel<ConsumeContext<Reminder>> consumed) : IConsumer<Reminder>
     {

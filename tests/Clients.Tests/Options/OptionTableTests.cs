@@ -52,7 +52,7 @@ public sealed class OptionTableTests
     private static readonly string[] OtherRegistrations =
     [
         "AddFormerCollection", "AddHandler", "AddRoute", "AddSchedule", "AddWorker", "AddWorkerMiddleware",
-        "RefuseLossyJobs", "UseTokenProvider",
+        "RefuseLossyJobs", "UseJson", "UseTokenProvider",
     ];
 
     /// <summary>The pairs that cannot work, and how the caller learns that. All other pairs must work.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Diagnostics;
 using Orleans.Serialization;
 using TimeMachine.Clients.Tests.Typed;
@@ -87,6 +88,20 @@ public sealed class GrainJobTests
         await server.AdvanceAsync(2 * Hour);
 
         Assert.Equal([double.NaN, texts], silo.Inbox);
+    }
+
+    [Fact]
+    public async Task A_large_job_whose_JSON_cannot_be_read_arrives()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var silo = await ParcelSilo.StartAsync(
+            server, "shop", builder => builder.AddGrainJob<ReadOnlyCollection<string>>("texts"));
+        var texts = new ReadOnlyCollection<string>([new('a', 150_000)]);
+
+        await silo.Jobs.ScheduleAsync(silo.JobOf(texts), Hour);
+        await server.AdvanceAsync(Hour);
+
+        Assert.Equal([texts], silo.Inbox);
     }
 
     private sealed class TenantFlow : IWorkerMiddleware

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -14,7 +15,8 @@ public sealed class JobType<T> : JobType
     {
         _tags = tags;
         Json = json;
-        Format = new JobFormat<T>(json, new JobDataReport(collection, log: null, refusesLosses: false));
+        Report = new JobDataReport(collection, log: null, refusesLosses: false);
+        Format = new JobFormat<T>(json, Report);
     }
 
     /// <summary>The type's JSON contract. To convert jobs, use <see cref="SpecOf"/> and <see cref="Read"/>.</summary>
@@ -31,6 +33,15 @@ public sealed class JobType<T> : JobType
     /// <summary>Creates the format of a type that is not stored as plain JSON; null for other types.</summary>
     internal Func<IServiceProvider, JobDataReport, JobFormat<T>>? FormatOf { get; init; }
 
+    /// <summary>Returns whether an application runs these jobs. By default, it does if it has their handler.</summary>
+    internal Func<IServiceProvider, bool> IsHandledBy { get; init; } = static services =>
+        services.GetService<IServiceProviderIsService>()?.IsService(typeof(IJobHandler<T>))
+        ?? services.GetServices<HandledType>().Any(static handled => handled.DataType == typeof(T));
+
+    private JobDataReport Report { get; init; }
+
+    private IReadOnlyList<DeclaredJob<T>> DeclaredJobs { get; init; } = [];
+
     /// <inheritdoc/>
     public override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor)
     {
@@ -40,10 +51,19 @@ public sealed class JobType<T> : JobType
 
     /// <summary>Returns a job with this type's route, tags and lane, and the object as its meta. It has no id and no
     /// time. <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
+    /// <exception cref="InvalidOperationException">The job cannot be read back, or would lose data in an application
+    /// that refuses that.</exception>
     public JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
-        var spec = new JobSpec { Route = Route, Meta = Format.Write(data), Lane = LaneOf?.Invoke(data) };
+        return SpecWith(data, Format.Write(data));
+    }
+
+    /// <summary>Returns the job with a given meta. During the registration, the final format is not known.</summary>
+    internal JobSpec SpecWith(T data, string meta)
+    {
+        ArgumentNullException.ThrowIfNull(data);
+        var spec = new JobSpec { Route = Route, Meta = meta, Lane = LaneOf?.Invoke(data) };
         return spec.WithTags(_tags?.Invoke(data));
     }
 
@@ -54,8 +74,35 @@ public sealed class JobType<T> : JobType
     /// <summary>Returns the object of a job that has arrived. Notifications differ in their fields, so a field that
     /// the type lacks is no sign of a rename.</summary>
     /// <inheritdoc cref="Read" path="/exception"/>
-    internal T ReadArrived(string id, string meta) =>
-        Format.Read(meta, requireFit: !JobNotification.IsId(id)) ?? throw MetaIsNull();
+    internal T ReadArrived(string id, string meta)
+    {
+        if (JobNotification.IsId(id))
+        {
+            return Format.Read(meta, requireFit: false) ?? throw MetaIsNull();
+        }
+
+        try
+        {
+            return Read(meta);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException
+            && DeclaredJobs.FirstOrDefault(job => job.HasRun(id)) is { } declared)
+        {
+            // Another version of the application has declared this run's data. The handler may change its copy.
+            Report.OnDeclaredJobUsed(declared.ScheduleId, error);
+            return Read(Format.Write(declared.Job));
+        }
+    }
+
+    internal override JobType With(JsonSerializerOptions options)
+    {
+        var contract = ContractIn(options);
+        return new JobType<T>(Collection, Route, contract, _tags)
+        {
+            Losses = TypeLosses.Find(contract),
+            RequiresMembers = RequiresMembers,
+        };
+    }
 
     internal override bool SharesMemberWith(string meta)
     {
@@ -72,6 +119,8 @@ public sealed class JobType<T> : JobType
         var report = new JobDataReport(Collection, log, services.GetService<LossyJobsRefused>() is not null)
         {
             RequiresMembers = RequiresMembers,
+            HasHandler = IsHandledBy(services),
+            TypeLosses = Losses,
         };
         foreach (var loss in Losses)
         {
@@ -86,9 +135,20 @@ public sealed class JobType<T> : JobType
             FormerCollections = [.. formers.Select(static former => former.Name)],
             Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
             LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,
-            Format = FormatOf?.Invoke(services, report) ?? new JobFormat<T>(Json, report),
+            Format = FormatOf?.Invoke(services, report) ?? PlainFormat(services, report),
+            Report = report,
+            DeclaredJobs = [.. services.GetServices<DeclaredJob<T>>()],
+            Services = services,
         };
     }
+
+    private JobFormat<T> PlainFormat(IServiceProvider services, JobDataReport report) =>
+        services.GetService<JobJson>() is { } json && services.GetServices<DefaultContract>().Contains(new(typeof(T)))
+            ? new(Json, report) { FormerJson = () => ContractIn(json.Former) }
+            : new(Json, report);
+
+    private static JsonTypeInfo<T> ContractIn(JsonSerializerOptions options) =>
+        (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
     private static JsonException MetaIsNull() => new($"The meta is null, and not a {typeof(T).Name}.");
 }

@@ -18,6 +18,9 @@ public abstract class JobType
     /// warnings when it starts. See <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
     public IReadOnlyList<string> Losses { get; internal init; } = [];
 
+    /// <summary>The services of the application; null during the registration.</summary>
+    internal IServiceProvider? Services { get; private protected init; }
+
     /// <summary>Whether a job that lacks a member without a default value cannot be read.</summary>
     internal bool RequiresMembers { get; init; }
 
@@ -45,6 +48,9 @@ public abstract class JobType
     /// <summary>Returns whether an object of this type would get any value from a JSON object.</summary>
     internal abstract bool SharesMemberWith(string meta);
 
+    /// <summary>Returns this registration with the application's JSON options.</summary>
+    internal abstract JobType With(JsonSerializerOptions options);
+
     /// <summary>Returns a copy of this registration that uses an application's services, and logs its losses.</summary>
     internal abstract JobType BindTo(IServiceProvider services);
 }
@@ -61,6 +67,13 @@ internal sealed record FormerCollection(Type DataType, string Name);
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.AddLane"/>.</summary>
 internal sealed record DeclaredLane<T>(Func<T, JobLane?> LaneOf);
+
+/// <summary>The job of a schedule that the application declares.</summary>
+internal sealed record DeclaredJob<T>(string ScheduleId, T Job)
+{
+    /// <summary>Only the cluster can write such an id.</summary>
+    public bool HasRun(string jobId) => jobId.StartsWith($"{{{ScheduleId}}}@", StringComparison.Ordinal);
+}
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
 internal sealed record LossyJobsRefused;

@@ -63,7 +63,7 @@ public sealed partial class TimeMachineBuilder
     }
 
     /// <summary>Turns the warnings about jobs that would lose data into exceptions. It applies to all types, also to
-    /// those that are registered later.</summary>
+    /// those that are registered later. A value that your own converter changes is still only logged.</summary>
     /// <exception cref="ArgumentException">A type has <see cref="JobType.Losses"/>.</exception>
     public TimeMachineBuilder RefuseLossyJobs()
     {
@@ -81,6 +81,13 @@ public sealed partial class TimeMachineBuilder
         ArgumentException.ThrowIfNullOrEmpty(type.Collection, "collection");
         ArgumentException.ThrowIfNullOrEmpty(type.Route, "route");
         RequireFree(type.Collection, type.DataType);
+        Services.AddSingleton(Admit(type));
+        return this;
+    }
+
+    /// <summary>Refuses a type with losses, or has them logged at the start.</summary>
+    private JobType Admit(JobType type)
+    {
         if (Registered<LossyJobsRefused>().Any())
         {
             RequireNoLoss(type);
@@ -91,8 +98,7 @@ public sealed partial class TimeMachineBuilder
             Services.AddHostedService<JobTypeStartup>();
         }
 
-        Services.AddSingleton(type);
-        return this;
+        return type;
     }
 
     private void RequireFree(string collection, Type? dataType)
@@ -123,7 +129,8 @@ public sealed partial class TimeMachineBuilder
         if (type.Losses.Count > 0)
         {
             throw new ArgumentException(
-                $"Jobs of the collection '{type.Collection}' would lose data. {string.Join(' ', type.Losses)}");
+                $"Jobs of the collection '{type.Collection}' would lose data. {string.Join(' ', type.Losses)} "
+                + "If a converter stores these members, call UseJson before RefuseLossyJobs.");
         }
     }
 }

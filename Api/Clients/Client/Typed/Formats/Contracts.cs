@@ -18,6 +18,30 @@ internal static class Contracts
             ? Of(member.PropertyType, member.Options)
             : null;
 
+    /// <summary>Returns the contract of a type's values, which for <c>int?</c> is that of <c>int</c>.</summary>
+    public static JsonTypeInfo? OfValues(JsonTypeInfo contract) =>
+        Nullable.GetUnderlyingType(contract.Type) is null ? contract : Of(contract.Type, contract.Options);
+
+    /// <summary>Returns whether a converter is the application's, and not a part of the serializer.</summary>
+    public static bool IsOwn(JsonConverter converter) => converter.GetType().Assembly != typeof(JsonConverter).Assembly;
+
+    /// <summary>Returns whether the application converts a type, or any part of it.</summary>
+    public static bool HasOwnConverter(JsonTypeInfo contract) => HasOwnConverter(contract, seen: []);
+
+    public static bool IsNeverWritten(JsonPropertyInfo member) =>
+        (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
+            is { Condition: JsonIgnoreCondition.WhenWriting };
+
+    /// <summary>Returns whether a member gets its stored value, be it by filling the object that it has.</summary>
+    public static bool IsRead(JsonPropertyInfo member, JsonTypeInfo owner)
+    {
+        var handling = member.ObjectCreationHandling
+            ?? owner.PreferredPropertyObjectCreationHandling
+            ?? owner.Options.PreferredObjectCreationHandling;
+        var canBeFilled = !member.PropertyType.IsValueType && member.PropertyType != typeof(string);
+        return IsAssigned(member) || (handling == JsonObjectCreationHandling.Populate && canBeFilled);
+    }
+
     public static bool IsIgnored(JsonPropertyInfo member) => member is { Get: null, Set: null };
 
     public static bool IsAssigned(JsonPropertyInfo member) =>
@@ -36,6 +60,21 @@ internal static class Contracts
     /// <summary>Returns whether two names differ only as the naming policies of JSON make them differ.</summary>
     public static bool AreAlike(string name, string other) =>
         WithoutSeparators(name).Equals(WithoutSeparators(other), StringComparison.OrdinalIgnoreCase);
+
+    private static bool HasOwnConverter(JsonTypeInfo? contract, HashSet<Type> seen)
+    {
+        if (contract is null || !seen.Add(contract.Type))
+        {
+            return false;
+        }
+
+        var derived = contract.PolymorphismOptions?.DerivedTypes.Select(static type => type.DerivedType) ?? [];
+        var parts = contract.Properties.Where(static member => !IsIgnored(member))
+            .Select(static member => member.PropertyType).Concat(derived).Append(contract.ElementType);
+        return IsOwn(contract.Converter)
+            || contract.Properties.Any(static member => member.CustomConverter is { } converter && IsOwn(converter))
+            || parts.Any(part => HasOwnConverter(Of(part, contract.Options), seen));
+    }
 
     private static string WithoutSeparators(string name) => name.Replace("_", "").Replace("-", "");
 }

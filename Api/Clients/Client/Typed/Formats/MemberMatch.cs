@@ -43,6 +43,11 @@ internal sealed class MemberMatch
         }
 
         var strays = _unknown.Where(stray => stray.Key != discriminator && IsData(stray.Key, stray.Value)).ToList();
+        if (report.RefusesUnknownMembers && strays.Count > 0)
+        {
+            throw new JsonException($"The stored job has the unknown member '{strays[0].Key}'.");
+        }
+
         foreach (var member in _missing.Where(member => strays.Count > 0 && Contracts.IsAssigned(member)))
         {
             var text = Describe(member, strays[0].Key);

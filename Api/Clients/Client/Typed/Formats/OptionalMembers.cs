@@ -53,6 +53,6 @@ internal static class OptionalMembers
     private static bool IsBlank(object value) => value is "" or ICollection { Count: 0 } || IsZero(value);
 
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "An object of this value type exists.")]
-    private static bool IsZero(object value) =>
+    public static bool IsZero(object value) =>
         value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 }

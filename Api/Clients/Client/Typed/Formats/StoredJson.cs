@@ -20,8 +20,7 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
         var renamed = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(renamed);
         var copier = new StoredJson(writer, report);
-        var isNullable = Nullable.GetUnderlyingType(typeof(T)) is not null;
-        copier.Copy(stored.RootElement, isNullable ? Contracts.Of(typeof(T), contract.Options) : contract);
+        copier.Copy(stored.RootElement, Contracts.OfValues(contract));
         writer.Flush();
         return copier._hasChanged
             ? JsonSerializer.Deserialize(renamed.WrittenSpan, contract)
@@ -41,7 +40,7 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
     {
         switch (contract?.Kind, value.ValueKind)
         {
-            case (JsonTypeInfoKind.Object, JsonValueKind.Object):
+            case (JsonTypeInfoKind.Object, JsonValueKind.Object) when !IsReference(value, contract!):
                 CopyObject(value, contract!);
                 break;
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
@@ -55,6 +54,9 @@ internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
                 break;
         }
     }
+
+    private static bool IsReference(JsonElement value, JsonTypeInfo contract) =>
+        contract.Options.ReferenceHandler is not null && value.TryGetProperty("$ref", out _);
 
     private void CopyArray(JsonElement array, JsonTypeInfo? itemContract)
     {

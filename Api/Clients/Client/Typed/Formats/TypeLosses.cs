@@ -8,6 +8,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Finds the members of a type that would not arrive as they were scheduled. An object's state is in its
 /// fields, so each field needs a member that JSON both writes and reads.</summary>
+/// <remarks>This needs no job, so it runs at the start. <see cref="ValueLosses"/> checks each job.</remarks>
 internal sealed class TypeLosses
 {
     private const BindingFlags Declared =
@@ -25,14 +26,13 @@ internal sealed class TypeLosses
     public static IReadOnlyList<string> Find(JsonTypeInfo contract)
     {
         var finder = new TypeLosses();
-        var isNullable = Nullable.GetUnderlyingType(contract.Type) is not null;
-        finder.Check(isNullable ? Contracts.Of(contract.Type, contract.Options) : contract, "The job");
+        finder.Check(Contracts.OfValues(contract), "The job");
         return finder._losses;
     }
 
     private void Check(JsonTypeInfo? contract, string place)
     {
-        if (contract is null)
+        if (contract is null || Contracts.IsOwn(contract.Converter))
         {
             return;
         }
@@ -82,7 +82,7 @@ internal sealed class TypeLosses
         }
 
         CheckFields(contract);
-        foreach (var member in contract.Properties.Where(member => IsRead(member, contract)))
+        foreach (var member in contract.Properties.Where(member => Contracts.IsRead(member, contract)))
         {
             Check(Contracts.Of(member), $"{Contracts.NameOf(contract.Type)}.{Contracts.NameOf(member)}");
         }
@@ -109,19 +109,10 @@ internal sealed class TypeLosses
         contract.Properties.FirstOrDefault(member => Contracts.AreAlike(Contracts.NameOf(member), field)) switch
         {
             null or { Get: null } => "is not stored, because it is not a public property",
-            var member when !IsRead(member, contract) =>
+            var member when !Contracts.IsRead(member, contract) =>
                 "is not read back, because it has no public setter and no parameter in the constructor",
             _ => null,
         };
-
-    private static bool IsRead(JsonPropertyInfo member, JsonTypeInfo contract)
-    {
-        var handling = member.ObjectCreationHandling
-            ?? contract.PreferredPropertyObjectCreationHandling
-            ?? contract.Options.PreferredObjectCreationHandling;
-        var canBeFilled = !member.PropertyType.IsValueType && member.PropertyType != typeof(string);
-        return Contracts.IsAssigned(member) || (handling == JsonObjectCreationHandling.Populate && canBeFilled);
-    }
 
     private static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
