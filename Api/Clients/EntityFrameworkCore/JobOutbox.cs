@@ -65,9 +65,10 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         }
 
         var id = spec.Id ?? Guid.CreateVersion7().ToString("N");
+        var type = Specs.TypeOf(job);
         var entry = new OutboxEntry
         {
-            Collection = types.Of<T>().CollectionOf(id),
+            Collection = type.CollectionOf(id),
             JobId = spec.Lane?.IdOf(id) ?? id,
             Route = spec.Route,
             Meta = spec.Meta,
@@ -75,7 +76,7 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
             TriggerTimeMs = due.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds(),
             TraceParent = Activity.Current is { IdFormat: ActivityIdFormat.W3C } activity ? activity.Id : null,
         };
-        Add(entry);
+        Add(entry, type);
         if (options.Id is null)
         {
             UnsavedEntries.Of(context).Unnamed.Add(entry, options, Log);
@@ -87,8 +88,11 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
     /// <summary>Cancels a job. The cancel reaches the cluster after the commit, so it can be too late. The job's
     /// handler must check whether the job is still wanted. A cancel that finds no job is logged.</summary>
     /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
-    public void Cancel<T>(string id) =>
-        Add(new OutboxEntry { Collection = types.Of<T>().CollectionOf(id), JobId = id });
+    public void Cancel<T>(string id)
+    {
+        var type = types.Of<T>();
+        Add(new OutboxEntry { Collection = type.CollectionOf(id), JobId = id }, type);
+    }
 
     /// <summary>Cancels a job of a lane, by the lane's key and the id with which it was scheduled. The rules are those
     /// of the overload without a lane.</summary>
@@ -101,7 +105,7 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         ArgumentOutOfRangeException.ThrowIfLessThan(at, Earliest);
     }
 
-    private void Add(OutboxEntry entry)
+    private void Add(OutboxEntry entry, JobType type)
     {
         _ = RestPath.Of(entry.JobId);
         if (entry.JobId.Length > OutboxEntry.NameLengthMax || entry.JobId.Any(char.IsControl))
@@ -110,6 +114,6 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
         }
 
         OutboxColumns.RequireFit(context.Model, entry);
-        UnsavedEntries.Of(context).Add(entry);
+        UnsavedEntries.Of(context).Add(entry, OutboxWatch.Of(types, type.Services!));
     }
 }

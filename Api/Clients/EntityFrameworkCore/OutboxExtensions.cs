@@ -30,17 +30,40 @@ public static class OutboxExtensions
         services.TryAddScoped<ScopedOutbox<TContext>>();
         services.TryAddScoped(static provider => provider.GetRequiredService<ScopedOutbox<TContext>>().Outbox);
         services.TryAddSingleton<OutboxRelay<TContext>>();
+        AddDatabases<TContext>(services);
         if (pollEvery != Timeout.InfiniteTimeSpan)
         {
             var pause = pollEvery ?? TimeSpan.FromSeconds(1);
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(pause, TimeSpan.Zero, nameof(pollEvery));
-            services.TryAddSingleton(
-                provider => ActivatorUtilities.CreateInstance<OutboxService<TContext>>(provider, pause));
-            services.AddHostedService(static provider => provider.GetRequiredService<OutboxService<TContext>>());
-            services.AddSingleton<ISteppedOutbox>(
-                static provider => provider.GetRequiredService<OutboxService<TContext>>());
+            AddPolling<TContext>(services, pause);
         }
 
+        return builder;
+    }
+
+    /// <summary>Makes the relay of <see cref="AddOutbox"/> read the outbox of each tenant. The two calls can have any
+    /// order.</summary>
+    /// <remarks>All tenants share the ids and lanes of a job type, so put the tenant into each of them.</remarks>
+    /// <exception cref="ArgumentException">The context already has tenants, or the options are invalid.</exception>
+    public static TimeMachineBuilder AddOutboxTenants<TContext>(
+        this TimeMachineBuilder builder, OutboxTenants<TContext> tenants)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(tenants);
+        ArgumentNullException.ThrowIfNull(tenants.List);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(tenants.ListEvery, TimeSpan.Zero);
+        if (tenants is { Enter: null, Create: null } or { Enter: not null, Create: not null })
+        {
+            throw new ArgumentException("Set either Enter or Create, but not both.", nameof(tenants));
+        }
+
+        if (builder.Registered<OutboxTenants<TContext>>().Any())
+        {
+            throw new ArgumentException($"The outbox of {typeof(TContext).Name} already has tenants.");
+        }
+
+        builder.Services.AddSingleton(tenants);
         return builder;
     }
 
@@ -80,5 +103,28 @@ public static class OutboxExtensions
         }
 
         return model.AddTimeMachineOutbox(table);
+    }
+
+    private static void AddDatabases<TContext>(IServiceCollection services)
+        where TContext : DbContext
+    {
+        services.TryAddSingleton(static provider => new OutboxDatabases<TContext>(
+            provider.GetRequiredService<IServiceScopeFactory>(),
+            isPolled: provider.GetService<OutboxPause<TContext>>() is not null,
+            provider.GetService<OutboxTenants<TContext>>()));
+        services.AddSingleton<IOutboxDatabases>(
+            static provider => provider.GetRequiredService<OutboxDatabases<TContext>>());
+        services.TryAddSingleton(static provider => OutboxWatch.Of(provider.GetRequiredService<JobTypes>(), provider));
+        services.AddHostedService<OutboxWatchService>();
+    }
+
+    private static void AddPolling<TContext>(IServiceCollection services, TimeSpan pause)
+        where TContext : DbContext
+    {
+        services.TryAddSingleton(new OutboxPause<TContext>(pause));
+        services.TryAddSingleton<OutboxService<TContext>>();
+        services.AddHostedService(static provider => provider.GetRequiredService<OutboxService<TContext>>());
+        services.AddSingleton<ISteppedOutbox>(
+            static provider => provider.GetRequiredService<OutboxService<TContext>>());
     }
 }

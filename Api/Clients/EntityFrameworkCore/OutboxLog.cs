@@ -4,8 +4,23 @@ namespace TimeMachine.EntityFrameworkCore;
 
 internal static partial class OutboxLog
 {
-    [LoggerMessage(LogLevel.Error, "The outbox could not be flushed. It is tried again.")]
-    public static partial void FlushFailed(ILogger logger, Exception error);
+    [LoggerMessage(LogLevel.Error, "{Failure} It is tried again.")]
+    public static partial void FlushFailed(ILogger logger, string failure, Exception error);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "No relay of this process reads {Table}. Its jobs wait there, unless another process sends them. Call "
+        + "AddOutbox for that context. If it has several databases or schemas, name them with AddOutboxTenants.")]
+    public static partial void NoRelay(ILogger logger, string table);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "For a minute, no relay has taken the job {Collection}/{JobId} from {Table}. Either no process flushes that "
+        + "outbox, or a query filter hides the entry. For a filter by tenant, call AddOutboxTenants.")]
+    public static partial void Untaken(ILogger logger, string collection, string jobId, string table);
+
+    [LoggerMessage(LogLevel.Debug, "A step of the search for stranded entries has failed.")]
+    public static partial void CheckFailed(ILogger logger, Exception error);
 
     [LoggerMessage("The change of the job {Collection}/{JobId} stays in the outbox. {Reason}")]
     public static partial void Kept(ILogger logger, LogLevel level, string collection, string jobId, string reason);

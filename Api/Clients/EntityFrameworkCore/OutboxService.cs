@@ -1,58 +1,167 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Flushes the outbox periodically, in real time. With a test server, that server decides when.</summary>
+/// <remarks>Each database has its own loop, so one that is slow or down delays no other.</remarks>
 internal sealed class OutboxService<TContext>(
     OutboxRelay<TContext> relay,
-    TimeSpan pause,
+    OutboxDatabases<TContext> databases,
+    OutboxWatch watch,
     ILogger<OutboxRelay<TContext>> log,
-    SteppedWorkers? testServer = null) : BackgroundService, ISteppedOutbox
+    IServiceProvider services) : BackgroundService, ISteppedOutbox
     where TContext : DbContext
 {
+    private const string ListFailure = "The tenants of the outbox could not be listed. The last list stays in use.";
+
+    /// <summary>Hundreds of tenants can fail together, so each is tried and logged less often.</summary>
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LogEvery = TimeSpan.FromMinutes(1);
+
+    /// <summary>When each failure that still lasts was last logged.</summary>
+    private readonly ConcurrentDictionary<string, long> _loggedAt = new();
+
+    private TimeSpan Pause { get; } = services.GetRequiredService<OutboxPause<TContext>>().Length;
+
+    private SteppedWorkers? TestServer { get; } = services.GetService<SteppedWorkers>();
+
+    private ApplicationStart Start { get; } = services.GetRequiredService<ApplicationStart>();
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        if (testServer is null)
+        if (TestServer is null)
         {
             return base.StartAsync(cancellationToken);
         }
 
-        testServer.Outboxes.TryAdd(this, true);
+        TestServer.Outboxes.TryAdd(this, true);
         return Task.CompletedTask;
     }
 
     public override void Dispose()
     {
-        testServer?.Outboxes.TryRemove(this, out _);
+        TestServer?.Outboxes.TryRemove(this, out _);
         base.Dispose();
     }
 
-    public async Task<TimeSpan?> StepAsync(CancellationToken token) =>
-        await TryFlushAsync(entriesAtOnce: 1, token).ConfigureAwait(false)
-            ? await relay.FindNextTryAsync(token).ConfigureAwait(false)
-            : null;
+    public async Task<TimeSpan?> StepAsync(CancellationToken token)
+    {
+        await TryListAsync(token).ConfigureAwait(false);
+        var waits = new List<TimeSpan?>();
+        foreach (var database in databases.All)
+        {
+            if (await TryFlushAsync(database, entriesAtOnce: 1, token).ConfigureAwait(false))
+            {
+                waits.Add(await relay.SenderOf(database).FindNextTryAsync(token).ConfigureAwait(false));
+            }
+        }
+
+        await watch.ReportUnknownAsync(token).ConfigureAwait(false);
+        return waits.Min();
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(pause);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        await Start.WaitAsync("The outbox", watch.FirstSave, stoppingToken).ConfigureAwait(false);
+        var loops = new Dictionary<OutboxDatabase, Task>();
+        try
         {
-            await TryFlushAsync(OutboxRelay<TContext>.EntriesAtOnce, stoppingToken).ConfigureAwait(false);
+            await SuperviseAsync(loops, stoppingToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await Task.WhenAll(loops.Values).ConfigureAwait(false);
         }
     }
 
-    private async Task<bool> TryFlushAsync(int entriesAtOnce, CancellationToken token)
+    private async Task SuperviseAsync(Dictionary<OutboxDatabase, Task> loops, CancellationToken token)
+    {
+        StartLoops(loops, token);
+        long? listedAt = null;
+        using var timer = new PeriodicTimer(Pause);
+        while (await timer.WaitForNextTickAsync(token).ConfigureAwait(false))
+        {
+            if (listedAt is not { } last || Stopwatch.GetElapsedTime(last) >= databases.ListEvery)
+            {
+                await TryListAsync(token).ConfigureAwait(false);
+                listedAt = Stopwatch.GetTimestamp();
+            }
+
+            await watch.ReportUnknownAsync(token).ConfigureAwait(false);
+            StartLoops(loops, token);
+        }
+    }
+
+    private void StartLoops(Dictionary<OutboxDatabase, Task> loops, CancellationToken token)
+    {
+        foreach (var (removed, _) in loops.Where(static loop => loop.Value.IsCompletedSuccessfully).ToList())
+        {
+            loops.Remove(removed);
+        }
+
+        // The first flushes are spread over one pause, so that the databases are not all read at once.
+        var added = databases.All.Where(database => !loops.ContainsKey(database)).ToList();
+        foreach (var (index, database) in added.Index())
+        {
+            var delay = Pause * (index + 1) / added.Count;
+            loops[database] = Task.Run(() => PollAsync(database, delay, token), token);
+        }
+    }
+
+    /// <summary>A tenant that is no longer listed gets one more flush.</summary>
+    private async Task PollAsync(OutboxDatabase database, TimeSpan delay, CancellationToken token)
+    {
+        await Task.Delay(delay, token).ConfigureAwait(false);
+        using var timer = new PeriodicTimer(Pause);
+        while (true)
+        {
+            var isLast = database.IsRemoved;
+            var isFlushed = await TryFlushAsync(database, OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
+            if (isLast)
+            {
+                _loggedAt.TryRemove(database.FailureText, out _);
+                return;
+            }
+
+            if (!isFlushed && databases.HasTenants)
+            {
+                await Task.Delay(PauseAfterFailure, token).ConfigureAwait(false);
+            }
+
+            await timer.WaitForNextTickAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    private Task<bool> TryListAsync(CancellationToken token) =>
+        TryAsync(ListFailure, () => databases.ListAsync(token), token);
+
+    private Task<bool> TryFlushAsync(OutboxDatabase database, int entriesAtOnce, CancellationToken token) =>
+        TryAsync(database.FailureText, () => relay.SenderOf(database).SendReadyAsync(entriesAtOnce, token), token);
+
+    private async Task<bool> TryAsync(string failureText, Func<Task> step, CancellationToken token)
     {
         try
         {
-            await relay.SendReadyAsync(entriesAtOnce, token).ConfigureAwait(false);
+            await step().ConfigureAwait(false);
+            _loggedAt.TryRemove(failureText, out _);
             return true;
         }
         catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
         {
-            OutboxLog.FlushFailed(log, error);
+            if (!_loggedAt.TryGetValue(failureText, out var last) || Stopwatch.GetElapsedTime(last) >= LogEvery)
+            {
+                _loggedAt[failureText] = Stopwatch.GetTimestamp();
+                OutboxLog.FlushFailed(log, failureText, error);
+            }
+
             return false;
         }
     }
 }
+
+/// <summary>The pause between two flushes. It is registered only if a background service flushes the outbox.</summary>
+internal sealed record OutboxPause<TContext>(TimeSpan Length);

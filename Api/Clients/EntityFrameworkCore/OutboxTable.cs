@@ -3,27 +3,30 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Gives the relay a context for one step. The application may register the context or only its factory.
-/// </summary>
-internal sealed class OutboxTable<TContext>(IServiceScopeFactory scopes) : IDisposable
-    where TContext : DbContext
+/// <summary>Gives the relay a context for one step.</summary>
+internal sealed class OutboxTable(IServiceScopeFactory scopes, ContextSource source) : IDisposable
 {
     private readonly IServiceScope _scope = scopes.CreateScope();
-    private TContext? _created;
+    private (DbContext Context, bool IsOfScope)? _opened;
 
     /// <summary>A query filter applies, because several deployments may use it to share one table.</summary>
     public IQueryable<OutboxEntry> Entries => Context.Set<OutboxEntry>().AsNoTracking();
 
     public IModel Model => Context.Model;
 
-    private TContext Context => field ??= _scope.ServiceProvider.GetService<TContext>()
-        ?? (_created = _scope.ServiceProvider.GetService<IDbContextFactory<TContext>>()?.CreateDbContext())
-        ?? throw new InvalidOperationException(
-            $"The outbox needs {typeof(TContext).Name} or its IDbContextFactory as a service.");
+    public DbContext Context => (_opened ??= source(_scope.ServiceProvider)).Context;
 
     public void Dispose()
     {
-        _created?.Dispose();
+        // A second Dispose of a pooled context would end the lease of its next user.
+        if (_opened is (var created, IsOfScope: false))
+        {
+            created.Dispose();
+        }
+
         _scope.Dispose();
     }
 }
+
+/// <summary>Returns a context, and whether the scope disposes of it.</summary>
+internal delegate (DbContext Context, bool IsOfScope) ContextSource(IServiceProvider scope);

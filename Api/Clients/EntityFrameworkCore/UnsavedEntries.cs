@@ -9,6 +9,7 @@ internal sealed class UnsavedEntries
     private readonly Dictionary<(string Collection, string JobId), OutboxEntry> _latest = [];
     private readonly DbContext _context;
     private readonly DbContextId _contextId;
+    private OutboxWatch? _watch;
 
     private UnsavedEntries(DbContext context)
     {
@@ -17,6 +18,7 @@ internal sealed class UnsavedEntries
         context.SavingChanges += (_, _) => PrepareSave();
 
         // An interceptor can add entries after the first event, for example when it dispatches domain events.
+        context.SavedChanges += (_, _) => NoteSave();
         context.SavedChanges += (_, _) => EndSave();
         context.SaveChangesFailed += (_, _) => EndSave();
         context.SaveChangesFailed += (_, _) => Unnamed.EndTry();
@@ -39,8 +41,10 @@ internal sealed class UnsavedEntries
         return unsaved;
     }
 
-    public void Add(OutboxEntry entry)
+    public void Add(OutboxEntry entry, OutboxWatch watch)
     {
+        _watch = watch;
+
         // Only the last change of a job counts.
         var job = (entry.Collection, entry.JobId);
         if (_latest.TryGetValue(job, out var earlier) && IsUnsaved(earlier))
@@ -56,6 +60,14 @@ internal sealed class UnsavedEntries
     }
 
     private void PrepareSave() => OutboxIds.PlaceAfterStored(_context, _latest.Values.Where(IsUnsaved));
+
+    private void NoteSave()
+    {
+        if (_latest.Count > 0)
+        {
+            _watch!.OnSaved(_context);
+        }
+    }
 
     private void EndSave()
     {

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Hosting;
+
+namespace TimeMachine.EntityFrameworkCore;
+
+/// <summary>Looks for stranded entries each minute, also in a process that does not flush its outbox.</summary>
+internal sealed class OutboxWatchService(
+    OutboxWatch watch, ApplicationStart start, TimeProvider time, SteppedWorkers? testServer = null) : BackgroundService
+{
+    public override Task StartAsync(CancellationToken cancellationToken) =>
+        testServer is null ? base.StartAsync(cancellationToken) : Task.CompletedTask;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await start.WaitAsync(stoppingToken).ConfigureAwait(false);
+        using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);
+        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        {
+            await watch.ReportUnknownAsync(stoppingToken).ConfigureAwait(false);
+            await watch.ReportUntakenAsync(stoppingToken).ConfigureAwait(false);
+        }
+    }
+}
