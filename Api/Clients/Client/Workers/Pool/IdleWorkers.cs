@@ -31,7 +31,7 @@ internal sealed class IdleWorkers
 
     /// <summary>Returns a task that completes when a worker comes or goes.</summary>
     /// <returns>Null if no worker is left. The watcher's loop must then end.</returns>
-    public Task? NextChange()
+    public Task? NextChangeAsync()
     {
         lock (_all)
         {

@@ -20,7 +20,6 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
     private readonly RepeatedFailure _missing = new(time);
     private volatile Fallback? _fallback;
     private bool _hasLoggedFallback;
-    private Task _run = Task.CompletedTask;
 
     /// <summary>The first watch returns at once, because a route may still be missing.</summary>
     private TimeSpan _wait = TimeSpan.Zero;
@@ -36,7 +35,7 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
 
         if (_idle.Add(worker))
         {
-            _run = Task.Run(RunAsync, CancellationToken.None);
+            _ = Task.Run(RunAsync, CancellationToken.None);
         }
 
         using var onStop = stop.Register(() => _idle.Wake([worker], wokenCount: 0));
@@ -57,7 +56,7 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
     {
         try
         {
-            while (_idle.NextChange() is { } change)
+            while (_idle.NextChangeAsync() is { } change)
             {
                 await CoverAllAsync().ConfigureAwait(false);
                 if (await watches.TakeEndedAsync(change).ConfigureAwait(false) is { } ended)
