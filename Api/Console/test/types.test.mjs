@@ -239,6 +239,39 @@ visit("A schedule shows, keeps and drops the replacement of retries", "replacing
   assert.equal(await save(() => page.getByLabel("A new run cancels").check()), true);
 });
 
+visit("The lock of exclusive jobs is explained, and is no trouble", "locked", async (page, db) => {
+  await db.routes("scan", "exclusive-locks");
+  await db.job("scan", "42", { delay_ms: undefined, trigger_time: Date.UTC(2020, 0) });
+  const meta = { collection: "scan", id: "42", fence: 1 };
+  await db.job("exclusive-locks", "library", { delay_ms: 3_650 * day, meta });
+
+  await page.reload();
+
+  await link(page, "Route scan has no worker").waitFor();
+  assert.doesNotMatch(await region(page, "Needs attention").textContent(), /exclusive-locks/);
+  await show(page, "routes", { db: db.name });
+  await page.getByRole("row", { name: /^exclusive-locks.*stores locks/ }).waitFor();
+  await show(page, "jobs", { db: db.name });
+  await link(page.getByRole("row", { name: /taken lock/ }), "exclusive-locks library").click();
+  await page.getByText("This is the lock of the exclusive group library.").waitFor();
+  assert.equal(await page.locator(".heading button").count(), 0);
+  await check(page, "types-lock");
+  await link(page, "scan 42").click();
+  await page.getByRole("heading", { name: "scan 42 scheduled" }).waitFor();
+});
+
+visit("An application's record of declarations is no schedule, and no trouble", "declared", async (page, db) => {
+  await db.routes("scan");
+  const record = { route: "scan", dates: ["2399-12-31T00:00"], meta: {} };
+  await send("PUT", "/schedule/declared/timemachine-declarations/Library", record);
+
+  await page.reload();
+
+  await page.getByText("Nothing needs attention").waitFor();
+  await show(page, "schedules", { db: db.name });
+  await page.getByText("There are no schedules.").waitFor();
+});
+
 /** Runs a test in a database of its own, and fails it if the page has had an error or a violation. */
 function visit(title, name, run) {
   test(title, async (context) => {

@@ -3,6 +3,9 @@
 /** The .NET client puts this tag on what it stores outside of the type's own collection. */
 export const typeTag = "job-type";
 
+/** The collection and the route of the locks that keep exclusive jobs apart. */
+export const lockHome = "exclusive-locks";
+
 export interface Stored {
   collection: string;
   id: string;

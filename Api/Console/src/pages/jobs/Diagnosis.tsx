@@ -100,7 +100,7 @@ function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: 
   if (!isLate) return undefined;
   if (lacksWorker(route, activity)) return "No worker is connected to its route.";
   if (route.type === "pull") {
-    return "The workers of its route may be busy, or the route may be at its limit of running jobs or jobs a second.";
+    return "Its workers may be busy, a job of its exclusive group may be running, or its route may be at its limit.";
   }
   return route.concurrency || route.rate_per_s
     ? "Its route may be at its limit of open requests or of requests a second."

@@ -18,6 +18,7 @@ import { laneLink } from "../lanes/lanes";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
 import { Elsewhere } from "./Elsewhere";
+import { isLock, LockBadge } from "./locks";
 import { isOverdue, listPaceMs } from "./pace";
 import { RunTime } from "./RunTime";
 
@@ -135,7 +136,7 @@ const nameOf = (job: Job) => (
 
 export const JobBadges = ({ job }: { job: Job }) => (
   <span class="badges">
-    <StateBadge state={job.state} />
+    {isLock(job) ? <LockBadge job={job} /> : <StateBadge state={job.state} />}
     {isOverdue(job) && <> <Badge tone="warn">late</Badge></>}
     {job.waits_in_lane && <> <Badge tone="plain">waits in lane</Badge></>}
     {job.waits_for_opening && <> <Badge tone="plain">waits for opening</Badge></>}
@@ -165,7 +166,7 @@ const columnsOf = (rows: Row[]): (Column<Row> | false)[] => [
   },
   {
     title: "Due or finished",
-    cell: (job) => <Time at={job.finished_at ?? job.next_attempt_at ?? job.trigger_time} withDate />,
+    cell: (job) => !isLock(job) && <Time at={job.finished_at ?? job.next_attempt_at ?? job.trigger_time} withDate />,
   },
   { title: "Run time", kind: "number", cell: (job) => <RunTime job={job} /> },
   { title: "Data", kind: "minor", cell: ({ metaText }) => metaText && <Excerpt text={metaText} /> },

@@ -25,6 +25,7 @@ import { Diagnosis } from "./Diagnosis";
 import { EditJobDialog, isEditable } from "./EditJobDialog";
 import { JobBadges, Tags, tagsOf } from "./JobList";
 import { LastAttempt, lastAttemptOf } from "./LastAttempt";
+import { isLock, LockNote } from "./locks";
 import { NewJobDialog } from "./NewJobDialog";
 import { paceMs } from "./pace";
 import { RunTime } from "./RunTime";
@@ -50,7 +51,7 @@ export function JobPage({ db, params: { collection = "", id = "" } }: PageProps)
   return (
     <>
       <Heading title={type} label={label} badge={found.value && <JobBadges job={found.value.job} />}>
-        {found.value && may("write", db) && <JobButtons {...found.value} />}
+        {found.value && may("write", db) && !isLock(found.value.job) && <JobButtons {...found.value} />}
       </Heading>
       <Loaded live={found}>{(value) => value ? <Story {...value} /> : (
         <Note tone="warn">
@@ -80,6 +81,7 @@ const JobButtons = ({ job, meta }: Found) => (
 function Story({ job, meta, progress }: Found) {
   const { value: templates, error } = useLive(() => readLinkTemplates(job.db), [job.db], Infinity);
   const last = lastAttemptOf(job);
+  if (isLock(job)) return <LockNote job={job} />;
   return (
     <>
       <Diagnosis job={job} />

@@ -136,7 +136,7 @@ const lateJobs = ({ total, exact }: Count, hasBlockedLanes: boolean): Concern =>
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
   detail: `Due for more than ${duration(lateMs)}. ` + (hasBlockedLanes
     ? "They include the due jobs of the blocked lanes."
-    : "The route may be paused, held, at its limit or without a worker."),
+    : "They may wait for an exclusive job, or their route may be paused, held, at its limit or without a worker."),
   href: link("jobs", overdueFilter),
 });
 

@@ -1,19 +1,22 @@
 import type { Route, RouteActivity, States } from "../../api/types";
 import type { Tone } from "../../parts/basics";
 import { now } from "../../state/clock";
+import { lockHome } from "../../text/names";
 import { minute } from "../../text/times";
 
 const recentMs = 10 * minute;
 
-/** False while the activity is unknown. A closed route needs no worker. */
+/** False while the activity is unknown. A closed route needs no worker, and nor does that of the locks. */
 export const lacksWorker = (route?: Route | null, activity?: RouteActivity) =>
-  route?.type === "pull" && route.open_now !== false && activity !== undefined && !activity.workers?.length;
+  route?.type === "pull" && route.open_now !== false && route.id !== lockHome
+  && activity !== undefined && !activity.workers?.length;
 
 /** Sums up a route in one word. `rank` sorts the routes that need attention first. */
 export function healthOf(route?: Route | null, activity?: RouteActivity): { word: string; tone: Tone; rank: number } {
   const { held, failed = 0, succeeded = 0, last_error: error } = activity ?? {};
   const hasFailedLately = error && error.at > now() - recentMs;
   if (route?.deleting) return { word: "being deleted", tone: "warn", rank: 2 };
+  if (route?.id === lockHome) return { word: "stores locks", tone: "plain", rank: 6 };
   if (route?.paused) return { word: "paused", tone: "warn", rank: 2 };
   if (held) return { word: "held", tone: "bad", rank: 0 };
 
