@@ -9,6 +9,13 @@ internal sealed class OutboxWatchService(
     public override Task StartAsync(CancellationToken cancellationToken) =>
         testServer is null ? base.StartAsync(cancellationToken) : Task.CompletedTask;
 
+    /// <summary>A process may end before its first check.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        await watch.ReportUnknownAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await start.WaitAsync(stoppingToken).ConfigureAwait(false);

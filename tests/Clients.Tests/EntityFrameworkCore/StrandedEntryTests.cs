@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
 using TimeMachine.Clients.Tests.Options;
 using TimeMachine.EntityFrameworkCore;
 using static TimeMachine.Clients.Tests.EntityFrameworkCore.TenantApplication;
@@ -30,6 +31,18 @@ public sealed class StrandedEntryTests : IAsyncDisposable
         await _app.Cluster.AdvanceAsync(TimeSpan.Zero);
 
         Assert.Matches($"{NoRelay} time_machine_outbox of TenantDb.*ada'.*AddOutboxTenants", Assert.Single(_app.Log));
+    }
+
+    [Fact]
+    public async Task A_process_that_stops_before_its_next_flush_still_reports_the_entry()
+    {
+        await _app.StartAsync(builder => builder.AddOutbox<TenantDb>(TimeSpan.FromDays(1)), isStepped: false);
+        await _app.CreateAsync("ada");
+        await _app.ScheduleAsync("ada");
+
+        await _app.Services.GetRequiredService<IHost>().StopAsync();
+
+        Assert.Contains(NoRelay, Assert.Single(_app.Log));
     }
 
     [Fact]

@@ -72,7 +72,7 @@ internal static class Contracts
         var parts = contract.Properties.Where(static member => !IsIgnored(member))
             .Select(static member => member.PropertyType).Concat(derived).Append(contract.ElementType);
         return IsOwn(contract.Converter)
-            || contract.Properties.Any(static member => member.CustomConverter is { } converter && IsOwn(converter))
+            || contract.Properties.Any(static member => member.CustomConverter is not null)
             || parts.Any(part => HasOwnConverter(Of(part, contract.Options), seen));
     }
 
