@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace TimeMachine.Client;
 
 public sealed partial class TimeMachineBuilder
@@ -16,12 +18,13 @@ public sealed partial class TimeMachineBuilder
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = new JobTypes(Registered<JobType>()).Of<T>();
-        var spec = type.SpecOf(job);
+        var spec = type.SpecWith(job, meta: "null");
+        Services.AddSingleton(new DeclaredJob<T>(id, job));
         var tags = spec.WithTags(recurrence.Tags).Tags;
         var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
         return Declare(Declaration.OfSchedule(type.Collection, schedule) with
         {
-            WithTypes = type.FormatOf is null ? null : WithFinalMeta,
+            WithTypes = WithFinalMeta,
             WarningsOf = FindWarnings,
         });
 

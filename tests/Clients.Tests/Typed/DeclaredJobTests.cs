@@ -1,0 +1,81 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
+
+namespace TimeMachine.Clients.Tests.Typed;
+
+/// <summary>The data of a declared schedule, across deployments.</summary>
+public sealed class DeclaredJobTests
+{
+    private const string Hourly = "0 * * * *";
+
+    private static readonly JobTypeOptions<Report> OfReports =
+        new() { Name = "report", Schedule = new(new Report(7, Format.Csv), Hourly) };
+
+    [Fact]
+    public async Task A_run_with_the_data_of_an_older_version_gets_the_declared_job()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        using var log = new LogLines();
+        var inbox = new Inbox();
+        await using var older = await DeployAsync(server, builder => builder.AddJobType<OldReport>(
+            () => JobOutcome.Postpone(TimeSpan.FromMinutes(10)),
+            new() { Name = "report", Schedule = new(new OldReport(7), Hourly) }));
+        await server.AdvanceAsync(TimeSpan.FromHours(1));
+        await older.GetRequiredService<IJobScheduler>().ScheduleAsync(new OldReport(1), TimeSpan.FromMinutes(1), "a");
+
+        await using var newer = await DeployAsync(server, builder => log.AddTo(
+            builder.AddJobType((Report job) => inbox.Enqueue(job), OfReports)));
+        await server.AdvanceAsync(TimeSpan.FromMinutes(20));
+
+        Assert.Equal([new Report(7, Format.Csv)], inbox);
+        Assert.Single(log, line => line.Contains("gets the job that this application declares"));
+        Assert.Equal(JobState.Retrying, (await server.Client.Jobs("report").GetAsync("a"))!.State);
+    }
+
+    [Fact]
+    public async Task A_schedule_is_stored_with_options_that_are_set_after_it()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+
+        await using var app = await DeployAsync(server, builder => builder
+            .AddJobType(() => { }, OfReports)
+            .UseJson(json => json.Converters.Add(new JsonStringEnumConverter())));
+
+        Assert.Contains("\"Csv\"", (await server.Client.Schedules("report").GetAsync("report"))!.Meta);
+    }
+
+    [Fact]
+    public async Task A_schedule_whose_job_cannot_be_read_is_not_declared()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var options = new JobTypeOptions<Digest> { Schedule = new(new Digest(new(["ada"])), Hourly) };
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => DeployAsync(server, builder => builder.AddJobType(() => { }, options)));
+
+        Assert.Contains("cannot be read as a Digest", refusal.Message);
+    }
+
+    private static async Task<ServiceProvider> DeployAsync(
+        TimeMachineTestServer server, Action<TimeMachineBuilder> configure)
+    {
+        var services = new ServiceCollection().AddLogging();
+        configure(services.AddTimeMachine(static _ => { }));
+        server.AddTo(services);
+        var provider = services.BuildServiceProvider();
+        await server.ConnectWorkersAsync(provider);
+        return provider;
+    }
+
+    private enum Format
+    {
+        Pdf,
+        Csv,
+    }
+
+    private sealed record OldReport(int Days);
+
+    private sealed record Report(int Days, Format Format);
+
+    private sealed record Digest(ReadOnlyCollection<string> To);
+}
