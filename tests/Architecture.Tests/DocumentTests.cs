@@ -92,6 +92,7 @@ public sealed partial class DocumentTests
     [InlineData("Api/Clients/Aspire/README.md")]
     [InlineData("docs/flow.md")]
     [InlineData("docs/many-types.md")]
+    [InlineData("docs/tasks.md")]
     [InlineData("docs/workers.md")]
     [InlineData("docs/failures.md")]
     [InlineData("docs/jobs.md")]

@@ -18,6 +18,7 @@ public sealed class JobResult
         Never,
         Postpone,
         Decline,
+        Release,
     }
 
     /// <summary>The job is done, and becomes <c>delivered</c>.</summary>
@@ -46,6 +47,9 @@ public sealed class JobResult
 
     /// <summary>The delay of <see cref="RetryAfter"/> or <see cref="Postpone"/>; null for the other results.</summary>
     public TimeSpan? Delay { get; }
+
+    /// <summary>The job has not begun, and returns at once, as if no worker had pulled it.</summary>
+    internal static JobResult Release { get; } = new(Kind.Release);
 
     /// <summary>Tries the job again, no sooner than after a delay of at most one day. This counts as a failed attempt.
     /// In the mode at most once, the job becomes <c>dead</c> instead.</summary>

@@ -12,8 +12,16 @@ public sealed record JobTypeOptions<T>
     /// <summary>How often, and for how long, a failing job is tried again. Default: for three days.</summary>
     public RetryPlan? Retries { get; init; }
 
-    /// <summary>How long an attempt may take: up to a day. Default: an hour.</summary>
+    /// <summary>How long an attempt may take: up to a day. Default: an hour. With
+    /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/>, it runs for as long as its worker is alive.</summary>
     public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The name of a group whose jobs never run at the same time, on any instance, and however they were
+    /// started. Types of one database that have the same name here form one group. A job that waits for its time or
+    /// for a retry blocks no other, and jobs begin in no fixed order.</summary>
+    /// <remarks>The type's worker has one slot. Its key needs the scopes <c>read</c> and <c>write</c> too. A type with
+    /// a webhook cannot be exclusive.</remarks>
+    public string? Exclusive { get; init; }
 
     /// <summary>Returns the lane of a job. See <see cref="TimeMachineBuilder.AddLane"/>.</summary>
     public Func<T, JobLane?>? Lane { get; init; }

@@ -49,6 +49,7 @@ internal sealed partial class StrandedJobs(
         var activity = await client.GetActivityAsync(cancellationToken: token).ConfigureAwait(false);
         var unserved = activity.Routes.Where(static route => route is { Workers.Count: 0, Waiting: > 0 })
             .Select(static route => route.Id)
+            .Except([ClusterLock.Home])
             .Except(types.All.Select(static type => type.Route))
             .Except(workers.Select(static worker => worker.Route));
         foreach (var name in unserved.Take(RoutesMax))

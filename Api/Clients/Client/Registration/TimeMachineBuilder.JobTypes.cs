@@ -76,6 +76,7 @@ public sealed partial class TimeMachineBuilder
     {
         var name = options.Name ?? JobTypeNames.Of(typeof(TJob));
         var route = WithDefaults(name, options.ToRoute());
+        var group = options.Exclusive is { } exclusive ? GroupOf(exclusive, route) : null;
         RequireFreeName(name, typeof(TJob));
         if (typeof(TJob) != typeof(JobNotification))
         {
@@ -91,7 +92,34 @@ public sealed partial class TimeMachineBuilder
         Services.AddSingleton(new HandlerCheck(typeof(TJob), handler.FindProblems));
         NoteHandler<TJob>();
         Services.AddHostedService<StrandedJobs>();
-        return route.Type == "pull" ? AddWorker(name, options.Worker ?? new()) : this;
+        var worker = options.Worker ?? new();
+        if (group is not null)
+        {
+            AddToGroup(name, group);
+            worker = worker with { Slots = 1 };
+        }
+
+        return route.Type == "pull" ? AddWorker(name, worker) : this;
+    }
+
+    private void AddToGroup(string route, ExclusiveGroup group)
+    {
+        if (!Registered<ExclusiveRoute>().Any())
+        {
+            DeclareRoute(ClusterLock.Home, RouteSpec.ForWorkers, keepsDelivered: false);
+        }
+
+        Services.AddSingleton(new ExclusiveRoute(route, group));
+    }
+
+    private ExclusiveGroup GroupOf(string name, RouteSpec route)
+    {
+        if (route.Type != "pull")
+        {
+            throw new ArgumentException("Exclusive needs a worker, so Route must not have a WebhookUrl.");
+        }
+
+        return Registered<ExclusiveRoute>().FirstOrDefault(other => other.Group.Name == name)?.Group ?? new(name);
     }
 
     [RequiresUnreferencedCode(HandlerMethod.UsesReflection)]

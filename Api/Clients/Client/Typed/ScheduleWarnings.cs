@@ -5,7 +5,7 @@ internal static class ScheduleWarnings
 {
     public static string NoLane(Type type) =>
         $"The jobs of a schedule do not get the lane of {type.Name}, so they can run beside the jobs of that lane. "
-        + "Recurrence.Overlap keeps the jobs of one schedule apart.";
+        + "To keep all jobs of the type apart, set the option Exclusive of AddJobType.";
 
     public static string NoTime(Type type) =>
         $"A middleware has set Delay or TriggerTime for a schedule of {type.Name}. Only its Recurrence sets its times.";

@@ -32,6 +32,11 @@ public sealed class JobWorker : IHealthCheck
 
     internal WorkerLog Log => _parts.Log;
 
+    internal RepeatedFailure LockFailures => _parts.Health.Locks;
+
+    /// <inheritdoc cref="WorkerParts.Exclusive"/>
+    internal ExclusiveWorker? Exclusive { get => _parts.Exclusive; set => _parts.Exclusive = value; }
+
     /// <summary>Works until <paramref name="stop"/> is canceled. The running jobs then have
     /// <see cref="WorkerOptions.StopWithin"/> to end, and those that do not are postponed. After any failure of a
     /// request except a node's own refusal, it keeps trying.</summary>

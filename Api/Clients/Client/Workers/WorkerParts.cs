@@ -31,6 +31,9 @@ internal sealed class WorkerParts
 
     public WorkerShare Share { get; }
 
+    /// <summary>Null unless the worker's jobs belong to an exclusive group. It is set before the worker runs.</summary>
+    public ExclusiveWorker? Exclusive { get; set; }
+
     public WorkerLog Log { get; }
 
     public WorkerMeter Meter { get; }

@@ -61,6 +61,11 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             await WaitForAbandonedAsync().ConfigureAwait(false);
         }
 
+        if (worker.Exclusive is { } exclusive)
+        {
+            await exclusive.WaitAsync(stop.Begun).ConfigureAwait(false);
+        }
+
         if (stop.HasBegun)
         {
             return false;

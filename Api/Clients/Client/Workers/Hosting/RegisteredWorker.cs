@@ -23,7 +23,9 @@ internal sealed record RegisteredWorker(
             IsHosted = true,
         });
         var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Log) : HandlerOf(services);
-        return (worker, (job, token) => HandleInScopeAsync(services, handler, job, token));
+        JobHandler inScope = (job, token) => HandleInScopeAsync(services, handler, job, token);
+        worker.Exclusive = ExclusiveWorker.Of(services, Route, worker.Log, worker.LockFailures);
+        return (worker, worker.Exclusive?.Wrap(inScope) ?? inScope);
     }
 
     private static async Task<JobResult> HandleInScopeAsync(

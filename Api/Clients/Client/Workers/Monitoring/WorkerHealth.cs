@@ -22,6 +22,9 @@ internal sealed class WorkerHealth(string route, TimeProvider time, Outages? out
 
     public RepeatedFailure Reports { get; } = new(time, outages);
 
+    /// <summary>The failures to take the lock of an exclusive group.</summary>
+    public RepeatedFailure Locks { get; } = new(time, outages);
+
     public bool IsFullOfAbandoned => _abandoned.Count >= AbandonedMax;
 
     public static HealthCheckResult ResultOf(IEnumerable<WorkerProblem> found, HealthCheckContext? context)
@@ -50,7 +53,7 @@ internal sealed class WorkerHealth(string route, TimeProvider time, Outages? out
             yield return new(route, text, IsSevere: true);
         }
 
-        foreach (var failure in (RepeatedFailure[])[Refusals, Pulls, Reports])
+        foreach (var failure in (RepeatedFailure[])[Refusals, Pulls, Reports, Locks])
         {
             if (failure.Current is var (text, duration))
             {

@@ -44,6 +44,11 @@ internal sealed record Settlement(string Lease, string Outcome)
             return new(held.Job.Lease, Done);
         }
 
+        if (result == JobResult.Release)
+        {
+            return new(held.Job.Lease, Release);
+        }
+
         var outcome = result switch
         {
             { IsNever: true } => Dead,

@@ -1,0 +1,78 @@
+namespace TimeMachine.Client;
+
+/// <summary>Keeps the jobs of an exclusive group apart, across processes.</summary>
+/// <remarks>The lock is a job that is never due. Its meta names the holder, and it counts only while that job is
+/// claimed. So it needs no lease of its own: it lasts through each fault that the holder's attempt survives, and ends
+/// with that attempt. An attempt never resumes once it has ended, and the lock is replaced only at the version that
+/// was read, so two attempts cannot both take it.</remarks>
+internal sealed class ClusterLock(TimeMachineClient client, string group)
+{
+    /// <summary>The collection and the route of all locks. With a route of their own, they do not count as waiting jobs
+    /// of a type, and an operator who cancels a type's backlog leaves them alone.</summary>
+    public const string Home = "exclusive-locks";
+
+    private static readonly TimeSpan Never = TimeSpan.FromDays(3_650);
+
+    private JobsClient Locks => client.Jobs(Home);
+
+    /// <returns>The version of the lock; null if another attempt has it.</returns>
+    public async Task<long?> TryTakeAsync(PulledJob job, CancellationToken token)
+    {
+        var own = new LockHolder(job.Collection, job.Id, job.Fence);
+        var stored = await Locks.GetAsync(group, token).ConfigureAwait(false);
+        if (HolderOf(stored) is { } holder && await BlocksAsync(holder, own, token).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        var meta = JsonSerializer.Serialize(own, LockJson.Default.LockHolder);
+        var spec = new JobSpec { Id = group, Route = Home, Meta = meta, Delay = Never };
+        try
+        {
+            var taking = stored is null
+                ? Locks.CreateAsync(spec, null, token)
+                : Locks.PutAsync(spec, new() { IfVersion = stored.Version }, token);
+            return (await taking.ConfigureAwait(false)).Version;
+        }
+        catch (TimeMachineException refusal)
+            when (refusal.Code is RequestError.JobExists or RequestError.VersionMismatch)
+        {
+            return null;
+        }
+    }
+
+    public async Task<bool> IsHeldAsync(CancellationToken token) =>
+        HolderOf(await Locks.GetAsync(group, token).ConfigureAwait(false)) is { } holder
+        && await IsRunningAsync(holder, token).ConfigureAwait(false);
+
+    /// <returns>False if another attempt has taken the lock meanwhile.</returns>
+    public async Task<bool> TryFreeAsync(long version)
+    {
+        try
+        {
+            await Locks.CancelAsync(group, new() { IfVersion = version }).ConfigureAwait(false);
+            return true;
+        }
+        catch (TimeMachineException refusal) when (refusal.Code == RequestError.VersionMismatch)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A cancelled job has no meta.</summary>
+    private static LockHolder? HolderOf(Job? stored) =>
+        stored?.Meta is { } meta ? JsonSerializer.Deserialize(meta, LockJson.Default.LockHolder) : null;
+
+    /// <summary>Of two attempts of one job, only the later one can still be claimed.</summary>
+    private async Task<bool> BlocksAsync(LockHolder holder, LockHolder own, CancellationToken token) =>
+        holder.Collection == own.Collection && holder.Id == own.Id
+            ? holder.Fence > own.Fence
+            : await IsRunningAsync(holder, token).ConfigureAwait(false);
+
+    private async Task<bool> IsRunningAsync(LockHolder holder, CancellationToken token) =>
+        await client.Jobs(holder.Collection).GetAsync(holder.Id, token).ConfigureAwait(false)
+            is { State: JobState.Claimed };
+}
+
+/// <summary>The meta of a lock. Instances of different releases read it, so its fields never change.</summary>
+internal sealed record LockHolder(string Collection, string Id, long Fence);

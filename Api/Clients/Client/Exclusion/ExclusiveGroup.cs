@@ -1,0 +1,74 @@
+namespace TimeMachine.Client;
+
+/// <summary>Keeps the handlers of an exclusive group apart within one application. Unlike the
+/// <see cref="ClusterLock"/>, it stays closed for as long as a handler runs, even after its attempt. Thread-safe.
+/// </summary>
+internal sealed class ExclusiveGroup
+{
+    private const int NameCharsMax = 200;
+
+    /// <summary>After jobs have run back to back for this long, the application takes a break. Otherwise its backlog
+    /// would starve a type that only another application runs.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>Long enough for another application to see that the lock is free, and to pull a job.</summary>
+    private static readonly TimeSpan Break = TimeSpan.FromSeconds(2);
+
+    private TaskCompletionSource? _running;
+
+    // Only the caller that has entered uses these timestamps.
+    private long _turnBeganAt;
+    private long? _lastEndedAt;
+
+    /// <exception cref="ArgumentException">The name cannot be the id of a lock.</exception>
+    public ExclusiveGroup(string name)
+    {
+        if (!RestPath.IsName(name) || name.Length > NameCharsMax || name.Any(IsReserved))
+        {
+            throw new ArgumentException(
+                $"Exclusive must be a name of 1 to {NameCharsMax} characters, without braces and control characters.");
+        }
+
+        Name = name;
+    }
+
+    public string Name { get; }
+
+    public bool TryEnter(TimeProvider time)
+    {
+        var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Interlocked.CompareExchange(ref _running, running, null) is not null)
+        {
+            return false;
+        }
+
+        if (_lastEndedAt is not { } endedAt || time.GetElapsedTime(endedAt) >= Break)
+        {
+            _turnBeganAt = time.GetTimestamp();
+        }
+
+        return true;
+    }
+
+    /// <summary>Opens the group at once, or after a break.</summary>
+    public async Task ExitAsync(TimeProvider time)
+    {
+        _lastEndedAt = time.GetTimestamp();
+        if (time.GetElapsedTime(_turnBeganAt) >= TurnMax)
+        {
+            await Task.Delay(Break, time).ConfigureAwait(false);
+            _lastEndedAt = null;
+        }
+
+        Interlocked.Exchange(ref _running, null)!.SetResult();
+    }
+
+    /// <summary>Waits until the handler that is running now has ended.</summary>
+    public Task WaitForExitAsync(CancellationToken token) =>
+        Volatile.Read(ref _running)?.Task.WaitAsync(token) ?? Task.CompletedTask;
+
+    private static bool IsReserved(char character) => character is '{' or '}' || char.IsControl(character);
+}
+
+/// <summary>Registered for each type with <see cref="JobTypeOptions{T}.Exclusive"/>.</summary>
+internal sealed record ExclusiveRoute(string Route, ExclusiveGroup Group);

@@ -1,0 +1,170 @@
+using Microsoft.Extensions.DependencyInjection;
+using TimeMachine.AspNetCore;
+
+namespace TimeMachine.Client;
+
+/// <summary>Lets a worker run a job only while no other job of its exclusive group runs.</summary>
+/// <remarks>A job that must wait is released, and its worker stops pulling. So the job waits in the cluster, and uses
+/// up neither its attempts, nor its timeout, nor a slot.</remarks>
+internal sealed class ExclusiveWorker(
+    ExclusiveGroup group, TimeMachineClient client, WorkerLog log, RepeatedFailure failures)
+{
+    private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>The cluster reports a route as without workers if none has pulled for 30 s.</summary>
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(20);
+
+    /// <summary>The report of a job frees its lock too, so it does not wait longer for that.</summary>
+    private static readonly TimeSpan FreeWithin = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer than the time between two tries while a job waits.</summary>
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(1);
+
+    private readonly ClusterLock _lock = new(client, group.Name);
+
+    /// <summary>Whether the last job did not get the cluster's lock. An idle worker does not read it.</summary>
+    private volatile bool _isBlocked;
+
+    private long _failureCount;
+
+    /// <summary>Returns null unless the route is exclusive. A test server runs one handler at a time by itself.
+    /// </summary>
+    public static ExclusiveWorker? Of(
+        IServiceProvider services, string route, WorkerLog log, RepeatedFailure failures) =>
+        services.GetService<SteppedWorkers>() is null
+        && services.GetServices<ExclusiveRoute>().FirstOrDefault(other => other.Route == route) is { } exclusive
+            ? new ExclusiveWorker(exclusive.Group, services.GetRequiredService<TimeMachineClient>(), log, failures)
+            : null;
+
+    public JobHandler Wrap(JobHandler handler) => (job, token) => RunAsync(handler, job, token);
+
+    /// <summary>Waits until a pull is worthwhile, or until the worker stops. It never throws.</summary>
+    public async Task WaitAsync(CancellationToken stop)
+    {
+        using var limit = new CancellationTokenSource(PauseMax, client.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        try
+        {
+            await group.WaitForExitAsync(either.Token).ConfigureAwait(false);
+            await WaitForLockAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            // The next job finds out whether the group is still busy.
+            _isBlocked = false;
+        }
+    }
+
+    private async Task WaitForLockAsync(CancellationToken token)
+    {
+        if (!_isBlocked)
+        {
+            return;
+        }
+
+        await Task.Delay(failures.Pause ?? TimeSpan.Zero, client.Time, token).ConfigureAwait(false);
+        while (await IsHeldAsync(token).ConfigureAwait(false))
+        {
+            await Task.Delay(PollEvery, client.Time, token).ConfigureAwait(false);
+        }
+
+        _isBlocked = false;
+    }
+
+    private async Task<JobResult> RunAsync(JobHandler handler, PulledJob job, CancellationToken token)
+    {
+        if (!group.TryEnter(client.Time))
+        {
+            return JobResult.Release;
+        }
+
+        long? version = null;
+        try
+        {
+            version = await TryTakeAsync(job, token).ConfigureAwait(false);
+            _isBlocked = version is null;
+
+            // If the lease was lost meanwhile, the lock may already have its next holder.
+            return version is null || token.IsCancellationRequested
+                ? JobResult.Release
+                : await handler(job, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            await FreeAsync(version).WaitAsync(FreeWithin, client.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // The job's report does not wait for a break.
+            _ = group.ExitAsync(client.Time);
+        }
+    }
+
+    private async Task<long?> TryTakeAsync(PulledJob job, CancellationToken token)
+    {
+        try
+        {
+            var version = await _lock.TryTakeAsync(job, token).ConfigureAwait(false);
+            failures.End();
+            return version;
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            Note($"The job had to stop before it got the lock, because {job.Held?.WhyStopped}.", error: null);
+            return null;
+        }
+        catch (Exception error) when (error is TimeMachineException or JsonException)
+        {
+            Note(error.Message, (error as TimeMachineException)?.Error);
+            return null;
+        }
+    }
+
+    private async Task<bool> IsHeldAsync(CancellationToken token)
+    {
+        try
+        {
+            return await _lock.IsHeldAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is TimeMachineException or JsonException)
+        {
+            Note(error.Message, (error as TimeMachineException)?.Error);
+            return false;
+        }
+    }
+
+    private async Task FreeAsync(long? version)
+    {
+        try
+        {
+            if (version is { } own && !await _lock.TryFreeAsync(own).ConfigureAwait(false))
+            {
+                log.Warn($"A handler has outlived its attempt, so the lock '{group.Name}' has another holder.");
+            }
+        }
+        catch (TimeMachineException error)
+        {
+            log.Inform($"The lock '{group.Name}' will end with the attempt of its holder. {error.Message}");
+        }
+    }
+
+    private void Note(string reason, RequestError? error)
+    {
+        var text = $"The jobs wait, because the worker cannot take the lock '{group.Name}'. {reason}";
+        if (error is null ? failures.Note(text) : failures.Note(text, error))
+        {
+            log.Warn(text);
+        }
+
+        _ = ForgetAsync(Interlocked.Increment(ref _failureCount));
+    }
+
+    /// <summary>If the waiting jobs are cancelled or run elsewhere, no success here ends a failure.</summary>
+    private async Task ForgetAsync(long failureCount)
+    {
+        await Task.Delay(ForgetAfter, client.Time).ConfigureAwait(false);
+        if (Interlocked.Read(ref _failureCount) == failureCount)
+        {
+            failures.End();
+        }
+    }
+}
