@@ -75,6 +75,24 @@ public sealed class WorkerStartTests
     }
 
     [Fact]
+    public async Task A_start_can_wait_for_the_first_run_of_its_own_schedule()
+    {
+        var period = TimeSpan.FromHours(1);
+        await using var application = await StartingApplication.CreateAsync();
+
+        await application.StartAsync(async () =>
+        {
+            await application.Jobs.RepeatAsync(new Chore("new"), new() { Every = period }, "hourly");
+            await application.PassAsync(ApplicationStart.Patience);
+            Assert.Equal(0, application.PullCount);
+            await application.Cluster.AdvanceAsync(period);
+            await application.PassAsync(ApplicationStart.Patience);
+            await application.WaitForAsync("new");
+            Assert.Equal(["new"], application.Handled);
+        });
+    }
+
+    [Fact]
     public async Task A_job_that_another_instance_has_finished_starts_no_worker()
     {
         await using var application = await StartingApplication.CreateAsync();

@@ -7,7 +7,7 @@ namespace TimeMachine.Local;
 /// beside its directory, and deletes the directories whose locks are free.</remarks>
 internal sealed partial class TestDirectory(ILogger log) : IDisposable
 {
-    private const string Prefix = "time-machine-test-";
+    private const string Prefix = "time-machine-test-host-";
     private const string LockSuffix = ".lock";
     private FileStream? _lock;
 
@@ -16,7 +16,7 @@ internal sealed partial class TestDirectory(ILogger log) : IDisposable
     /// <summary>Reserves the directory until <see cref="Dispose"/>, which deletes it.</summary>
     public TestDirectory Open()
     {
-        foreach (var earlier in Directory.GetDirectories(Path.GetTempPath(), Prefix + new string('?', 32)))
+        foreach (var earlier in Directory.GetDirectories(Path.GetTempPath(), Prefix + "*"))
         {
             DeleteIfUnused(earlier);
         }
