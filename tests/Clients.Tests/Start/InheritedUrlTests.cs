@@ -29,12 +29,13 @@ public sealed class InheritedUrlTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_test_host_takes_no_jobs_of_the_developers_cluster_and_says_so()
+    public async Task A_test_host_takes_no_jobs_of_the_developers_cluster_and_says_so()
     {
         var options = Start(_ => { });
 
         Assert.False(options.RunsJobs);
         Assert.Contains("inherited the developer's Urls", Assert.Single(_log), StringComparison.Ordinal);
+        Assert.Empty(await _developers.Client.Routes().ListAsync().ToListAsync());
     }
 
     [Theory]

@@ -178,6 +178,23 @@ public sealed class WorkerStartTests
         Assert.Empty(application.Log);
     }
 
+    [Fact]
+    public async Task A_test_server_leaves_the_jobs_of_an_instance_that_runs_none()
+    {
+        await using var application = await StartingApplication.CreateAsync();
+        application.Build(services =>
+        {
+            services.AddTimeMachine(options => options.RunsJobs = false);
+            application.Cluster.AddTo(services);
+        });
+        await application.Host.StartAsync();
+
+        await application.Cluster.ConnectWorkersAsync(application.Host.Services);
+        await application.Cluster.AdvanceAsync(Migration);
+
+        Assert.Equal(JobState.Scheduled, (await application.ReadOldAsync()).State);
+    }
+
     private static async Task ScheduleAsync(StartingApplication application, string way)
     {
         var jobs = application.Jobs;
