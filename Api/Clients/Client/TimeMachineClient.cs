@@ -108,6 +108,11 @@ public sealed partial class TimeMachineClient : IDisposable
         {
             return await new RestCall(_connection, request).RunAsync(token).ConfigureAwait(false);
         }
+        catch (TimeMachineException refusal) when (refusal.Code is RequestError.JobExists or RequestError.TooLate)
+        {
+            OwnJobs?.NoteExisting(request, Database);
+            throw;
+        }
         catch (TimeMachineException refusal)
             when (request.NeedsRoute && refusal.Error.LacksRoute && SupplyRoutes is not null)
         {

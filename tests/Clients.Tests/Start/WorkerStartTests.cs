@@ -93,6 +93,20 @@ public sealed class WorkerStartTests
     }
 
     [Fact]
+    public async Task A_start_can_wait_for_the_job_that_already_has_its_id()
+    {
+        await using var application = await StartingApplication.CreateAsync();
+
+        await application.StartAsync(async () =>
+        {
+            await Assert.ThrowsAsync<TimeMachineException>(
+                () => application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero, "old"));
+            await application.PassAsync(ApplicationStart.Patience);
+            await application.WaitForAsync("old");
+        });
+    }
+
+    [Fact]
     public async Task A_job_that_another_instance_has_finished_starts_no_worker()
     {
         await using var application = await StartingApplication.CreateAsync();

@@ -14,6 +14,7 @@ namespace TimeMachine.Client;
 /// </remarks>
 internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IServiceProvider services) : IDisposable
 {
+    private const int PausesPerReminder = 60;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Applies if the route cannot be read.</summary>
@@ -33,6 +34,8 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
 
     /// <summary>Whether the workers take all jobs.</summary>
     public bool IsOver => start.HasStarted || _turns.IsForAll;
+
+    private bool MayNeedTurns => !IsOver && !start.IsInspected && !(start.HasFailed && _turns.Routes.Count == 0);
 
     private TimeMachineClient Client => services.GetRequiredService<TimeMachineClient>();
 
@@ -148,8 +151,13 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
     {
         try
         {
-            while (!IsOver && !start.IsInspected && !(start.HasFailed && _turns.Routes.Count == 0))
+            for (var pauseCount = 1; MayNeedTurns; pauseCount++)
             {
+                if (pauseCount % PausesPerReminder == 0)
+                {
+                    LogWaiting();
+                }
+
                 await Task.Delay(Pause, start.Time, token).ConfigureAwait(false);
                 var previous = _turns;
                 _turns = await FindTurnsAsync(token).ConfigureAwait(false);
@@ -225,6 +233,9 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
         "The application has not started yet, and may be waiting for one of the more than {Count} jobs that it has "
         + "scheduled. So all workers begin now.")]
     private partial void LogOverflow(int count);
+
+    [LoggerMessage(LogLevel.Information, "The workers still wait for the application's start.")]
+    private partial void LogWaiting();
 
     [LoggerMessage(LogLevel.Debug, "The jobs that the start has scheduled will be read again. {Reason}")]
     private partial void LogSearchFailed(string reason);

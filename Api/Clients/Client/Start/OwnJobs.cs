@@ -56,6 +56,15 @@ internal sealed class OwnJobs(TimeProvider time)
         }
     }
 
+    /// <summary>Notes a job that a change has found in its way. The caller may wait for that one instead.</summary>
+    public void NoteExisting(RestRequest request, string database)
+    {
+        if (!_isClosed && request is { NeedsRoute: true, Target: { Id: { } id } target } && target.Database == database)
+        {
+            Add(new(new(target.Collection, id, IsSchedule: false), time.GetUtcNow()));
+        }
+    }
+
     public void Add(OwnJob job)
     {
         lock (_gate)
