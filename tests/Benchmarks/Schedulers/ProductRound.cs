@@ -4,6 +4,7 @@ using System.Globalization;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Benchmarks.Timers;
 using TimeMachine.Chaos;
+using TimeMachine.Chaos.Memory;
 
 namespace TimeMachine.Benchmarks.Schedulers;
 
@@ -16,7 +17,10 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
     private const int RecoveryMsMax = 30_000;
     private const int KillPerSecond = 10;
     private const int KillSeconds = 4;
-    private const int KillWorkMs = 500;
+    private const int LongJobMs = 60_000;
+
+    /// <summary>By then, each product has renewed its hold on the job several times.</summary>
+    private const int KillAfterMs = 10_000;
     private readonly ConcurrentDictionary<long, long> _startsUs = new();
     private readonly RunClock _clock = new();
     private long _storedCount;
@@ -26,6 +30,18 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
     {
         using var first = new Application(store, _startsUs);
         result.Notes.Add(await first.ReadReplyAsync());
+        if (!options.KillsWorkerOnly)
+        {
+            await MeasureAloneAsync(first);
+        }
+
+        using var second = new Application(store, _startsUs);
+        await second.ReadReplyAsync();
+        await KillApplicationAsync(first, second);
+    }
+
+    private async Task MeasureAloneAsync(Application first)
+    {
         await FillAsync(first);
         await FinishAsync(await StoreAsync(first, PerSecondMax, options.WarmUpSeconds), patienceMs: 0);
         await TidyAsync(first);
@@ -36,10 +52,7 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
 
         // The creates come after the rates, because they leave more jobs in a faster product.
         await MeasureCreatesAsync(first);
-        using var second = new Application(store, _startsUs);
-        await second.ReadReplyAsync();
-        var survivor = await KillApplicationAsync(first, second);
-        await KillStoreAsync(survivor);
+        await KillStoreAsync(first);
     }
 
     private async Task FillAsync(Application application)
@@ -93,17 +106,29 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         result.Add("CPU of a create, ms", 1_000 * usage.CpuSeconds / count);
     }
 
-    /// <summary>Kills an application in the middle of a job, and returns the other one.</summary>
-    private async Task<Application> KillApplicationAsync(Application first, Application second)
+    /// <summary>Kills the application that runs a long job, and waits until the other one begins that job.</summary>
+    private async Task KillApplicationAsync(Application first, Application second)
     {
-        var jobs = await StoreAsync(first, KillPerSecond, KillSeconds, KillWorkMs);
-        var working = Task.WhenAny(first.WaitForWorkAsync(), second.WaitForWorkAsync());
-        var victim = await working.Unwrap().WaitAsync(Loops.Patience);
-        await Task.Delay(KillWorkMs / 2);
+        var firstWorks = first.WaitForWorkAsync();
+        var secondWorks = second.WaitForWorkAsync();
+        await StoreAsync(first, perSecond: 1, seconds: 1, LongJobMs);
+        var victim = await Task.WhenAny(firstWorks, secondWorks).Unwrap().WaitAsync(Loops.Patience);
+        var again = victim == first ? secondWorks : firstWorks;
+        await Task.Delay(KillAfterMs);
+        if (again.IsCompleted)
+        {
+            throw new RunFailedException("the long job started twice before its worker was killed");
+        }
+
         victim.Kill();
-        await RecoverAsync(jobs);
-        result.AddUnbounded(Rows.ApplicationKill, jobs.LatenessMsAt(100));
-        return victim == first ? second : first;
+        var watch = Stopwatch.StartNew();
+        var hasStarted = await Task.WhenAny(again, Task.Delay(RecoveryMsMax)) == again;
+        var waitedMs = hasStarted ? watch.Elapsed.TotalMilliseconds : double.PositiveInfinity;
+        result.AddUnbounded(Rows.ApplicationKill, waitedMs);
+        if (store is NodeStore && !hasStarted)
+        {
+            result.Problems.Add("the job of a killed worker did not start again");
+        }
     }
 
     private async Task KillStoreAsync(Application application)

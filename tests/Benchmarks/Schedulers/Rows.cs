@@ -6,7 +6,7 @@ namespace TimeMachine.Benchmarks.Schedulers;
 internal static class Rows
 {
     public const string Creates = "creates a second";
-    public const string ApplicationKill = "a worker is killed: worst lateness, ms";
+    public const string ApplicationKill = "a worker is killed: its job starts again after, ms";
     public const string StoreKill = "the store is killed: worst lateness, ms";
 
     public static string At(int perSecond, string figure) => $"{perSecond:N0} jobs a second: {figure}";

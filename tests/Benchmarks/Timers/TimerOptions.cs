@@ -26,6 +26,7 @@ internal sealed record TimerOptions
                  schedulers  our nodes, Quartz.NET and Hangfire, with --jobs (100000) waiting. Both need Linux
                  --seconds N (10)   --warm-up N (30, 10)   --rounds N (1)   --silo FILE   --first-port N
                  --systems three,one  and for schedulers also quartz,hangfire
+                 --only worker-kill  for schedulers: measures only how soon the job of a killed worker starts again
                  --out DIR   for the table and the picture of schedulers (artifacts/schedulers)
 
         """;
@@ -68,6 +69,9 @@ internal sealed record TimerOptions
 
     /// <summary>Whether the callers share a .NET client, which gathers their requests.</summary>
     public bool UsesClient { get; init; }
+
+    /// <summary>Whether a comparison of schedulers has only the step that kills a worker.</summary>
+    public bool KillsWorkerOnly { get; init; }
 
     public IReadOnlyList<string> Systems { get; init; } = ["one", "three", "bullmq", "pg-boss"];
 
@@ -121,6 +125,7 @@ internal sealed record TimerOptions
             "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
             "--seed" when number >= 0 => this with { Seed = number },
             "--client" when value is "rest" or "dotnet" => this with { UsesClient = value == "dotnet" },
+            "--only" when value == "worker-kill" => this with { KillsWorkerOnly = true },
             "--systems" when value.Split(',').All(Systems.Contains) => this with { Systems = value.Split(',') },
             "--silo" when File.Exists(value) => this with { Silo = value },
             "--older-silo" when File.Exists(value) => this with { OlderSilo = value },

@@ -3,8 +3,7 @@ namespace TimeMachine.BenchmarkApplication;
 /// <summary>A scheduler whose workers pass each due job to the <see cref="Handler"/>.</summary>
 internal interface IProduct
 {
-    /// <summary>The time after which a silent worker counts as dead. This is our default lease. The other
-    /// products have longer defaults.</summary>
+    /// <summary>The time after which a silent worker counts as dead. All products have longer defaults.</summary>
     public static readonly TimeSpan FailureTimeout = TimeSpan.FromSeconds(5);
 
     public string Versions { get; }

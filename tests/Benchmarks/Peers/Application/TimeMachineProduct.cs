@@ -18,7 +18,7 @@ internal sealed class TimeMachineProduct(JobsClient collection) : IProduct
         Array.ForEach(urls, options.Urls.Add);
         var client = new TimeMachineClient(options);
         await client.Routes().PutAsync(Route, RouteSpec.ForWorkers with { Lease = IProduct.FailureTimeout });
-        var worker = client.Worker(Route, new WorkerOptions { Slots = SlotCount });
+        var worker = client.Worker(Route, new WorkerOptions { Slots = SlotCount, Renewal = IProduct.FailureTimeout });
         _ = worker.RunAsync(HandleAsync, CancellationToken.None).ContinueWith(
             static ended => Environment.FailFast("The worker has ended.", ended.Exception), TaskScheduler.Default);
         return new TimeMachineProduct(client.Jobs("jobs"));
