@@ -66,8 +66,8 @@ public sealed class FailureTests(SharedNode node)
     {
         await using var run = await node.BeginAsync(kind, """{"lease_ms":3000,"attempts_max":10}""");
 
-        // If a kill is late, the worker reports a retry at the end of its lease, which would not count as a lapse.
-        run.Faults = request => request.IsRenewal || request.Outcomes.Contains("retry") ? new Fault.Close() : null;
+        // If a kill is late, the worker postpones a job at the end of its lease, which would not count as a lapse.
+        run.Faults = request => request.IsRenewal || request.Outcomes.Contains("postpone") ? new Fault.Close() : null;
         await run.Jobs.CreateManyAsync("job", 2, "wait:gate");
         for (var killCount = 0; killCount < 2; killCount++)
         {

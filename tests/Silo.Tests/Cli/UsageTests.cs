@@ -40,6 +40,8 @@ public sealed class UsageTests : IDisposable
     [InlineData("work shop r --postpone-on 75 --decline-on 75 -- true", "need different statuses")]
     [InlineData("work shop r --decline-on 0 -- true", "Allowed: 1 to 255.")]
     [InlineData("work shop r --postpone-on 75 --postpone-for 2d -- true", "'2d' is longer than a day.")]
+    [InlineData("work shop r --renewal 999ms -- dotnet", "--renewal must be from 1s to 1h.")]
+    [InlineData("work shop r --renewal 61m -- dotnet", "--renewal must be from 1s to 1h.")]
     [InlineData("work shop r --probe-address 127.0.0.1 -- dotnet", "--probe-address needs --probe-port.")]
     [InlineData("route update shop r --header 'A: ${NONE}'", "--header: needs the variable NONE")]
     [InlineData("route set shop r --pull --open 9-17", "--open: '9-17' is not a range of hours.")]

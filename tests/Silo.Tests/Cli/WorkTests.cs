@@ -34,7 +34,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         const string Id = "$(touch-x);`y`";
         using var interrupt = new CancellationTokenSource();
         File.WriteAllText(Path.Combine(_tm.Directory, "job.sh"), Script);
-        await _tm.OutputAsync("route set shop reports --pull --lease 20s");
+        await _tm.OutputAsync("route set shop reports --pull --lease 20s --timeout none");
         foreach (var id in (string[])[Id, "fails", "hangs"])
         {
             await _tm.OutputAsync($"""job create shop c --id '{id}' --in 0s --route reports --meta '"é; $HOME"'""");
