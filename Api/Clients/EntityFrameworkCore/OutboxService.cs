@@ -66,7 +66,7 @@ internal sealed class OutboxService<TContext>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await Start.WaitAsync("The outbox", watch.FirstSave, stoppingToken).ConfigureAwait(false);
+        await Start.WaitAsync("The outbox", watch.WaitForSaveAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
         var loops = new Dictionary<OutboxDatabase, Task>();
         try
         {

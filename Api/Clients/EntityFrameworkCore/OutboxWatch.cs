@@ -19,13 +19,13 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
     private readonly TaskCompletionSource _firstSave = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<OutboxAddress, Table> _tables = new();
 
-    /// <summary>Completes when this process has saved an entry.</summary>
-    public Task FirstSave => _firstSave.Task;
-
     /// <summary>An application can create an outbox without <c>AddOutbox</c>, so this need not be a service.</summary>
     public static OutboxWatch Of(JobTypes types, IServiceProvider services) => OfApplications.GetValue(types, _ => new(
         [.. services.GetServices<IOutboxDatabases>()],
         services.GetService<ILogger<JobOutboxFactory>>() ?? NullLogger<JobOutboxFactory>.Instance));
+
+    /// <summary>Completes when this process has saved an entry.</summary>
+    public Task WaitForSaveAsync(CancellationToken token) => _firstSave.Task.WaitAsync(token);
 
     public void OnSaved(DbContext context)
     {
