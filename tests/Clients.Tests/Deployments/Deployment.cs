@@ -52,7 +52,8 @@ internal sealed class Deployment : IAsyncDisposable
         await App.StartAsync();
         if (Declarations.IsOn)
         {
-            await App.Services.GetServices<IHostedService>().OfType<DeclarationWatch>().Single().FirstRound;
+            await App.Services.GetServices<IHostedService>().OfType<DeclarationWatch>().Single()
+                .WaitForFirstRoundAsync(CancellationToken.None);
         }
 
         return this;

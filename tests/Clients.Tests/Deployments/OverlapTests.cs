@@ -48,6 +48,20 @@ public sealed class OverlapTests : DeploymentTestBase
     }
 
     [Fact]
+    public async Task A_start_need_not_wait_for_an_instance_whose_process_has_ended()
+    {
+        var records = Cluster.Client.Schedules(RecordStore.Collection);
+        await StartAsync(Old);
+        var meta = (await records.GetAsync("shop"))!.Meta
+            .Replace($"\"process\":{Environment.ProcessId}", "\"process\":2000000000", StringComparison.Ordinal);
+        await records.PatchAsync("shop", new SchedulePatch { Meta = meta });
+
+        await StartAsync(New);
+
+        Assert.Null(await ScheduleAsync());
+    }
+
+    [Fact]
     public async Task A_rollback_needs_no_restart_of_the_old_instances()
     {
         var old = await StartAsync(Old);

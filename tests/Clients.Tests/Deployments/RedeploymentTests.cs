@@ -152,14 +152,49 @@ public sealed class RedeploymentTests : DeploymentTestBase
     }
 
     [Fact]
-    public async Task A_schedule_that_a_release_has_created_again_is_reported()
+    public async Task A_field_and_a_schedule_that_a_release_has_brought_back_are_reported()
     {
-        await DeployAsync(Code(Daily));
+        await DeployAsync(Code(Daily, Hook with { AttemptsMax = 1 }));
         await DeployAsync(Code());
-        await DeployReleaseAsync(Hook, Daily);
+        await DeployAsync(Code());
+        await DeployReleaseAsync(Hook with { AttemptsMax = 1 }, Daily);
 
-        Assert.Contains("no record of who", Assert.Single(await DeployAsync(Code())));
+        Assert.Collection(
+            await DeployAsync(Code()),
+            line => Assert.Contains("attempts_max = 1", line),
+            line => Assert.Contains("no record of who", line));
         Assert.NotNull(await ScheduleAsync());
+    }
+
+    [Fact]
+    public async Task The_record_of_the_format_page_is_understood()
+    {
+        const string Golden = """
+            {"format":1,"is_shared":false,"codes":[],
+             "entries":{"/report":{"state":0,"by":"1f","set":{"attempts_max":"b7b41276360564d4"}}}}
+            """;
+        await Routes.PutAsync("report", Hook with { AttemptsMax = 1 });
+        await Cluster.Client.Schedules("timemachine-declarations")
+            .PutAsync(new ScheduleSpec(Daily) { Id = "shop", Route = "report", Meta = Golden });
+
+        await DeployAsync(Code());
+
+        Assert.Equal(1_000, (await RouteAsync()).AttemptsMax);
+    }
+
+    [Theory]
+    [InlineData("""{"format":2}""", "newer format")]
+    [InlineData("[]", "cannot be read")]
+    public async Task A_record_that_is_not_understood_is_left_alone(string meta, string warning)
+    {
+        var records = Cluster.Client.Schedules(RecordStore.Collection);
+        await Routes.PutAsync("report", Hook);
+        await records.PutAsync(new ScheduleSpec(Daily) { Id = "shop", Route = "report", Meta = meta });
+
+        Assert.Contains(warning, Assert.Single(await DeployAsync(Code(Daily))));
+
+        Assert.NotNull(await ScheduleAsync());
+        Assert.Equal(meta, (await records.GetAsync("shop"))!.Meta);
     }
 
     [Fact]

@@ -20,8 +20,8 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     private Declarations? _declarations;
     private Task _rounds = Task.CompletedTask;
 
-    /// <summary>Completes when the first round has succeeded or failed.</summary>
-    public Task FirstRound => _firstRound.Task;
+    /// <summary>Waits until the first round has succeeded or failed.</summary>
+    public Task WaitForFirstRoundAsync(CancellationToken token) => _firstRound.Task.WaitAsync(token);
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -46,7 +46,7 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         if (_declarations is not null && !_stop.IsCancellationRequested)
         {
             await _stop.CancelAsync().ConfigureAwait(false);
-            await _rounds.ConfigureAwait(false);
+            await _rounds.WaitAsync(CancellationToken.None).ConfigureAwait(false);
             await _declarations.LeaveSoonAsync().ConfigureAwait(false);
         }
     }
@@ -62,10 +62,11 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         var isApplied = declarations.Applied.IsCompleted;
         _rounds = Task.Run(() => RunAsync(declarations));
 
-        // The host has no asynchronous step after a successful start.
         if (isApplied)
         {
-            FirstRound.Wait(declarations.HasAny ? FirstRoundWait : ShortWait);
+#pragma warning disable VSTHRD002 // The host has no asynchronous step after a successful start. The wait has a limit.
+            _firstRound.Task.Wait(declarations.HasAny ? FirstRoundWait : ShortWait);
+#pragma warning restore VSTHRD002
         }
     }
 

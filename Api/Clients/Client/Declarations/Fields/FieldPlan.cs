@@ -103,7 +103,7 @@ internal sealed class FieldPlan
     {
         entry.State = EntryState.Declared;
         entry.Set = WithOwnDefaults(new(_own));
-        entry.Unknown = UnknownIn(Stored?.Fields);
+        entry.Unknown = FindSuspects();
         NoteValues(entry);
     }
 
@@ -126,7 +126,7 @@ internal sealed class FieldPlan
 
         entry.State = EntryState.Declared;
         entry.Set = WithOwnDefaults(set);
-        entry.Unknown = UnknownIn(after ?? Stored?.Fields);
+        entry.Unknown = FindSuspects();
         entry.Intended = null;
         entry.Kept = null;
     }
@@ -135,7 +135,7 @@ internal sealed class FieldPlan
     public IEnumerable<string> FindWarnings(JsonFields after)
     {
         var name = Wanted.Key.Name;
-        var fields = _unknown.Where(field => IsUnchanged(field, after)).ToList();
+        var fields = _unknown.Where(field => after.HashOfField(field) == Stored!.Fields.HashOfField(field)).ToList();
         if (Wanted.HasPlainCron && after.TextOf(FieldRules.Dialect) is { } dialect
             && !_leftovers.ContainsKey(FieldRules.Dialect))
         {
@@ -186,14 +186,18 @@ internal sealed class FieldPlan
     private bool IsNew(string field) => Wanted.Patch.ContainsKey(field) && !FieldRules.IsCredential(field)
         && Stored?.Fields.HashOfField(field) != Wanted.Patch.HashOfField(field);
 
-    private bool IsUnchanged(string field, JsonFields? now) =>
-        now?.HashOfField(field) == Stored!.Fields.HashOfField(field);
-
-    /// <summary>Operators often keep credentials out of the code, so those are reported only once.</summary>
-    private Dictionary<string, string>? UnknownIn(JsonFields? now)
+    /// <summary>Returns the values to warn of at later starts. They include those that are reset now, because a
+    /// rollback to a release without a record would set them again.</summary>
+    /// <remarks>Operators often keep credentials out of the code, so those are reported only once.</remarks>
+    private Dictionary<string, string>? FindSuspects()
     {
-        var fields = _unknown.Where(field => IsUnchanged(field, now) && !FieldRules.IsCredential(field)).ToList();
-        return fields.Count == 0 ? null : fields.ToDictionary(static field => field, now!.HashOfField);
+        var suspects = (_entry.Unknown ?? []).Where(field => !Wanted.Patch.ContainsKey(field.Key)).ToDictionary();
+        foreach (var field in _unknown.Concat(Resets.Keys).Where(static field => !FieldRules.IsCredential(field)))
+        {
+            suspects[field] = Stored!.Fields.HashOfField(field);
+        }
+
+        return suspects.Count == 0 ? null : suspects;
     }
 
     /// <summary>If an operator has changed such a field, its hash does not match, and so the change stays.</summary>

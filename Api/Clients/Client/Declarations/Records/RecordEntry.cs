@@ -14,7 +14,7 @@ internal sealed class RecordEntry
     /// <summary>The values of requests that may or may not have taken effect.</summary>
     public List<string>? Intended { get; set; }
 
-    /// <summary>The fields that were set before the entry existed.</summary>
+    /// <summary>The values that a release without a record may have set, or may set again.</summary>
     public Dictionary<string, string>? Unknown { get; set; }
 
     /// <summary>An operator's changes to a deleted schedule, as JSON.</summary>
