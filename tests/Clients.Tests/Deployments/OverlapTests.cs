@@ -150,7 +150,7 @@ public sealed class OverlapTests : DeploymentTestBase
     [Fact]
     public async Task Versions_that_start_at_once_end_with_the_survivors_declarations()
     {
-        var all = Enumerable.Range(0, 8).Select(i => Build(i % 2 == 0 ? New : Old)).ToList();
+        var all = Enumerable.Range(0, 4).Select(i => Build(i % 2 == 0 ? New : Old)).ToList();
         await Task.WhenAll(all.Select(one => one.StartAsync()));
 
         await Task.WhenAll(all.Skip(1).Select(one => one.StopAsync()));

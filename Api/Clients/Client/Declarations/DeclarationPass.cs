@@ -103,11 +103,8 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
         var entry = record.FindOrAdd(key);
         entry.By = context.Presence.SignatureFor(plan.Wanted);
         entry.Order = null;
-        if (plan.IsChange)
-        {
-            plan.NoteIntent(entry);
-        }
-        else
+        plan.NoteIntent(entry);
+        if (!plan.IsChange)
         {
             plan.NoteResult(entry, plan.Stored!.Fields);
         }

@@ -114,19 +114,19 @@ internal sealed class FieldPlan
         entry.Intended = [.. values.Union(entry.Intended ?? [])];
     }
 
+    /// <summary>Replaces the intent by the stored values.</summary>
     /// <param name="entry">The entry to change.</param>
     /// <param name="after">The stored fields after the request; null if they are not known.</param>
     public void NoteResult(RecordEntry entry, JsonFields? after)
     {
-        var set = _own.Where(field => !Resets.ContainsKey(field.Key)).ToDictionary();
+        // Another instance may have added fields since the intent, or have set those again that were reset.
+        var set = entry.Set.Where(field => after is null || !Resets.ContainsKey(field.Key)).ToDictionary();
         foreach (var field in Wanted.Named)
         {
             set[field] = after?.HashOfField(field) ?? Wanted.HashOf(field);
         }
 
-        entry.State = EntryState.Declared;
         entry.Set = WithOwnDefaults(set);
-        entry.Unknown = FindSuspects();
         entry.Intended = null;
         entry.Kept = null;
     }
