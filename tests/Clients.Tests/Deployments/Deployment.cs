@@ -53,7 +53,7 @@ internal sealed class Deployment : IAsyncDisposable
         if (Declarations.IsOn)
         {
             await App.Services.GetServices<IHostedService>().OfType<DeclarationWatch>().Single()
-                .WaitForFirstRoundAsync(CancellationToken.None);
+                .WaitForFirstRoundAsync(CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(5));
         }
 
         return this;
