@@ -62,6 +62,20 @@ public sealed class EnqueueTests
         }
     }
 
+    [Fact]
+    public async Task A_call_that_is_overtaken_after_it_has_seen_the_finished_job_changes_nothing()
+    {
+        await using var app = await StartAsync(new());
+        await BringToAsync(app, "a", JobState.Delivered);
+        using var handler = new BeforePut(() => app.Jobs.EnqueueAsync(new Scan(2), "a"));
+        var options = new TimeMachineOptions { Urls = { app.Cluster.Url }, Handler = handler };
+        using var slow = new TimeMachineClient(options);
+        var job = new JobSpec { Id = "a", Route = "scan", Meta = """{"library":3}""", Delay = TimeSpan.Zero };
+
+        Assert.False(await slow.Jobs("scan").EnqueueAsync(job));
+        Assert.Equal(new Scan(2), (await app.Jobs.GetAsync<Scan>("a"))!.Data);
+    }
+
     [Theory]
     [InlineData("scan", 2, false)]
     [InlineData("button", 1, false)]
@@ -139,4 +153,18 @@ public sealed class EnqueueTests
     }
 
     private sealed record Scan(int Library);
+
+    private sealed class BeforePut(Func<Task> action) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.Method == HttpMethod.Put)
+            {
+                await action();
+            }
+
+            return await base.SendAsync(request, cancellationToken);
+        }
+    }
 }
