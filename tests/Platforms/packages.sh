@@ -2,7 +2,7 @@
 # Installs the packages outside the checkout as docs/clients.md describes, from files and from a git URL of HEAD.
 # Then each installation runs a job on a node of the installed tm, on the ports 19100 to 19103.
 # The .NET packages are also built, and their test server is run, beside the templates of dotnet new.
-# first-job.sh follows the README with the package of the local node.
+# first-job.sh follows the README with the package of the local node, and many-types.sh gives it thirty job types.
 # It needs what .ci/run builds and installs. Usage: packages.sh install DIRECTORY, then packages.sh use DIRECTORY
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -134,6 +134,7 @@ install() {
     install_dotnet file Client AspNetCore EntityFrameworkCore MassTransit Orleans Testing Grains.Interfaces
     install_beside_templates
     (use_cache file && "$root/tests/Platforms/first-job.sh" install first-job "$work/file/packages" "$version")
+    (use_cache file && "$root/tests/Platforms/many-types.sh" install many-types "$work/file/packages" "$version")
     install_scripts file "$work"/*.tgz "$work"/*.whl
     dotnet tool install TimeMachine.Cli --version "$version" --tool-path tool --source file/packages
     local name
@@ -163,6 +164,7 @@ use() {
     trap 'jobs -pr | xargs -r kill; wait' EXIT
     test_beside_templates
     "$root/tests/Platforms/first-job.sh" use first-job
+    "$root/tests/Platforms/many-types.sh" use many-types
     start_dev 19100 tool/tm
     export TimeMachine__Urls=$TIME_MACHINE_URLS TimeMachine__ApiKey=$TIME_MACHINE_KEY
     local way
