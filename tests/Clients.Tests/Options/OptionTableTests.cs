@@ -52,7 +52,7 @@ public sealed class OptionTableTests
     private static readonly string[] OtherRegistrations =
     [
         "AddFormerCollection", "AddHandler", "AddRoute", "AddSchedule", "AddWorker", "AddWorkerMiddleware",
-        "RefuseLossyJobs", "UseJson", "UseTokenProvider",
+        "RefuseLossyJobs", "UseDefaults", "UseJson", "UseTokenProvider",
     ];
 
     /// <summary>The pairs that cannot work, and how the caller learns that. All other pairs must work.</summary>
@@ -107,7 +107,7 @@ public sealed class OptionTableTests
         var ways = SchedulingWay.All.ToLookup(way => way.Name.Split('(')[0]);
 
         Assert.Equal(
-            "AddSchedule DebounceAsync RepeatAsync ReplaceAsync Schedule ScheduleAsync ScheduleManyAsync "
+            "AddSchedule DebounceAsync EnqueueAsync RepeatAsync ReplaceAsync Schedule ScheduleAsync ScheduleManyAsync "
             + "ScheduleOnceAsync SetAsync",
             NamesOf(_ => true));
         Assert.Equal("", NamesOf(overloads => !overloads.Any(way => way.Takes("Id") && way.Takes("Tags"))));
