@@ -1,5 +1,3 @@
-using TimeMachine.AspNetCore;
-
 namespace TimeMachine.Clients.Tests.Testing;
 
 /// <summary>A schedule's newer run replaces those that wait for a retry. The schedule runs every minute.</summary>
