@@ -111,13 +111,20 @@ public sealed class TimeMachineOptions
         AddAll(WebhookSecrets, section.GetSection(nameof(WebhookSecrets)));
         ApiKey = section[nameof(ApiKey)] ?? ApiKey;
         Database = section[nameof(Database)] ?? Database;
-        Application = section[nameof(Application)] ?? Application;
         Proxy = section[nameof(Proxy)] ?? Proxy;
         ReportExceptions = FlagOf(section.GetSection(nameof(ReportExceptions))) ?? ReportExceptions;
         Gather = FlagOf(section.GetSection(nameof(Gather))) ?? Gather;
-        _runsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? _runsJobs;
         RetryFor = DurationOf(section.GetSection(nameof(RetryFor))) ?? RetryFor;
         TryTimeout = DurationOf(section.GetSection(nameof(TryTimeout))) ?? TryTimeout;
+        ReadOfInstance(section);
+    }
+
+    /// <summary>Reads the settings in which the instances of one program differ.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    internal void ReadOfInstance(IConfiguration section)
+    {
+        Application = section[nameof(Application)] ?? Application;
+        _runsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? _runsJobs;
         HandlersMax = NumberOf(section.GetSection(nameof(HandlersMax))) ?? HandlersMax;
     }
 

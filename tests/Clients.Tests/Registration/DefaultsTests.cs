@@ -104,6 +104,20 @@ public sealed class DefaultsTests
     public void The_configuration_overrides_the_limit_of_the_code(string? setting, int expected) =>
         Assert.Equal(expected, OptionsWith(setting).HandlersMax);
 
+    [Fact]
+    public void The_settings_of_an_instance_also_apply_beside_settings_from_code()
+    {
+        var configuration = new ConfigurationBuilder().AddInMemoryCollection(
+            [new("TimeMachine:RunsJobs", "false"), new("TimeMachine:HandlersMax", "5")]).Build();
+        var services = new ServiceCollection().AddSingleton<IConfiguration>(configuration);
+        services.AddTimeMachine(options => options.Urls.Add("http://node"));
+
+        using var provider = services.BuildServiceProvider();
+        var options = provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+
+        Assert.Equal((false, 5), (options.RunsJobs, options.HandlersMax));
+    }
+
     [Theory]
     [InlineData("0", "set RunsJobs to false")]
     [InlineData("10001", "1 to 10,000")]

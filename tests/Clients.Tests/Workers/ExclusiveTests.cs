@@ -168,6 +168,20 @@ public sealed class ExclusiveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restored_lock_with_a_fence_of_the_old_cluster_does_not_block_its_own_job_for_ever()
+    {
+        await Jobs.EnqueueAsync(new Scan(), "scan");
+        var meta = """{"collection":"scan","id":"scan","fence":1000000000000}""";
+        await _cluster.Client.Jobs(ClusterLock.Home)
+            .CreateAsync(new() { Id = "library", Route = ClusterLock.Home, Meta = meta, Delay = Hour });
+
+        await _first.Scans.RunOneAsync();
+        await _first.Scans.RunOneAsync();
+
+        Assert.Equal(["scan 1"], _begun);
+    }
+
+    [Fact]
     public async Task Of_instances_that_pull_at_once_only_one_begins()
     {
         var workers = Enumerable.Range(0, 6).Select(_ => CreateInstance().Scans).ToList();

@@ -13,6 +13,9 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
 
     private static readonly TimeSpan Never = TimeSpan.FromDays(3_650);
 
+    /// <summary>The last attempt that a higher fence of its own job has blocked.</summary>
+    private (LockHolder Holder, long OwnFence)? _outranked;
+
     private JobsClient Locks => client.Jobs(Home);
 
     /// <returns>The version of the lock; null if another attempt has it.</returns>
@@ -63,11 +66,24 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
     private static LockHolder? HolderOf(Job? stored) =>
         stored?.Meta is { } meta ? JsonSerializer.Deserialize(meta, LockJson.Default.LockHolder) : null;
 
-    /// <summary>Of two attempts of one job, only the later one can still be claimed.</summary>
     private async Task<bool> BlocksAsync(LockHolder holder, LockHolder own, CancellationToken token) =>
         holder.Collection == own.Collection && holder.Id == own.Id
-            ? holder.Fence > own.Fence
+            ? IsOutranked(holder, own.Fence)
             : await IsRunningAsync(holder, token).ConfigureAwait(false);
+
+    /// <summary>Of two attempts of one job, only the later one can still be claimed. It has the higher fence, unless
+    /// the lock comes from a backup. But an attempt that was pulled after the lock was read is always later.</summary>
+    private bool IsOutranked(LockHolder holder, long ownFence)
+    {
+        var isPulledSince = _outranked is { } last && last.Holder == holder && last.OwnFence < ownFence;
+        if (holder.Fence <= ownFence || isPulledSince)
+        {
+            return false;
+        }
+
+        _outranked = (holder, ownFence);
+        return true;
+    }
 
     private async Task<bool> IsRunningAsync(LockHolder holder, CancellationToken token) =>
         await client.Jobs(holder.Collection).GetAsync(holder.Id, token).ConfigureAwait(false)

@@ -1,7 +1,7 @@
 namespace TimeMachine.Client;
 
-/// <summary>The options of <c>AddJobType</c>. Each start sets the route's fields that they name, and leaves the others
-/// as they are.</summary>
+/// <summary>The options of <c>AddJobType</c>. Each start sets the route's fields that they name. A field that they no
+/// longer name returns to its default, unless an operator has changed it.</summary>
 public sealed record JobTypeOptions<T>
 {
     /// <summary>The id of the route, the collection and the schedule. Default: the name of the type, such as
@@ -29,8 +29,7 @@ public sealed record JobTypeOptions<T>
     /// <summary>Returns the tags of a job, by which searches and bulk operations find it.</summary>
     public Func<T, Dictionary<string, string>>? Tags { get; init; }
 
-    /// <summary>A job that recurs. If you remove it later, the cluster keeps the schedule until you delete it.
-    /// </summary>
+    /// <summary>A job that recurs. If you remove it later, the schedule is deleted.</summary>
     public JobSchedule<T>? Schedule { get; init; }
 
     /// <summary>Further fields of the route, such as <c>RouteSpec.ForWorkers with { OnDead = "alerts" }</c>. A route

@@ -10,8 +10,9 @@ public sealed partial class TimeMachineBuilder
         AddSchedule(job, new Recurrence { Cron = cron, TimeZone = "UTC" }, id);
 
     /// <summary>Declares a schedule that sends this object at each of its times. Each start creates it, or sets the
-    /// properties that are not null. The other properties, a pause and the history stay as they are. The schedule
-    /// gets the tags of the type and of the recurrence. If both have a tag, the recurrence's value is used.</summary>
+    /// properties that are not null. A property that you remove returns to its default, and a schedule that you remove
+    /// is deleted. An operator's other changes and a pause stay. The schedule gets the tags of the type and of the
+    /// recurrence. If both have a tag, the recurrence's value is used.</summary>
     /// <exception cref="ArgumentException">The schedule is already declared.</exception>
     /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
     public TimeMachineBuilder AddSchedule<T>(T job, Recurrence recurrence, string id)

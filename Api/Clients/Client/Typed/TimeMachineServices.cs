@@ -25,10 +25,12 @@ public static class TimeMachineServices
         return services.AddTimeMachine(static _ => { });
     }
 
-    /// <summary>Adds the client with settings from code.</summary>
+    /// <summary>Adds the client with settings from code. Unless it sets them, <c>RunsJobs</c>, <c>HandlersMax</c> and
+    /// <c>Application</c> still come from the section <c>TimeMachine</c> of the configuration.</summary>
     public static TimeMachineBuilder AddTimeMachine(
         this IServiceCollection services, Action<TimeMachineOptions> configure)
     {
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IConfigureOptions<TimeMachineOptions>, OfInstance>());
         services.AddOptions<TimeMachineOptions>().Configure(configure).ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TimeMachineOptions>, Validator>());
         AddStart(services);
@@ -76,6 +78,17 @@ public static class TimeMachineServices
         services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs
         && services.GetServices<RegisteredWorker>().Any()
         && services.GetService<SteppedWorkers>() is null;
+
+    private sealed class OfInstance(IConfiguration? configuration = null) : IConfigureOptions<TimeMachineOptions>
+    {
+        public void Configure(TimeMachineOptions options)
+        {
+            if (configuration is not null)
+            {
+                options.ReadOfInstance(configuration.GetSection(TimeMachineOptions.Section));
+            }
+        }
+    }
 
     private sealed class Validator : IValidateOptions<TimeMachineOptions>
     {
