@@ -66,6 +66,21 @@ visit("A schedule's regular run is named by its time", "timed", async (page, db)
   await page.getByRole("heading", { name: "backup schedule main" }).waitFor();
 });
 
+visit("A schedule with the name of its type does not repeat it", "alike", async (page, db) => {
+  await db.routes("backup");
+  await db.runSchedule("backup", "backup");
+  await db.fail("backup", "dead", unmounted(1));
+
+  await page.reload();
+
+  await link(page, "backup: its schedule is failing").click();
+  await page.getByRole("heading", { name: "backup schedule failing" }).waitFor();
+  await show(page, "jobs", { db: db.name });
+  await link(page, "backup manual run").waitFor();
+  await show(page, "schedules", { db: db.name });
+  await link(page, "backup").waitFor();
+});
+
 visit("A job of which only the id is known gets its type too", "mentioned", async (page, db) => {
   await db.routes("scan-series", "invoice");
   for (const id of ["1", "2"]) await db.shared("scan-series", id);
@@ -294,9 +309,9 @@ function database(name) {
       { route: type, lane: {}, tags: { "job-type": type.replaceAll(",", "%2C") }, ...more }),
     settle: (route, job) => send("POST", `/route/${name}/${route}/settle`, { worker: "web-1", jobs: [job] }),
     fail: async (route, outcome, more) => db.settle(route, { lease: await db.pull(route), outcome, ...more }),
-    async runSchedule(type) {
-      await send("PUT", `/schedule/${name}/${type}/main`, { route: type, dates: ["2090-01-01T00:00"], meta: {} });
-      await send("POST", `/schedule/${name}/${type}/main/run`);
+    async runSchedule(type, id = "main") {
+      await send("PUT", `/schedule/${name}/${type}/${id}`, { route: type, dates: ["2090-01-01T00:00"], meta: {} });
+      await send("POST", `/schedule/${name}/${type}/${id}/run`);
     },
     async pull(route) {
       for (const deadline = AbortSignal.timeout(patienceMs); ; deadline.throwIfAborted()) {

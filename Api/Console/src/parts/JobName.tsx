@@ -3,9 +3,7 @@ import { address, jobLink, link, scheduleLink } from "../state/address";
 import { cached } from "../state/cache";
 import { useLive } from "../state/live";
 import { queryOf } from "../text/filter";
-import {
-  jobNaming, type Naming, scheduleIdOf, scheduleNaming, splitId, type Stored, typeOf, typeTag,
-} from "../text/names";
+import { jobNaming, type Naming, scheduleNaming, splitId, type Stored, typeOf, typeTag } from "../text/names";
 
 /** A link with the type in its first line. Its tooltip has the stored id. */
 export const TypedLink = ({ type, label, id, href }: Naming & { id: string; href: string }) => (
@@ -27,7 +25,7 @@ export const typeLink = (stored: Stored) => link("jobs", typeOf(stored) === stor
 /** Names a job of which only the id is known. An id such as {key}a:b begins with a type only if jobs have its tag. */
 export function MentionedJob({ job }: { job: Stored }) {
   const { key, rest: own } = splitId(job.id);
-  const type = key && /^([^:@]+):./.exec(scheduleIdOf(job.id) ?? own)?.[1];
+  const type = key && /^([^:@]+):./.exec(own)?.[1];
   return type ? <JobOfType job={job} type={type} laneKey={key} /> : <JobName job={job} />;
 }
 

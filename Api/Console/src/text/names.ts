@@ -36,12 +36,13 @@ export function scheduleIdOf(id: string): string | undefined {
   return /^@(run-\d|\d{4}-)/.test(rest) ? key : undefined;
 }
 
+/** A schedule that is declared with its type has the type's name as its id. Its label is then empty. */
 export const scheduleNaming = (schedule: Stored): Naming =>
-  ({ type: typeOf(schedule), label: withoutType(schedule.id, schedule) });
+  ({ type: typeOf(schedule), label: schedule.id === typeOf(schedule) ? "" : schedule.id });
 
 export const jobNaming = (job: Stored): Naming => ({ type: typeOf(job), label: jobLabel(job) });
 
-export const namingText = ({ type, label }: Naming) => `${type} / ${label}`;
+export const namingText = ({ type, label }: Naming) => (label ? `${type} / ${label}` : type);
 
 export const jobText = (job: Stored) => namingText(jobNaming(job));
 
@@ -56,7 +57,7 @@ export function runText(id: string): string {
 function jobLabel(job: Stored): string {
   const { key, rest } = splitId(job.id);
   const schedule = scheduleIdOf(job.id);
-  if (schedule) return `${withoutType(schedule, job)}: ${runText(job.id)}`;
+  if (schedule) return schedule === typeOf(job) ? runText(job.id) : `${schedule}: ${runText(job.id)}`;
   if (rest.startsWith("@dead-")) return `notification about ${key}`;
   return job.lane ? withoutType(rest, job) : job.id;
 }

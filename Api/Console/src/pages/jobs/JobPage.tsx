@@ -120,7 +120,8 @@ function Details({ job, progress }: Found) {
           <><Name text={job.lane.key} href={laneLink(job.collection, job.lane.key)} />{limitsText(job.lane)}</>
         ),
         Reason: job.reason && <Name text={job.reason} href={link("jobs", { reason: job.reason })} />,
-        Schedule: schedule && <Name text={scheduleNaming(schedule).label} href={scheduleLink(schedule)} />,
+        Schedule: schedule
+          && <Name text={scheduleNaming(schedule).label || "same as the type"} href={scheduleLink(schedule)} />,
         "Nominal time": job.nominal_time && <Time at={job.nominal_time} withDate />,
         Tags: tagsOf(job).length > 0 && <Tags job={job} />,
         Attempts: count(job.attempt_count),

@@ -131,11 +131,12 @@ export function scheduleConcerns(checked: CheckedSchedule[], overdue: Schedule[]
 function scheduleConcern(schedule: CheckedSchedule, isOverdue: boolean, trouble: RouteTrouble): Concern {
   const { failure, route } = schedule;
   const { type, label } = scheduleNaming(schedule);
+  const name = label ? `schedule ${shortened(label)}` : "its schedule";
   const ofRoute = failure?.isSkip ? undefined : trouble.causes.get(route);
   const cause = failure?.job ? causeOfJob(failure.job, trouble) : ofRoute;
   return {
     tone: "bad",
-    title: `${shortened(type)}: schedule ${shortened(label)} is ${isOverdue ? "overdue" : "failing"}`,
+    title: `${shortened(type)}: ${name} is ${isOverdue ? "overdue" : "failing"}`,
     detail: [isOverdue && overdueText(schedule), failure?.text].filter(Boolean).join(" "),
     cause: cause ?? (failure && scheduleCause(failure.text)),
     type,
