@@ -1,0 +1,48 @@
+using TimeMachine.Clients.Tests.Typed;
+using TimeMachine.EntityFrameworkCore;
+using static TimeMachine.Clients.Tests.EntityFrameworkCore.TenantApplication;
+
+namespace TimeMachine.Clients.Tests.EntityFrameworkCore;
+
+public sealed class ExclusiveOutboxTests
+{
+    [Fact]
+    public async Task A_job_from_the_outbox_waits_for_the_running_job_of_its_group()
+    {
+        var inbox = new Inbox();
+        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var app = new TenantApplication();
+        await app.StartAsync(
+            builder => builder.AddOutbox<TenantDb>(TimeSpan.FromMilliseconds(20))
+                .AddJobType<Scan>(ScanAsync, new() { Name = "scan", Exclusive = "library" })
+                .AddJobType<Cleanup>(() => inbox.Enqueue("cleanup"), new() { Name = "cleanup", Exclusive = "library" }),
+            isStepped: false);
+        await SaveAsync(new Scan());
+        await UntilAsync(() => Task.FromResult(!inbox.IsEmpty));
+
+        await SaveAsync(new Cleanup());
+        await UntilAsync(() => Task.FromResult(app.Cluster.Deliveries.Any(sent => sent.Collection == "cleanup")));
+        end.SetResult();
+        await UntilAsync(() => Task.FromResult(inbox.Count == 3));
+
+        Assert.Equal(["scan begins", "scan ends", "cleanup"], inbox);
+
+        async Task ScanAsync(CancellationToken token)
+        {
+            inbox.Enqueue("scan begins");
+            await end.Task.WaitAsync(token);
+            inbox.Enqueue("scan ends");
+        }
+
+        async Task SaveAsync(object job)
+        {
+            await using var db = new TenantDb(app.OptionsOf<TenantDb>(Default));
+            app.Services.GetRequiredService<JobOutboxFactory>().For(db).Schedule(job, TimeSpan.Zero);
+            await db.SaveChangesAsync();
+        }
+    }
+
+    private sealed record Scan;
+
+    private sealed record Cleanup;
+}
