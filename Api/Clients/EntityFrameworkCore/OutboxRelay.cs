@@ -25,7 +25,7 @@ public sealed class OutboxRelay<TContext>(
             return 0;
         }
 
-        var databases = services.GetService<OutboxDatabases<TContext>>() ?? new(scopes, isPolled: false, tenants: null);
+        var databases = FindDatabases();
         var sentCount = databases.HasTenants
             ? await FlushAllAsync(databases, cancellationToken).ConfigureAwait(false)
             : await SendAsync(databases.All[0], cancellationToken).ConfigureAwait(false);
@@ -35,6 +35,14 @@ public sealed class OutboxRelay<TContext>(
         }
 
         return sentCount;
+    }
+
+    /// <summary>An application can create a relay without <c>AddOutbox</c>. It then has one database.</summary>
+    internal OutboxDatabases<TContext> FindDatabases()
+    {
+        using var scope = scopes.CreateScope();
+        return scope.ServiceProvider.GetService<OutboxDatabases<TContext>>()
+            ?? new(scopes, isPolled: false, tenants: null);
     }
 
     internal OutboxSender SenderOf(OutboxDatabase database) => new(database, client, time, log);

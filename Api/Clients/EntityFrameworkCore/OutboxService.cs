@@ -10,7 +10,6 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <remarks>Each database has its own loop, so one that is slow or down delays no other.</remarks>
 internal sealed class OutboxService<TContext>(
     OutboxRelay<TContext> relay,
-    OutboxDatabases<TContext> databases,
     OutboxWatch watch,
     ILogger<OutboxRelay<TContext>> log,
     IServiceProvider services) : BackgroundService, ISteppedOutbox
@@ -24,6 +23,8 @@ internal sealed class OutboxService<TContext>(
 
     /// <summary>When each failure that still lasts was last logged.</summary>
     private readonly ConcurrentDictionary<string, long> _loggedAt = new();
+
+    private OutboxDatabases<TContext> Databases { get; } = relay.FindDatabases();
 
     private TimeSpan Pause { get; } = services.GetRequiredService<OutboxPause<TContext>>().Length;
 
@@ -52,7 +53,7 @@ internal sealed class OutboxService<TContext>(
     {
         await TryListAsync(token).ConfigureAwait(false);
         var waits = new List<TimeSpan?>();
-        foreach (var database in databases.All)
+        foreach (var database in Databases.All)
         {
             if (await TryFlushAsync(database, entriesAtOnce: 1, token).ConfigureAwait(false))
             {
@@ -85,7 +86,7 @@ internal sealed class OutboxService<TContext>(
         using var timer = new PeriodicTimer(Pause);
         while (await timer.WaitForNextTickAsync(token).ConfigureAwait(false))
         {
-            if (listedAt is not { } last || Stopwatch.GetElapsedTime(last) >= databases.ListEvery)
+            if (listedAt is not { } last || Stopwatch.GetElapsedTime(last) >= Databases.ListEvery)
             {
                 await TryListAsync(token).ConfigureAwait(false);
                 listedAt = Stopwatch.GetTimestamp();
@@ -104,7 +105,7 @@ internal sealed class OutboxService<TContext>(
         }
 
         // The first flushes are spread over one pause, so that the databases are not all read at once.
-        var added = databases.All.Where(database => !loops.ContainsKey(database)).ToList();
+        var added = Databases.All.Where(database => !loops.ContainsKey(database)).ToList();
         foreach (var (index, database) in added.Index())
         {
             var delay = Pause * (index + 1) / added.Count;
@@ -127,7 +128,7 @@ internal sealed class OutboxService<TContext>(
                 return;
             }
 
-            if (!isFlushed && databases.HasTenants)
+            if (!isFlushed && Databases.HasTenants)
             {
                 await Task.Delay(PauseAfterFailure, token).ConfigureAwait(false);
             }
@@ -137,7 +138,7 @@ internal sealed class OutboxService<TContext>(
     }
 
     private Task<bool> TryListAsync(CancellationToken token) =>
-        TryAsync(ListFailure, () => databases.ListAsync(token), token);
+        TryAsync(ListFailure, () => Databases.ListAsync(token), token);
 
     private Task<bool> TryFlushAsync(OutboxDatabase database, int entriesAtOnce, CancellationToken token) =>
         TryAsync(database.FailureText, () => relay.SenderOf(database).SendReadyAsync(entriesAtOnce, token), token);

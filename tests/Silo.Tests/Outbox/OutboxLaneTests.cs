@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using TimeMachine.Client;
 using TimeMachine.EntityFrameworkCore;
 using TimeMachine.Silo.Tests.Clients;
@@ -30,9 +31,9 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
             .AddJob<Invoice>("invoices", "shop").AddLane<Invoice>(job => job.Customer)
             .AddOutbox<ModelDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddScoped(_ => new ModelDb(_database, _features))
-            .AddSingleton(_ => new TimeMachineClient(new()
+            .AddSingleton(services => new TimeMachineClient(new()
             {
-                Urls = { _app.Cluster.Url },
+                Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },
                 Handler = _network,
                 RetryFor = TimeSpan.Zero,
                 TryTimeout = TimeSpan.FromHours(1),

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using TimeMachine.Client;
 using TimeMachine.EntityFrameworkCore;
 using TimeMachine.Silo.Tests.Clients;
@@ -30,9 +31,9 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
             .AddJob<Reminder>("reminders", route: "shop", tags: job => new() { ["customer"] = job.Customer })
             .AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddDbContext<ShopDb>(db => db.UseNpgsql(database))
-            .AddSingleton(_ => new TimeMachineClient(new()
+            .AddSingleton(services => new TimeMachineClient(new()
             {
-                Urls = { _app.Cluster.Url },
+                Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },
                 Handler = _network,
                 RetryFor = TimeSpan.Zero,
                 TryTimeout = Hour,
