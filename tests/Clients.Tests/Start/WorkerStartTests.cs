@@ -93,6 +93,25 @@ public sealed class WorkerStartTests
     }
 
     [Fact]
+    public async Task A_start_can_wait_for_a_job_of_another_client_which_runs_after_five_minutes()
+    {
+        await using var application = await StartingApplication.CreateAsync();
+
+        await application.StartAsync(async () =>
+        {
+            var job = new JobSpec { Route = "work", Meta = """{"name":"new"}""", Delay = TimeSpan.FromMinutes(1) };
+            await application.Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+            await application.Cluster.Client.Jobs("chores").CreateAsync(job);
+            await application.Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+            await application.PassAsync(TimeSpan.Zero);
+            Assert.Equal(0, application.PullCount);
+            await application.PassAsync(2 * OwnJobSearch.OtherClientPatience);
+            await application.WaitForAsync("new");
+            Assert.Equal(["new"], application.Handled);
+        });
+    }
+
+    [Fact]
     public async Task A_start_can_wait_for_the_job_that_already_has_its_id()
     {
         await using var application = await StartingApplication.CreateAsync();

@@ -11,6 +11,14 @@ internal sealed class OwnJobSearch(TimeMachineClient client, OwnJobs jobs, IRead
     /// <summary>After this time, the job in front in a lane counts as one of the start too.</summary>
     public static readonly TimeSpan LanePatience = TimeSpan.FromMinutes(1);
 
+    /// <summary>The start may have used another client, or plain HTTP. So a job that was created during the start, and
+    /// that no worker has taken for this time, counts as one of the start too.</summary>
+    public static readonly TimeSpan OtherClientPatience = TimeSpan.FromMinutes(5);
+
+    /// <summary>A search for such jobs reads at most so many of each route, once in <see cref="LanePatience"/>.
+    /// </summary>
+    private const int OtherJobsMax = 1_000;
+
     /// <summary>Allows for the time of a request, and for a difference between the clocks.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(5);
 
@@ -25,6 +33,7 @@ internal sealed class OwnJobSearch(TimeMachineClient client, OwnJobs jobs, IRead
     /// <exception cref="TimeMachineException">The cluster is unavailable.</exception>
     public async Task<HashSet<string>> RunAsync(TimeSpan patience, CancellationToken token)
     {
+        await AddJobsOfOtherClientsAsync(token).ConfigureAwait(false);
         foreach (var own in jobs.ListDueBy(_now - patience).Where(own => !_collections.Contains(own.Key.Collection)))
         {
             try
@@ -39,6 +48,40 @@ internal sealed class OwnJobSearch(TimeMachineClient client, OwnJobs jobs, IRead
 
         return _routes;
     }
+
+    private async Task AddJobsOfOtherClientsAsync(CancellationToken token)
+    {
+        if (_now - jobs.BegunAt < OtherClientPatience || _now - jobs.SearchedAt < LanePatience)
+        {
+            return;
+        }
+
+        jobs.SearchedAt = _now;
+        var waiting = new JobSearch
+        {
+            States = [JobState.Scheduled],
+            DueFrom = jobs.BegunAt,
+            DueTo = _now - OtherClientPatience,
+        };
+        try
+        {
+            foreach (var route in served)
+            {
+                var found = client.SearchAsync(waiting with { Route = route }, null, token).Take(OtherJobsMax);
+                await foreach (var job in found.Where(IsNew).ConfigureAwait(false))
+                {
+                    jobs.Add(new(new(job.Collection, job.Id, IsSchedule: false), job.TriggerTime));
+                }
+            }
+        }
+        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
+        {
+            client.Warnings.Note(
+                "The start", "If it waits for a job of another client, the application needs the scope read.");
+        }
+    }
+
+    private bool IsNew(Job job) => job.NominalTime is null && job.CreatedAt >= jobs.BegunAt;
 
     private async Task CheckAsync(OwnJob own, CancellationToken token)
     {

@@ -13,6 +13,12 @@ internal sealed class OwnJobs(TimeProvider time)
     private DateTimeOffset _overflowAt = DateTimeOffset.MaxValue;
     private volatile bool _isClosed;
 
+    /// <summary>No job of the start was created before this time.</summary>
+    public DateTimeOffset BegunAt { get; } = time.GetUtcNow();
+
+    /// <summary>When the cluster was last searched for the jobs of other clients.</summary>
+    public DateTimeOffset? SearchedAt { get; set; }
+
     /// <summary>When the first job is due for which there was no room.</summary>
     public DateTimeOffset OverflowAt
     {
