@@ -132,8 +132,10 @@ public sealed class CallCodecTests
         var sent = kinds.Where(
             kind => kind.IsSubclassOf(typeof(GroupCall)) || kind.IsAssignableTo(typeof(IAnswerBody)));
 
-        // A poll is answered by the node at which it has arrived.
-        Assert.Equal([nameof(Core.Node.PulledJobs)], sent.Select(type => type.Name).Except(sampled));
+        // A poll or a watch is answered by the node at which it has arrived.
+        Assert.Equal(
+            [nameof(Core.Node.PulledJobs), nameof(Core.Node.WatchedRoutes)],
+            sent.Select(type => type.Name).Except(sampled).Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -70,7 +70,7 @@ internal sealed class OwnJobSearch(TimeMachineClient client, OwnJobs jobs, IRead
                 var found = client.SearchAsync(waiting with { Route = route }, null, token).Take(OtherJobsMax);
                 await foreach (var job in found.Where(IsNew).ConfigureAwait(false))
                 {
-                    jobs.Add(new(new(job.Collection, job.Id, IsSchedule: false), job.TriggerTime));
+                    jobs.Add(new(new(job.Collection!, job.Id, IsSchedule: false), job.TriggerTime));
                 }
             }
         }
