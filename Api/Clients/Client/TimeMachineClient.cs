@@ -91,7 +91,7 @@ public sealed partial class TimeMachineClient : IDisposable
 
     private async Task<RestResponse> RunAsync(RestRequest request, CancellationToken token)
     {
-        PutSchedules.Note(request);
+        await PutSchedules.NoteAsync(request, token).ConfigureAwait(false);
         var response = await RunWithRoutesAsync(request, token).ConfigureAwait(false);
         if (request.IsChange)
         {

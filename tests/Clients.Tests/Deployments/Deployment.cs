@@ -45,7 +45,7 @@ internal sealed class Deployment : IAsyncDisposable
 
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    private Declarations Declarations => App.Services.GetRequiredService<Declarations>();
+    public Declarations Declarations => App.Services.GetRequiredService<Declarations>();
 
     public async Task<Deployment> StartAsync()
     {
@@ -60,6 +60,18 @@ internal sealed class Deployment : IAsyncDisposable
     }
 
     public Task RunRoundAsync(TimeSpan pause = default) => Declarations.RunRoundAsync(pause, CancellationToken.None);
+
+    /// <summary>Lets the clock run, so that the host runs its rounds itself.</summary>
+    public async Task RunUntilAsync(Func<Task<bool>> isMet)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (!await isMet())
+        {
+            Clock.Advance(TimeSpan.FromSeconds(30));
+            await timer.WaitForNextTickAsync(patience.Token);
+        }
+    }
 
     /// <summary>Begins a start, and ends like a killed process after some requests. A round needs no host.</summary>
     /// <returns>False if the start has needed fewer.</returns>

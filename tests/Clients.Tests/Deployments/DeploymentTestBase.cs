@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace TimeMachine.Clients.Tests.Deployments;
 
 /// <summary>A cluster, and versions of an application with the job type <see cref="Report"/>.</summary>
@@ -53,6 +55,24 @@ public abstract class DeploymentTestBase : IAsyncLifetime
 
     private protected static List<string> WarningsOf(Deployment deployment) =>
         [.. deployment.Log.Where(static line => line.Contains("declarations", StringComparison.OrdinalIgnoreCase))];
+
+    /// <summary>All versions run in this process and build, so a test edits the record to have others.</summary>
+    private protected async Task SetInRecordAsync(string field, string json)
+    {
+        var records = Cluster.Client.Schedules(RecordStore.Collection);
+        var meta = Regex.Replace((await records.GetAsync("shop"))!.Meta, $"(?<=\"{field}\":)[^,}}]+", json);
+        await records.PatchAsync("shop", new SchedulePatch { Meta = meta });
+    }
+
+    private protected async Task<ServiceProvider> ConnectAsync(Action<TimeMachineBuilder> code)
+    {
+        var services = new ServiceCollection();
+        code(services.AddTimeMachine(_ => { }));
+        Cluster.AddTo(services);
+        var provider = services.BuildServiceProvider();
+        await Cluster.ConnectWorkersAsync(provider);
+        return provider;
+    }
 
     private protected async Task<RouteSpec> RouteAsync() => (await Routes.GetAsync("report"))!.Spec;
 

@@ -38,23 +38,15 @@ public sealed class OverlapTests : DeploymentTestBase
 
         await old.App.StopAsync();
 
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (await ScheduleAsync() is not null)
-        {
-            survivor.Clock.Advance(HalfMinute);
-            await timer.WaitForNextTickAsync(patience.Token);
-        }
+        await survivor.RunUntilAsync(async () => await ScheduleAsync() is null);
     }
 
     [Fact]
     public async Task A_start_need_not_wait_for_an_instance_whose_process_has_ended()
     {
-        var records = Cluster.Client.Schedules(RecordStore.Collection);
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux identifies the machine.");
         await StartAsync(Old);
-        var meta = (await records.GetAsync("shop"))!.Meta
-            .Replace($"\"process\":{Environment.ProcessId}", "\"process\":2000000000", StringComparison.Ordinal);
-        await records.PatchAsync("shop", new SchedulePatch { Meta = meta });
+        await SetInRecordAsync("process", "2000000000");
 
         await StartAsync(New);
 

@@ -56,6 +56,7 @@ public sealed class RedeploymentTests : DeploymentTestBase
     {
         await DeployAsync(Code(Daily));
         await Cluster.Client.Jobs("report").CreateAsync(new JobSpec { Route = "report", Meta = "{}", Delay = Hour });
+        await SetInRecordAsync("build", "\"earlier\"");
 
         await DeployAsync(keepsType ? Code() : _ => { });
         await Cluster.AdvanceAsync(72 * Hour);
@@ -325,16 +326,6 @@ public sealed class RedeploymentTests : DeploymentTestBase
         await using var second = await ConnectAsync(Code());
 
         Assert.Null(await ScheduleAsync());
-
-        async Task<ServiceProvider> ConnectAsync(Action<TimeMachineBuilder> code)
-        {
-            var services = new ServiceCollection();
-            code(services.AddTimeMachine(_ => { }));
-            Cluster.AddTo(services);
-            var provider = services.BuildServiceProvider();
-            await Cluster.ConnectWorkersAsync(provider);
-            return provider;
-        }
     }
 
     /// <summary>Leaves what the start of a release without a record leaves.</summary>

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace TimeMachine.Client;
 
 /// <summary>What the steps that apply and remove declarations share.</summary>
@@ -45,6 +47,20 @@ internal sealed class DeclarationContext
 
     /// <summary>Logs each distinct text once.</summary>
     public void Warn(string text) => _client.Warnings.Note("Declarations", text);
+
+    public void WarnOfNoRecord(NoRecordException failure)
+    {
+        if (Wanted.Count > 0)
+        {
+            var isForbidden = failure.InnerException is TimeMachineException
+            {
+                Error.Status: (int)HttpStatusCode.Forbidden,
+            };
+            Warn("The application cannot keep a record of its declarations, so the options and schedules that "
+                + "you remove from its code stay in force. "
+                + (isForbidden ? "The record needs a key with the scopes read and write." : failure.Message));
+        }
+    }
 
     private static bool IsName(string name) => RestPath.IsName(name) && name.Length <= NameLengthMax
         && !name.Any(static character => character is '{' or '}' || char.IsControl(character));

@@ -9,7 +9,8 @@ namespace TimeMachine.Client;
 /// </summary>
 internal sealed partial class DeclarationWatch(IServiceProvider services) : IHostedLifecycleService, IDisposable
 {
-    /// <summary>The start waits this long for the first round, so that no worker sees a removed option.</summary>
+    /// <summary>The start and the workers wait this long for the first round, which resets removed options.
+    /// </summary>
     private static readonly TimeSpan FirstRoundWait = TimeSpan.FromSeconds(5);
 
     /// <summary>An unreachable cluster delays a start without declarations by at most this time.</summary>
@@ -35,7 +36,16 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         {
             var declarations = services.GetRequiredService<Declarations>();
             _declarations = declarations;
-            services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(() => Begin(declarations));
+            var time = services.GetRequiredService<TimeMachineClient>().Time;
+            var started = services.GetService<IHostApplicationLifetime>()?.ApplicationStarted ?? default;
+
+            // The workers can see the start before this callback runs. Whoever sees it first begins the rounds.
+#pragma warning disable VSTHRD011 // The task needs no particular thread.
+            var begun = new Lazy<Task>(() => BeginAsync(declarations, time));
+#pragma warning restore VSTHRD011
+            services.GetRequiredService<EarlyWork>().WaitForFirstRound =
+                () => started.IsCancellationRequested ? begun.Value : Task.CompletedTask;
+            started.Register(() => HoldStart(begun.Value, declarations));
         }
 
         return Task.CompletedTask;
@@ -57,22 +67,27 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
 
     public void Dispose() => _stop.Cancel();
 
-    private void Begin(Declarations declarations)
+    /// <summary>Begins the rounds. The task completes when the workers may begin.</summary>
+    private async Task BeginAsync(Declarations declarations, TimeProvider time)
     {
         var isApplied = declarations.Applied.IsCompleted;
-        _rounds = Task.Run(() => RunAsync(declarations));
-
-        if (isApplied)
+        _rounds = Task.Run(() => RunAsync(declarations, time));
+        if (isApplied && declarations.HasAny)
         {
-#pragma warning disable VSTHRD002 // The host has no asynchronous step after a successful start. The wait has a limit.
-            _firstRound.Task.Wait(declarations.HasAny ? FirstRoundWait : ShortWait);
-#pragma warning restore VSTHRD002
+            await _firstRound.Task.WaitAsync(FirstRoundWait, time, _stop.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task RunAsync(Declarations declarations)
+    private void HoldStart(Task begun, Declarations declarations)
     {
-        var time = services.GetRequiredService<TimeMachineClient>().Time;
+#pragma warning disable VSTHRD002 // The host has no asynchronous step after a successful start. The wait has a limit.
+        _ = declarations.HasAny ? begun.Wait(FirstRoundWait) : _firstRound.Task.Wait(ShortWait);
+#pragma warning restore VSTHRD002
+    }
+
+    private async Task RunAsync(Declarations declarations, TimeProvider time)
+    {
         var pause = TimeSpan.Zero;
         await declarations.Applied.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!_stop.IsCancellationRequested)
@@ -91,8 +106,7 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     {
         try
         {
-            await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
-            return true;
+            return await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // The application must go on, and the next round tries again.
         catch (Exception failure)

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -17,14 +16,6 @@ internal sealed class Declarations(
     IOptions<TimeMachineOptions> options,
     IServiceProvider services) : IAsyncDisposable, IDisposable
 {
-    private static readonly TimeSpan UsualPause = TimeSpan.FromSeconds(30);
-
-    /// <summary>During a deployment, the end of the other code should be noticed soon.</summary>
-    private static readonly TimeSpan OverlapPause = TimeSpan.FromSeconds(5);
-
-    /// <summary>Without a record, there is nothing to keep in force.</summary>
-    private static readonly TimeSpan NoRecordPause = TimeSpan.FromMinutes(5);
-
     /// <summary>An unreachable cluster delays a stop by at most this time.</summary>
     private static readonly TimeSpan LeaveWait = TimeSpan.FromSeconds(2);
 
@@ -36,7 +27,7 @@ internal sealed class Declarations(
     private readonly SemaphoreSlim _turn = new(1);
     private readonly Lock _gate = new();
     private DeclarationContext? _context;
-    private Removals? _removals;
+    private Rounds? _rounds;
     private Task? _routes;
     private volatile bool _hasLeft;
 
@@ -50,11 +41,14 @@ internal sealed class Declarations(
     public bool IsOn => options.Value.RunsJobs;
 
     /// <summary>The time from one round to the next.</summary>
-    public TimeSpan Pause { get; private set; } = UsualPause;
+    public TimeSpan Pause => _rounds?.Pause ?? Rounds.UsualPause;
 
     public bool IsDisposed => _disposed.IsCancellationRequested;
 
     public ILogger Log { get; } = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
+
+    private IEnumerable<DeclaredKey> TypesAndSchedules =>
+        all.Where(static one => one.IsOfJobType || !one.Key.IsRoute).Select(static one => one.Key);
 
     private DeclarationContext Context
     {
@@ -122,21 +116,20 @@ internal sealed class Declarations(
     /// gone has changed. Only a started application may call this.</summary>
     /// <param name="pause">The time since the previous round, or since the last failed one.</param>
     /// <param name="token">Cancels the round.</param>
+    /// <returns>False if the record cannot be kept.</returns>
     /// <exception cref="TimeMachineException">A later round may succeed.</exception>
-    public Task RunRoundAsync(TimeSpan pause, CancellationToken token) => InTurnAsync(
-        async context =>
+    public async Task<bool> RunRoundAsync(TimeSpan pause, CancellationToken token)
+    {
+        var hasSucceeded = true;
+        await InTurnAsync(RunAsync, token).ConfigureAwait(false);
+        return hasSucceeded;
+
+        async Task RunAsync(DeclarationContext context)
         {
-            try
-            {
-                await (_hasLeft ? Task.CompletedTask : RunRoundAsync(context, pause, token)).ConfigureAwait(false);
-            }
-            catch (NoRecordException failure)
-            {
-                WarnOfNoRecord(failure);
-                Pause = NoRecordPause;
-            }
-        },
-        token);
+            _rounds ??= new(context, Log);
+            hasSucceeded = _hasLeft || await _rounds.TryRunAsync(pause, token).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Tells the other instances that this one has stopped. If that fails, they find it out later.</summary>
     public async Task LeaveAsync(CancellationToken token)
@@ -174,11 +167,11 @@ internal sealed class Declarations(
     }
 
     /// <summary>A test server runs no rounds, so it says which of its earlier applications this one replaces. One that
-    /// still exists and declares only other things is another application.</summary>
+    /// still exists and has no job type or schedule in common is another application.</summary>
     public void Succeed(Declarations earlier)
     {
         if (IsOn && earlier != this && earlier._context?.Presence is { } presence
-            && (earlier.IsDisposed || presence.SharesDeclarationWith(Context.Presence)))
+            && (earlier.IsDisposed || earlier.TypesAndSchedules.Intersect(TypesAndSchedules).Any()))
         {
             Context.Presence.Ended.Add(presence.InstanceId);
         }
@@ -249,7 +242,7 @@ internal sealed class Declarations(
                 await ExplainAsync(one, () => Context.Requests.SetAsync(one, token)).ConfigureAwait(false);
             }
 
-            WarnOfNoRecord(failure);
+            Context.WarnOfNoRecord(failure);
         }
     }
 
@@ -262,61 +255,6 @@ internal sealed class Declarations(
         catch (TimeMachineException failure) when (!DeclaredRequests.IsExplained(failure))
         {
             throw Context.Requests.Explain(wanted.Key, failure);
-        }
-    }
-
-    private async Task RunRoundAsync(DeclarationContext context, TimeSpan pause, CancellationToken token)
-    {
-        var record = await context.Store.ReadAsync(token).ConfigureAwait(false);
-        if (!context.Store.Exists && !HasAny)
-        {
-            Pause = NoRecordPause;
-            return;
-        }
-
-        context.Presence.Observe(record, pause);
-        Action<DeclarationRecord> show = context.HasJoined ? context.Presence.Renew : context.Presence.Join;
-        if (await context.Store.UpdateAsync(show, token).ConfigureAwait(false) is not { } renewed)
-        {
-            return;
-        }
-
-        context.HasJoined = true;
-        Pause = renewed is { Codes.Count: > 1, IsShared: false } ? OverlapPause : UsualPause;
-        if (context.Wanted.FindAll(one => IsDue(one, renewed)) is { Count: > 0 } due)
-        {
-            await new DeclarationPass(context, hasStarted: true).RunAsync(due, token).ConfigureAwait(false);
-        }
-
-        _removals ??= new(context, Log);
-        await _removals.RunAsync(renewed, token).ConfigureAwait(false);
-    }
-
-    private bool IsDue(WantedState wanted, DeclarationRecord record)
-    {
-        var presence = Context.Presence;
-        if (presence.IsOutranked(record, wanted.Key))
-        {
-            return false;
-        }
-
-        return record.Find(wanted.Key) is not { State: EntryState.Declared, Intended: null } entry
-            || !presence.IsOwnSignature(record, entry.By)
-            || (!record.IsShared && presence.IsOnlyOneToDeclare(record, wanted.Key)
-                && FieldPlan.HasLeftovers(wanted, entry));
-    }
-
-    private void WarnOfNoRecord(NoRecordException failure)
-    {
-        if (HasAny)
-        {
-            var isForbidden = failure.InnerException is TimeMachineException
-            {
-                Error.Status: (int)HttpStatusCode.Forbidden,
-            };
-            Context.Warn("The application cannot keep a record of its declarations, so the options and schedules that "
-                + "you remove from its code stay in force. "
-                + (isForbidden ? "The record needs a key with the scopes read and write." : failure.Message));
         }
     }
 }

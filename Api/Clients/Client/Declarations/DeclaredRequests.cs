@@ -84,13 +84,15 @@ internal sealed class DeclaredRequests(TimeMachineClient client, Action<string> 
     public Task<long> PatchAsync(DeclaredKey key, JsonFields fields, long? ifVersion, CancellationToken token) =>
         SendAsync(HttpMethod.Patch, key, fields, new() { IfVersion = ifVersion }, token);
 
-    public Task DeleteAsync(DeclaredKey key, long ifVersion, CancellationToken token)
+    /// <returns>False if a call of the application has put the schedule, which then stays.</returns>
+    public Task<bool> TryDeleteAsync(DeclaredKey key, long ifVersion, CancellationToken token)
     {
         var request = new RestRequest(HttpMethod.Delete, key.PathIn(client.Database))
         {
             Options = new() { IfVersion = ifVersion },
         };
-        return RestReads.OrNullAsync(ScheduleNotFound, () => client.SendAsync(request, token));
+        return client.PutSchedules.TryDeleteAsync(
+            request.Path, () => RestReads.OrNullAsync(ScheduleNotFound, () => client.SendAsync(request, token)));
     }
 
     /// <summary>Creates it, or sets the named fields. This needs no record, and no right to read.</summary>

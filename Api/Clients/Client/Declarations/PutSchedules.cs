@@ -9,19 +9,52 @@ internal sealed class PutSchedules
 
     private readonly Lock _gate = new();
     private readonly HashSet<string> _paths = [];
+    private (string Path, Task End)? _deletion;
 
-    public void Note(RestRequest request)
+    /// <summary>Notes a put, and waits if that schedule is being deleted. An equal put keeps the version, so a deletion
+    /// that it has overtaken would still succeed.</summary>
+    public Task NoteAsync(RestRequest request, CancellationToken token)
     {
         // The requests of declarations do not wait for routes.
-        if (request.NeedsRoute && request.Path.StartsWith("/schedule/", StringComparison.Ordinal))
+        if (!request.NeedsRoute || !request.Path.StartsWith("/schedule/", StringComparison.Ordinal))
         {
-            lock (_gate)
+            return Task.CompletedTask;
+        }
+
+        lock (_gate)
+        {
+            if (_paths.Count < CountMax)
             {
-                if (_paths.Count < CountMax)
-                {
-                    _paths.Add(request.Path);
-                }
+                _paths.Add(request.Path);
             }
+
+            return _deletion is var (path, end) && path == request.Path ? end.WaitAsync(token) : Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Runs a deletion unless a call has put the schedule. Only one may run at a time.</summary>
+    /// <returns>Whether it has run.</returns>
+    public async Task<bool> TryDeleteAsync(string path, Func<Task> delete)
+    {
+        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate)
+        {
+            if (_paths.Contains(path))
+            {
+                return false;
+            }
+
+            _deletion = (path, end.Task);
+        }
+
+        try
+        {
+            await delete().ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            end.SetResult();
         }
     }
 

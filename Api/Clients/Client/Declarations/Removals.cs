@@ -24,6 +24,18 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
             return;
         }
 
+        if (context.Presence.MayBeIdleRole(record))
+        {
+            foreach (var key in keys.Where(key => !key.IsRoute && record.Find(key)!.State == EntryState.Declared))
+            {
+                context.Warn($"The {key.Name} stays, because this instance has no declarations and may be another role "
+                    + "of the build that has declared it. Give each role its own name in the setting "
+                    + $"TimeMachine:Application. If the schedule is left over, call {key.Deletion}.");
+            }
+
+            return;
+        }
+
         var due = _roundCount == 0 ? keys : FindDue(keys, record);
         var stored = await context.Requests.ReadAsync(due, token).ConfigureAwait(false);
         var others = due.Exists(key => NeedsOthers(key, record.Find(key)!, stored.GetValueOrDefault(key)))
@@ -72,13 +84,13 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
     {
         if (context.WasPutByCall(key))
         {
-            return ChangeAsync(key, Forget, token);
+            return ForgetAsync(key, token);
         }
 
         if (stored is null)
         {
             var wasDeletedHere = !key.IsRoute && entry is { State: not EntryState.Declared, Set.Count: > 0 };
-            return wasDeletedHere ? ChangeAsync(key, KeepAsGone, token) : ChangeAsync(key, Forget, token);
+            return wasDeletedHere ? ChangeAsync(key, KeepAsGone, token) : ForgetAsync(key, token);
         }
 
         if (owner is not null)
@@ -90,7 +102,7 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
                     + $"{key.Deletion} and {RecordKeyOf(owner).Deletion}.");
             }
 
-            return ChangeAsync(key, Forget, token);
+            return ForgetAsync(key, token);
         }
 
         if (entry.State == EntryState.Gone)
@@ -104,8 +116,6 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
         return key.IsRoute || IsPaused(stored)
             ? ChangeAsync(key, static (_, current) => current.State = EntryState.Removed, token)
             : DeleteAsync(key, stored, token);
-
-        void Forget(DeclarationRecord record, RecordEntry _) => record.Entries.Remove(key.Path);
 
         static void KeepAsGone(DeclarationRecord record, RecordEntry current)
         {
@@ -124,7 +134,12 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
             return;
         }
 
-        await context.Requests.DeleteAsync(key, stored.Version, token).ConfigureAwait(false);
+        if (!await context.Requests.TryDeleteAsync(key, stored.Version, token).ConfigureAwait(false))
+        {
+            await ForgetAsync(key, token).ConfigureAwait(false);
+            return;
+        }
+
         LogDeleted(log, key.Name);
         await context.Store.UpdateAsync(NoteResult, token).ConfigureAwait(false);
 
@@ -150,6 +165,9 @@ internal sealed partial class Removals(DeclarationContext context, ILogger log)
             }
         }
     }
+
+    private Task<bool> ForgetAsync(DeclaredKey key, CancellationToken token) =>
+        ChangeAsync(key, (record, _) => record.Entries.Remove(key.Path), token);
 
     /// <returns>False if the entry is gone, or code that declares it has started meanwhile.</returns>
     private async Task<bool> ChangeAsync(

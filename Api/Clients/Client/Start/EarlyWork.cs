@@ -33,7 +33,11 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
     private Task? _watch;
 
     /// <summary>Whether the workers take all jobs.</summary>
-    public bool IsOver => start.HasStarted || _turns.IsForAll;
+    public bool IsOver => (start.HasStarted && WaitForFirstRound().IsCompleted) || _turns.IsForAll;
+
+    /// <summary>After the start, waits for a limited time until the options that the code has removed are reset.
+    /// <see cref="DeclarationWatch"/> sets it if it runs rounds.</summary>
+    public Func<Task> WaitForFirstRound { get; set; } = static () => Task.CompletedTask;
 
     private bool MayNeedTurns => !IsOver && !start.IsInspected && !(start.HasFailed && _turns.Routes.Count == 0);
 
@@ -134,7 +138,7 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
     private async Task WatchAsync()
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-        var started = start.WaitAsync(ended.Token);
+        var started = WaitForStartAsync(ended.Token);
         var turns = GiveTurnsAsync(ended.Token);
         await Task.WhenAny(started, turns).ConfigureAwait(false);
         if (!turns.IsFaulted)
@@ -145,6 +149,12 @@ internal sealed partial class EarlyWork(ApplicationStart start, OwnJobs jobs, IS
         await ended.CancelAsync().ConfigureAwait(false);
         jobs.Close();
         await turns.ConfigureAwait(false);
+    }
+
+    private async Task WaitForStartAsync(CancellationToken token)
+    {
+        await start.WaitAsync(token).ConfigureAwait(false);
+        await WaitForFirstRound().WaitAsync(token).ConfigureAwait(false);
     }
 
     private async Task GiveTurnsAsync(CancellationToken token)

@@ -10,6 +10,9 @@ internal sealed class DeclarationRecord
     /// <summary>Whether several programs have the application's name. Nothing is removed then.</summary>
     public bool IsShared { get; set; }
 
+    /// <summary>The build of the last instance that has started with declarations.</summary>
+    public string? Build { get; set; }
+
     /// <summary>The versions of the code that may be running, in the order of their newest starts.</summary>
     public List<RunningCode> Codes { get; set; } = [];
 

@@ -18,8 +18,11 @@ internal sealed class Presence
     /// <summary>Instances of one build that differ for longer than this are roles, and not a deployment.</summary>
     private static readonly TimeSpan OverlapMax = TimeSpan.FromMinutes(10);
 
-    private static readonly string Machine = JsonFields.HashOf(Environment.MachineName + ProcessNamespace());
+    private static readonly string Machine = JsonFields.HashOf(ReadMachine() ?? Guid.NewGuid().ToString());
     private static readonly string? Build = Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId.ToString("N");
+
+    /// <summary>Each application with an exclusive group declares this route.</summary>
+    private static readonly string LocksKey = DeclaredKey.OfRoute(ClusterLock.Home).Hash;
 
     private readonly RunningInstance _self = new(Guid.NewGuid().ToString("N")[..16], Machine, Environment.ProcessId);
     private readonly Dictionary<string, Sighting> _seen = [];
@@ -52,7 +55,10 @@ internal sealed class Presence
     public bool IsOwnSignature(DeclarationRecord record, string? by) =>
         by == _code.Id || by == _self.Id || OwnIn(record)?.Instances.Exists(one => one.Id == by) == true;
 
-    public bool SharesDeclarationWith(Presence other) => _code.Keys.Overlaps(other._code.Keys);
+    /// <summary>Returns whether this instance declares nothing, although its build has. It may then be a role, such as
+    /// the web server beside a worker, unless the user or a test server has said that it is the successor.</summary>
+    public bool MayBeIdleRole(DeclarationRecord record) =>
+        _code.Keys.Count == 0 && record.Build == Build && !_hasChosenName && Ended.Count == 0;
 
     /// <summary>Returns whether code that has started later declares the same thing, and so decides its fields.
     /// </summary>
@@ -68,8 +74,10 @@ internal sealed class Presence
         var own = Enlist(record);
         own.Beat++;
         own.Build = Build;
+        record.Build = _code.Keys.Count > 0 ? Build : record.Build;
         record.Codes.Remove(own);
         record.Codes.Add(own);
+        record.IsShared &= !_hasChosenName;
         DropEnded(record);
     }
 
@@ -113,9 +121,22 @@ internal sealed class Presence
         }
     }
 
-    /// <summary>Containers can have the same host name, but not see each other's processes.</summary>
-    private static string? ProcessNamespace() =>
-        OperatingSystem.IsLinux() ? new FileInfo("/proc/self/ns/pid").LinkTarget : null;
+    /// <summary>Machines can have the same name, and containers of one machine do not see each other's processes.
+    /// </summary>
+    /// <returns>Null if nothing identifies the processes that this one can see.</returns>
+    private static string? ReadMachine()
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && new FileInfo("/proc/self/ns/pid").LinkTarget is { } processes
+                ? Environment.MachineName + processes + File.ReadAllText("/proc/sys/kernel/random/boot_id")
+                : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     private static bool HasProcess(int id)
     {
@@ -174,9 +195,13 @@ internal sealed class Presence
     private bool IsOtherProgram(RunningCode other)
     {
         var isSameBuild = other.Build == Build;
-        var isUnrelated = other.Keys.Count > 0 && _code.Keys.Count > 0 && !other.Keys.Overlaps(_code.Keys);
+        var isUnrelated = !other.Keys.Any(key => key != LocksKey && _code.Keys.Contains(key));
         var isLasting = _seen.TryGetValue(other.Id, out var seen) && seen.Overlap >= OverlapMax;
-        return other.Shape != _code.Shape && (isLasting ? isSameBuild || isUnrelated : isSameBuild && isUnrelated);
+
+        // Another build without declarations is the version before the first one, or after the last one.
+        var doBothDeclare = other.Keys.Count > 0 && _code.Keys.Count > 0;
+        return other.Shape != _code.Shape
+            && (isSameBuild ? isUnrelated || isLasting : isUnrelated && isLasting && doBothDeclare);
     }
 
     private sealed record Sighting(long Beat, TimeSpan Silence, TimeSpan Overlap);
