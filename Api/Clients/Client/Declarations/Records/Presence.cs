@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Security.Cryptography;
 
 namespace TimeMachine.Client;
 
@@ -162,7 +163,9 @@ internal sealed class Presence
     {
         if (OwnIn(record) is not { } own)
         {
-            own = _code with { Build = Build, Instances = [] };
+            // With the beat that the others have last seen, a code that returns would still look silent.
+            var beat = RandomNumberGenerator.GetInt32(int.MaxValue);
+            own = _code with { Build = Build, Beat = beat, Instances = [] };
             record.Codes.Insert(0, own);
         }
 
