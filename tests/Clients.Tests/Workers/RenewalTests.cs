@@ -48,13 +48,14 @@ public sealed class RenewalTests : IAsyncDisposable
         () => _client.Worker("r", new() { Renewal = TimeSpan.FromMilliseconds(renewalMs) }));
 
     [Theory]
-    [InlineData(false, 30, null, 30_000)]
-    [InlineData(true, 30, 300_000, 300_000)]
+    [InlineData(false, null, null, 30_000)]
+    [InlineData(true, null, 300_000, 300_000)]
+    [InlineData(true, 30, null, 30_000)]
     [InlineData(true, 5, null, 5_000)]
     public async Task Under_a_debugger_even_the_first_lease_is_long_unless_the_renewal_is_set(
-        bool isDebugged, int renewalSeconds, int? receiptMs, int renewalMs)
+        bool isDebugged, int? renewalSeconds, int? receiptMs, int renewalMs)
     {
-        var options = new WorkerOptions { Renewal = TimeSpan.FromSeconds(renewalSeconds) };
+        WorkerOptions options = renewalSeconds is { } set ? new() { Renewal = TimeSpan.FromSeconds(set) } : new();
 
         var receipt = await BeginAsync(options with { IsDebugged = () => isDebugged });
         var extend = await ExtendAsync(TimeSpan.FromSeconds(1), "held");
