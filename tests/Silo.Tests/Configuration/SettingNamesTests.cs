@@ -9,6 +9,13 @@ public sealed partial class SettingNamesTests
 {
     private static readonly IReadOnlyDictionary<string, object> Sections = new SiloSettings().Sections();
 
+    /// <summary>Pages name these settings of an application beside those of its node.</summary>
+    private static readonly string[] OfApplication =
+    [
+        nameof(Client.TimeMachineOptions.RunsJobs), nameof(Client.TimeMachineOptions.HandlersMax),
+        nameof(Client.TimeMachineOptions.Application), "LocalNode:Directory",
+    ];
+
     public static TheoryData<string> Files =>
     [
         .. Directory.GetFiles(Repository.Root, "*.md").Concat(Of("docs")).Concat(Of("deploy")).Concat(Of("Api"))
@@ -24,7 +31,8 @@ public sealed partial class SettingNamesTests
         var isOfClient = path.StartsWith(Path.Combine("Api", "Clients"), StringComparison.Ordinal)
             || path == Path.Combine("docs", "how-to", "README.md") || path == Path.Combine("docs", "rabbitmq.md")
             || path == Path.Combine("docs", "tutorial.md");
-        Assert.DoesNotContain(NamesIn(text), name => isOfClient ? !IsClientOption(name) : !IsSetting(name));
+        var names = NamesIn(text).Except(OfApplication);
+        Assert.DoesNotContain(names, name => isOfClient ? !IsClientOption(name) : !IsSetting(name));
     }
 
     [Fact]
