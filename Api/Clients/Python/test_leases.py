@@ -59,6 +59,28 @@ class LeaseTests(NodeTests):
         self.now += 0.4
         self.assertEqual(self.node.report_of("a")["outcome"], "postpone")
 
+    def stall_50_times(self, result_of):
+        """Each stall lasts a second. The clock then creeps, because an extend that has failed is repeated later."""
+        def has_extended_or_stopped():
+            self.now += 0.005
+            return self.cancelled.is_set() or len(self.node.bodies("extend")) > count
+
+        self.node.responses["extend"] = lambda _: (200, {"results": [result_of(len(self.node.bodies("extend")))]})
+        self.begin(job_of("a", lease_ms=3_000))
+        for _ in range(50):
+            count = len(self.node.bodies("extend"))
+            self.now += 1
+            wait_for(has_extended_or_stopped)
+
+    def test_a_series_of_stalls_stops_a_job_whose_lease_no_node_confirms(self):
+        self.stall_50_times(lambda _: {"status": "unavailable"})
+        self.assertTrue(self.cancelled.is_set())
+
+    def test_a_series_of_stalls_keeps_a_job_whose_lease_a_node_confirms(self):
+        held = {"status": "held", "lease_ms": 2_000}
+        self.stall_50_times(lambda count: {"status": "unavailable"} if count % 5 else held)
+        self.assertFalse(self.cancelled.is_set())
+
     def test_a_handler_that_returns_after_it_was_told_to_stop_is_logged(self):
         self.node.responses["extend"] = lambda _: (200, {"results": [{"status": "cancelled", "lease_ms": 600_000}]})
         with self.assertLogs("time_machine_client", "WARNING") as logs:

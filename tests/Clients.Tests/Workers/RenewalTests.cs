@@ -96,6 +96,25 @@ public sealed class RenewalTests : IAsyncDisposable
         Assert.Equal("postpone", await FinishAsync());
     }
 
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    public async Task A_series_of_stalls_stops_a_job_unless_a_node_confirms_its_lease_or_a_debugger_steps(
+        bool isDebugged, bool isEachFifthHeld, bool isStopped)
+    {
+        await BeginAsync(new() { IsDebugged = () => isDebugged });
+
+        for (var stall = 0; stall < 50; stall++)
+        {
+            var status = isEachFifthHeld && stall % 5 == 0 ? "held" : "unavailable";
+            await ExtendAsync(TimeSpan.FromSeconds(1), status, leaseMs: 3_000);
+        }
+
+        Assert.Equal(isStopped, (await _begun.Task).IsCancellationRequested);
+        Assert.Equal("done", await FinishAsync());
+    }
+
     [Fact]
     public async Task A_handler_that_returns_after_it_was_told_to_stop_is_logged()
     {

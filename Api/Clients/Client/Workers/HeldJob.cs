@@ -61,6 +61,10 @@ internal sealed class HeldJob
     /// <summary>No other worker gets the job before this time, unless this process has just stood still.</summary>
     public TimeSpan ValidUntil { get; private set; }
 
+    /// <summary>How much longer stalls may keep the lease valid; null if none has followed the last confirmed extend.
+    /// </summary>
+    public TimeSpan? Grace { get; set; }
+
     /// <summary>When to extend the lease; the maximum while a request is open, or if none would help.</summary>
     public TimeSpan ExtendAt { get; set; }
 

@@ -14,8 +14,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     /// <summary>After a longer gap between two ticks, the process has stood still.</summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromMilliseconds(600);
 
-    /// <summary>After a stall, a job waits at most this long for a node to say whether its lease is still held.
-    /// </summary>
+    /// <summary>After a stall, a job runs at most this long until a node says that its lease is still held.</summary>
     private static readonly TimeSpan AskAfterStallMax = TimeSpan.FromSeconds(10);
 
     /// <summary>A lease counts from the first try of its request, so a late response would be of little use.</summary>
@@ -71,8 +70,11 @@ internal sealed class LeaseKeeper(WorkerParts worker)
 
     /// <summary>The node may have stood still too, or may know that this process has. It then still holds the lease.
     /// </summary>
-    private static void GiveBack(HeldJob job, TimeSpan stall, TimeSpan now) =>
-        job.KeepUntil(Min(job.ValidUntil + stall, now + AskAfterStallMax));
+    private static void GiveBack(HeldJob job, TimeSpan stall, TimeSpan now)
+    {
+        job.Grace ??= AskAfterStallMax;
+        job.KeepUntil(Min(job.ValidUntil + stall, now + job.Grace.Value));
+    }
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
@@ -118,6 +120,11 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
     }
 
+    /// <summary>A further stall uses only a part of the grace, so that an extend gets its chance. Under a debugger it
+    /// uses none, because the runs between steps may be too short for a request.</summary>
+    private TimeSpan CostOf(TimeSpan gap) =>
+        gap > StallMin && worker.Options.IsDebugged() ? TimeSpan.Zero : Min(gap, StallMin);
+
     private List<Extension> TakeDue()
     {
         var due = new List<Extension>();
@@ -128,6 +135,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
             _tickAt = now;
             foreach (var job in _held)
             {
+                job.Grace -= CostOf(gap);
                 if (gap > StallMin)
                 {
                     GiveBack(job, gap, now);
@@ -214,6 +222,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         if (isRenewed && result!.Length is { } length)
         {
             job.KeepUntil(sentAt + length);
+            job.Grace = null;
             job.ExtendAt = sentAt + Min(length / 3, RenewEveryMax);
         }
         else if (result?.Status is not (LeaseResult.Lost or LeaseResult.TimedOut))

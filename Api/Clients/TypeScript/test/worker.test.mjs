@@ -71,6 +71,26 @@ test('a job is postponed if no node confirms its lease after a stall', async (t)
   assert.equal(report.outcome, 'postpone');
 });
 
+for (const isConfirmed of [false, true]) {
+  test(`a series of stalls ${isConfirmed ? 'keeps a job if a' : 'stops a job if no'} node confirms it`, async (t) => {
+    const node = new FakeNode();
+    for (let count = 0; count < 100; count++) {
+      const result = isConfirmed && count % 5 === 0 ? { status: 'held', lease_ms: 2_000 } : { status: 'unavailable' };
+      node.script.extend.push(Response.json({ results: [result] }));
+    }
+    node.give(jobOf('a', { lease_ms: 3_000 }));
+    node.start(t, async (job, signal) => {
+      for (let stall = 0; stall < 50; stall++) {
+        const count = node.bodies.extend.length;
+        advance(1_000);
+        await until(() => (advance(1), signal.aborted || node.bodies.extend.length > count));
+        signal.throwIfAborted();
+      }
+    });
+    assert.equal((await node.reportOf('a')).outcome, isConfirmed ? 'done' : 'postpone');
+  });
+}
+
 test('a job without a time limit outlasts a stall of a month', async (t) => {
   const node = new FakeNode();
   node.give(jobOf('a', { timeout_ms: 2 ** 31 - 1 }));

@@ -75,6 +75,8 @@ class HeldJob:
     ready_at: float = math.inf
     """When the worker learned that the job may begin."""
     valid_until: float = math.inf
+    grace: float = math.inf
+    """How much longer stalls may keep the lease valid. Infinite if none has followed the last confirmed extend."""
     extend_at: float = math.inf
     """Infinite before the job may begin, while a request is open, or if none would help."""
     progress: JobProgress = field(default_factory=JobProgress)
@@ -99,6 +101,7 @@ class HeldJob:
         lease = lease_ms / 1000
         self.ready_at = ready_at
         self.valid_until = since + lease
+        self.grace = math.inf
         self.extend_at = since + min(lease / 4, 1)
 
     def cancel(self, reason: str) -> None:

@@ -15,7 +15,7 @@ RENEW_EVERY_MAX = 5
 STALL_MIN = 0.6
 """After a longer gap between two ticks, the process has stood still."""
 ASK_AFTER_STALL_MAX = 10
-"""After a stall, a job waits at most so many seconds for a node to say whether its lease is still held."""
+"""After a stall, a job runs at most so many seconds until a node says that its lease is still held."""
 NO_TIMEOUT_MS = 2 ** 31 - 1
 """A pull has this timeout if the route has no time limit."""
 REASONS = {"cancelled": "a client has cancelled it", "timed_out": TIMED_OUT, "lost": "its lease is lost"}
@@ -68,10 +68,13 @@ class LeaseKeeper:
         self._tick_at = now
         extended = self._process.tick()
         jobs = self._jobs()
+        cost = min(gap, STALL_MIN)  # A further stall uses only a part of the grace, so that an extend gets its chance.
         for held in jobs:
+            held.grace -= cost
             if gap > STALL_MIN:
                 # The node may have stood still too, and then still holds the lease.
-                held.valid_until = max(held.valid_until, min(held.valid_until + gap, now + ASK_AFTER_STALL_MAX))
+                held.grace = min(held.grace, ASK_AFTER_STALL_MAX)
+                held.valid_until = max(held.valid_until, min(held.valid_until + gap, now + held.grace))
             if held.valid_until < math.inf:
                 held.valid_until = max(held.valid_until, extended.get(held.lease, 0))
             if now >= held.timeout_at or now + TICK >= held.valid_until:
@@ -123,6 +126,7 @@ def _is_due(held: HeldJob, now: float) -> bool:
 def _apply(held: HeldJob, result: LeaseResult, sent_at: float) -> None:
     if lease_ms := result.get("lease_ms"):
         held.valid_until = max(held.valid_until, sent_at + lease_ms / 1000)
+        held.grace = math.inf
         held.extend_at = sent_at + min(lease_ms / 3000, RENEW_EVERY_MAX)
     elif result["status"] == "unavailable":
         held.extend_at = time.monotonic() + 2 * TICK

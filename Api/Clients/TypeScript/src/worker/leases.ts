@@ -13,6 +13,8 @@ export interface ArrivedJob extends Ticket {
 
 interface Held extends ArrivedJob {
   validUntil: number;
+  /** How much longer stalls may keep the lease valid. Infinite if none has followed the last confirmed extend. */
+  stallGraceMs: number;
   wait: Wait;
   extendAt: number;
   /** False while a request is open, or if none would help. */
@@ -31,7 +33,7 @@ const tickMs = 100;
 const renewEveryMsMax = 5_000;
 /** After a longer gap between two ticks, the process has stood still. */
 const stallMsMin = 600;
-/** After a stall, a job waits at most this long for a node to say whether its lease is still held. */
+/** After a stall, a job runs at most this long until a node says that its lease is still held. */
 const askAfterStallMsMax = 10_000;
 const progressEveryMs = 1_000;
 
@@ -59,7 +61,7 @@ export class Leases {
     // A lease cannot be extended after the timeout, but must last until the report of an abandoned job.
     const extendAt = since + Math.min(leaseMs / 4, (job.timeoutAt - since) / 2, 1_000);
     const times = { validUntil: since + leaseMs, wait, extendAt, progressAt: since };
-    const held = { ...job, ...times, mayExtend: true, storedSequence: 0 };
+    const held = { ...job, ...times, stallGraceMs: Infinity, mayExtend: true, storedSequence: 0 };
     this.#held.set(job.lease, held);
     if (this.#shutdownAt === undefined) {
       this.tell({ kind: 'begin', lease: job.lease, wait });
@@ -113,8 +115,9 @@ export class Leases {
     this.#tickAt = time;
     const due: Held[] = [];
     for (const held of this.#held.values()) {
-      // The node may have stood still too, and then still holds the lease.
-      if (gapMs > stallMsMin) keepUntil(held, Math.min(held.validUntil + gapMs, time + askAfterStallMsMax));
+      // A further stall uses only a part of the grace, so that an extend gets its chance.
+      held.stallGraceMs -= Math.min(gapMs, stallMsMin);
+      if (gapMs > stallMsMin) giveBack(held, gapMs, time);
       if (!held.isReported) this.#watch(held, time);
       if (held.mayExtend && (time >= held.extendAt || hasProgressToSend(held, time))) due.push(held);
     }
@@ -173,7 +176,10 @@ export class Leases {
   #apply(held: Held, { status, lease_ms: leaseMs }: LeaseResult, sentAt: number): void {
     held.mayExtend = status !== 'lost' && status !== 'timed_out';
     held.extendAt = leaseMs ? sentAt + Math.min(leaseMs / 3, renewEveryMsMax) : now() + 2 * tickMs;
-    if (leaseMs) keepUntil(held, sentAt + leaseMs);
+    if (leaseMs) {
+      keepUntil(held, sentAt + leaseMs);
+      held.stallGraceMs = Infinity;
+    }
     if (status === 'cancelled' || status === 'timed_out' || status === 'lost') this.#stop(held, status);
   }
 
@@ -193,6 +199,12 @@ export class Leases {
       return [];
     }
   }
+}
+
+/** The node may have stood still too, and then still holds the lease. */
+function giveBack(held: Held, stallMs: number, time: number): void {
+  held.stallGraceMs = Math.min(held.stallGraceMs, askAfterStallMsMax);
+  keepUntil(held, Math.min(held.validUntil + stallMs, time + held.stallGraceMs));
 }
 
 function keepUntil(held: Held, time: number): void {
