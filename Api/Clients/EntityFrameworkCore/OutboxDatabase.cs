@@ -8,6 +8,9 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, ContextSource 
     /// <summary>The sentence with which a failure is reported.</summary>
     public required string FailureText { get; init; }
 
+    /// <summary>Null for the database without a tenant.</summary>
+    public string? Tenant { get; init; }
+
     /// <summary>Where the relay has last looked for entries; null before its first look.</summary>
     public OutboxAddress? Address { get; set; }
 
@@ -28,6 +31,12 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, ContextSource 
     {
         using var table = Open();
         return table.Model.FindEntityType(typeof(OutboxEntry))?.GetDeclaredQueryFilters().Count > 0;
+    }
+
+    public async Task<int> CountEntriesAsync(CancellationToken token)
+    {
+        using var table = Open();
+        return await table.Entries.CountAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Returns the oldest entry that is ready and that no relay has ever taken, if there is one.</summary>

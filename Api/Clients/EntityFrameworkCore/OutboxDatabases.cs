@@ -73,6 +73,7 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
     private OutboxDatabase Of(string tenant) => new(_scopes, scope => Resolve(scope, tenant))
     {
+        Tenant = tenant,
         FailureText = $"The outbox of the tenant '{tenant}' could not be flushed.",
     };
 

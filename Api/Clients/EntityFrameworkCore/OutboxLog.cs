@@ -19,6 +19,18 @@ internal static partial class OutboxLog
         + "outbox, or a query filter hides the entry. For a filter by tenant, call AddOutboxTenants.")]
     public static partial void Untaken(ILogger logger, string collection, string jobId, string table);
 
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The tenant '{Tenant}' is no longer listed, but its outbox has {Count} unsent entries. List it again to send "
+        + "them.")]
+    public static partial void LeftBehind(ILogger logger, string? tenant, int count);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The tenant '{Tenant}' is no longer listed, and its last flush has failed. Its outbox may have unsent "
+        + "entries. List it again to send them.")]
+    public static partial void LastFlushFailed(ILogger logger, string? tenant, Exception error);
+
     [LoggerMessage(LogLevel.Debug, "A step of the search for stranded entries has failed.")]
     public static partial void CheckFailed(ILogger logger, Exception error);
 

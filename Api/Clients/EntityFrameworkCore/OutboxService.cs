@@ -113,27 +113,39 @@ internal sealed class OutboxService<TContext>(
         }
     }
 
-    /// <summary>A tenant that is no longer listed gets one more flush.</summary>
     private async Task PollAsync(OutboxDatabase database, TimeSpan delay, CancellationToken token)
     {
         await Task.Delay(delay, token).ConfigureAwait(false);
         using var timer = new PeriodicTimer(Pause);
-        while (true)
+        while (!database.IsRemoved)
         {
-            var isLast = database.IsRemoved;
             var isFlushed = await TryFlushAsync(database, OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
-            if (isLast)
-            {
-                _loggedAt.TryRemove(database.FailureText, out _);
-                return;
-            }
-
             if (!isFlushed && Databases.HasTenants)
             {
                 await Task.Delay(PauseAfterFailure, token).ConfigureAwait(false);
             }
 
             await timer.WaitForNextTickAsync(token).ConfigureAwait(false);
+        }
+
+        await FlushLastAsync(database, token).ConfigureAwait(false);
+    }
+
+    /// <summary>A tenant that is no longer listed gets one more flush. What that leaves behind is reported.</summary>
+    private async Task FlushLastAsync(OutboxDatabase database, CancellationToken token)
+    {
+        _loggedAt.TryRemove(database.FailureText, out _);
+        try
+        {
+            await relay.SenderOf(database).SendReadyAsync(OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
+            if (await database.CountEntriesAsync(token).ConfigureAwait(false) is > 0 and var count)
+            {
+                OutboxLog.LeftBehind(log, database.Tenant, count);
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
+        {
+            OutboxLog.LastFlushFailed(log, database.Tenant, error);
         }
     }
 

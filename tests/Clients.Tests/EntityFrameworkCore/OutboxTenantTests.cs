@@ -93,6 +93,32 @@ public sealed class OutboxTenantTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_tenant_that_leaves_the_list_is_named_if_entries_may_be_left()
+    {
+        string[] names = [];
+        var tenants = Tenants with
+        {
+            ListEvery = Often,
+            List = (_, _) => Task.FromResult<IEnumerable<string>>(Volatile.Read(ref names)),
+        };
+        await _app.StartAsync(builder => builder.AddOutbox<TenantDb>(Often).AddOutboxTenants(tenants), false);
+        await _app.CreateAsync("empty");
+        await _app.CreateAsync("ada");
+        await using var db = new TenantDb(_app.OptionsOf<TenantDb>("ada"));
+        db.Add(new OutboxEntry { Collection = "timeouts", JobId = "a", Route = "work", NextTryAtMs = long.MaxValue });
+        await db.SaveChangesAsync();
+        Volatile.Write(ref names, ["empty", "ada", "without-table"]);
+        await UntilAsync(() => Task.FromResult(!_app.Log.IsEmpty));
+
+        Volatile.Write(ref names, []);
+        await UntilAsync(() => Task.FromResult(_app.Log.Count(line => line.Contains("no longer listed")) >= 2));
+
+        Assert.Single(_app.Log, line => line.Contains("'ada' is no longer listed, but its outbox has 1 unsent"));
+        Assert.Single(_app.Log, line => line.Contains("'without-table' is no longer listed, and its last flush"));
+        Assert.DoesNotContain(_app.Log, line => line.Contains("'empty'"));
+    }
+
+    [Fact]
     public async Task A_flush_serves_the_other_tenants_before_it_names_the_one_that_has_failed()
     {
         var tenants = Tenants with
