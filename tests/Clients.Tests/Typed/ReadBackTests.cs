@@ -42,8 +42,6 @@ public sealed class ReadBackTests
         ["a constructor that changes the value"] = (Job(new Prefixed("a")), "Prefixed.Key"),
         ["a zero that is left out"] = (Job(new Thrifty { Retries = 0 }), "Thrifty.Retries"),
         ["a list that is filled twice"] = (Job(new Filled()), "Filled.Items"),
-        ["half a surrogate pair"] = (Member("😀"[..1]), "Holder.Value"),
-        ["half a surrogate pair in a key"] = (Member(new Dictionary<string, int> { ["😀"[..1]] = 1 }), "Holder.Value"),
     };
 
     private static readonly Dictionary<string, Case> Whole = new()
@@ -68,6 +66,10 @@ public sealed class ReadBackTests
         ["a derived type"] = Member<Shape>(new Book([1])),
         ["a null"] = Member<ReadOnlyCollection<string>?>(null),
         ["a converter of a class without Equals"] = Member(new Label("a")),
+        ["half a surrogate pair"] = Member($"a{"😀"[..1]}…"),
+        ["half a surrogate pair in a key"] = Member(new Dictionary<string, int> { ["😀"[..1]] = 1 }),
+        ["an immutable array that is not set"] = Job(new Sparse<ImmutableArray<string>>()),
+        ["a segment that is not set"] = Job(new Sparse<ArraySegment<int>>()),
     };
 
     public static TheoryData<string> UnreadableNames => [.. Unreadable.Keys];
@@ -95,11 +97,36 @@ public sealed class ReadBackTests
         Assert.Single(log, line => line.Contains("handler is in another program"));
     }
 
-    [Fact]
-    public void A_program_that_refuses_losses_may_still_have_a_converter_that_only_writes()
+    [Theory]
+    [MemberData(nameof(UnreadableNames))]
+    public void A_program_that_refuses_losses_may_send_what_only_another_program_can_read(string name)
     {
-        Assert.Null(Member(new Opaque(1))(hasHandler: false, refusesLosses: true).Error);
-        Assert.IsType<InvalidOperationException>(Job(new Refund(42))(hasHandler: false, refusesLosses: true).Error);
+        var (error, log) = Unreadable[name](hasHandler: false, refusesLosses: true);
+
+        Assert.Null(error);
+        Assert.Contains("handler is in another program", Assert.Single(log));
+    }
+
+    [Fact]
+    public void An_unreadable_job_is_still_refused_if_its_JSON_lacks_the_members_of_a_derived_class()
+    {
+        var job = Member(new ReadOnlyCollection<Customer>([new Subscriber("gold")]));
+
+        var (error, _) = job(hasHandler: false, refusesLosses: true);
+
+        Assert.Contains("A Subscriber is stored as a Customer", error?.Message);
+    }
+
+    [Fact]
+    public void An_exception_during_the_comparison_is_logged_but_refuses_no_job()
+    {
+        foreach (var job in new[] { Job(new Guarded { IsOpen = true }), Member(new Unlisted { 1 }) })
+        {
+            var (error, log) = job(hasHandler: true, refusesLosses: true);
+
+            Assert.Null(error);
+            Assert.Contains("could not be compared", Assert.Single(log));
+        }
     }
 
     [Theory]
@@ -252,6 +279,35 @@ public sealed class ReadBackTests
     {
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public int Retries { get; set; } = 3;
+    }
+
+    private sealed class Sparse<T>
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public T? Items { get; set; }
+    }
+
+    private record Customer;
+
+    private sealed record Subscriber(string Plan) : Customer;
+
+    private sealed class Guarded
+    {
+        [JsonIgnore]
+        public bool IsOpen { get; init; }
+
+        public int Code
+        {
+            get => IsOpen ? field : throw new InvalidOperationException("It is closed.");
+            set;
+        }
+    }
+
+    /// <summary>The serializer reads a list by its index.</summary>
+    private sealed class Unlisted : List<int>, System.Collections.IEnumerable
+    {
+        System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() =>
+            throw new NotSupportedException();
     }
 
     private sealed class Filled

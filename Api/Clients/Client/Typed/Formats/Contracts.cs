@@ -25,9 +25,6 @@ internal static class Contracts
     /// <summary>Returns whether a converter is the application's, and not a part of the serializer.</summary>
     public static bool IsOwn(JsonConverter converter) => converter.GetType().Assembly != typeof(JsonConverter).Assembly;
 
-    /// <summary>Returns whether the application converts a type, or any part of it.</summary>
-    public static bool HasOwnConverter(JsonTypeInfo contract) => HasOwnConverter(contract, seen: []);
-
     public static bool IsNeverWritten(JsonPropertyInfo member) =>
         (member.AttributeProvider as MemberInfo)?.GetCustomAttribute<JsonIgnoreAttribute>()
             is { Condition: JsonIgnoreCondition.WhenWriting };
@@ -60,21 +57,6 @@ internal static class Contracts
     /// <summary>Returns whether two names differ only as the naming policies of JSON make them differ.</summary>
     public static bool AreAlike(string name, string other) =>
         WithoutSeparators(name).Equals(WithoutSeparators(other), StringComparison.OrdinalIgnoreCase);
-
-    private static bool HasOwnConverter(JsonTypeInfo? contract, HashSet<Type> seen)
-    {
-        if (contract is null || !seen.Add(contract.Type))
-        {
-            return false;
-        }
-
-        var derived = contract.PolymorphismOptions?.DerivedTypes.Select(static type => type.DerivedType) ?? [];
-        var parts = contract.Properties.Where(static member => !IsIgnored(member))
-            .Select(static member => member.PropertyType).Concat(derived).Append(contract.ElementType);
-        return IsOwn(contract.Converter)
-            || contract.Properties.Any(static member => member.CustomConverter is not null)
-            || parts.Any(part => HasOwnConverter(Of(part, contract.Options), seen));
-    }
 
     private static string WithoutSeparators(string name) => name.Replace("_", "").Replace("-", "");
 }

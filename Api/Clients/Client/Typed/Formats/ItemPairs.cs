@@ -58,7 +58,7 @@ internal static class ItemPairs
             {
                 pairs.Add((value, copy));
             }
-            else if (key is string && !byKey.Contains(key))
+            else if (key is string text && !byKey.Contains(key) && !byKey.Contains(PublicState.AsStored(text)))
             {
                 // A key of another type may have no Equals, so its absence proves nothing.
                 return null;

@@ -39,7 +39,7 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
     /// <inheritdoc cref="OnLoss(string)"/>
     public void OnLoss(ValueLoss loss)
     {
-        if (loss.IsByConverter)
+        if (loss.IsUnproven)
         {
             Warn(loss.Text, loss.Text);
         }
@@ -49,13 +49,13 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
         }
     }
 
-    /// <summary>An application without the handler may have a converter that only writes, even if it refuses losses.
+    /// <summary>Without the handler this only warns: the JSON may be complete, and another program may read it.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The application refuses such jobs.</exception>
+    /// <exception cref="InvalidOperationException">The application has the handler.</exception>
     public void OnUnreadable(JsonTypeInfo contract, Exception error)
     {
         var type = Contracts.NameOf(contract.Type);
-        if (HasHandler || (refusesLosses && !Contracts.HasOwnConverter(contract)))
+        if (HasHandler)
         {
             throw new InvalidOperationException(
                 $"A job of the collection '{collection}' is refused, because its JSON cannot be read as a {type}. "

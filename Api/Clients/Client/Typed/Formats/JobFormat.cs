@@ -20,12 +20,10 @@ internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
     public virtual string Write(T data)
     {
         var meta = JsonSerializer.Serialize(data, json);
-        if (TryReadBack(meta, out var copy))
+        var isRead = TryReadBack(meta, out var copy);
+        foreach (var loss in isRead ? ValueLosses.Find(data, copy, json) : ValueLosses.FindDerived(data, json))
         {
-            foreach (var loss in ValueLosses.Find(data, copy, json))
-            {
-                report.OnLoss(loss);
-            }
+            report.OnLoss(loss);
         }
 
         return meta;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Text;
 
 namespace TimeMachine.Client;
 
@@ -13,11 +14,13 @@ internal static class PublicState
 
     private static readonly ConcurrentDictionary<Type, (MemberInfo, Func<object, object?>)[]> Members = new();
 
+    /// <summary>Stands for the value of a getter that throws.</summary>
+    public static object Unknown { get; } = new();
+
     public static (MemberInfo Member, Func<object, object?> Get)[] MembersOf(Type type) =>
         Members.GetOrAdd(type, FindMembers);
 
-    /// <summary>Returns a member's value. If its getter throws, the type of the exception stands for the value.
-    /// </summary>
+    /// <summary>Returns a member's value. If its getter throws, that is <see cref="Unknown"/>.</summary>
     public static object? Read(Func<object, object?> get, object owner)
     {
         try
@@ -26,7 +29,7 @@ internal static class PublicState
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            return error.GetType();
+            return Unknown;
         }
     }
 
@@ -34,8 +37,12 @@ internal static class PublicState
     {
         (DateTime time, DateTime other) => time == other || time.ToUniversalTime() == other.ToUniversalTime(),
         (byte[] bytes, byte[] other) => bytes.AsSpan().SequenceEqual(other),
+        (string text, string other) => text == other || AsStored(text) == other,
         _ => value.Equals(copy),
     };
+
+    /// <summary>Half a surrogate pair is no character, so nothing is lost if U+FFFD takes its place.</summary>
+    public static string AsStored(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Returns whether <c>Equals</c> is the only way to compare a value, as for a number or a time.</summary>
     public static bool IsOneValue(object value) => value is IComparable or Uri && MembersOf(value.GetType()) is [];

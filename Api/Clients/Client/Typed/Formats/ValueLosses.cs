@@ -16,6 +16,7 @@ internal sealed class ValueLosses
     private readonly List<ValueLoss> _losses = [];
     private HashSet<object>? _seen;
     private int _depth;
+    private bool _hasCopy = true;
 
     public static IReadOnlyList<ValueLoss> Find(object? job, object? copy, JsonTypeInfo contract)
     {
@@ -24,20 +25,53 @@ internal sealed class ValueLosses
         return finder._losses;
     }
 
+    /// <summary>Returns the objects that are stored as their base type, for a job that has no copy.</summary>
+    public static IEnumerable<ValueLoss> FindDerived(object? job, JsonTypeInfo contract)
+    {
+        var finder = new ValueLosses { _hasCopy = false };
+        finder.Compare(job, job, Contracts.OfValues(contract), Place.Job);
+        return finder._losses.Where(static loss => loss.Member is null);
+    }
+
     /// <param name="value">A part of the job.</param>
     /// <param name="copy">The same part of the copy.</param>
     /// <param name="contract">Null if neither the part's type nor the serializer decides how it is stored.</param>
     /// <param name="place">The member that holds the part.</param>
     private void Compare(object? value, object? copy, JsonTypeInfo? contract, Place place)
     {
-        var isEmpty = value is null or JsonElement { ValueKind: JsonValueKind.Null }
-            && copy is null or "" or ICollection { Count: 0 };
-        if (isEmpty || _depth == DepthMax || IsSeen(value, contract))
+        if (_depth == DepthMax || (value == PublicState.Unknown && copy == PublicState.Unknown))
         {
             return;
         }
 
+        if (value == PublicState.Unknown || copy == PublicState.Unknown)
+        {
+            AddDoubt(place, "its getter has thrown an exception");
+            return;
+        }
+
         _depth++;
+        try
+        {
+            CompareKnown(value, copy, contract, place);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            AddDoubt(place, $"it has thrown a {error.GetType().Name}");
+        }
+
+        _depth--;
+    }
+
+    private void CompareKnown(object? value, object? copy, JsonTypeInfo? contract, Place place)
+    {
+        var isEmpty = value is null or JsonElement { ValueKind: JsonValueKind.Null }
+            && copy is null or "" or ICollection { Count: 0 };
+        if (isEmpty || IsSeen(value, contract))
+        {
+            return;
+        }
+
         if (contract is not null && Contracts.IsOwn(contract.Converter))
         {
             Compare(value, copy, contract: null, place with { IsConverted = true });
@@ -54,8 +88,6 @@ internal sealed class ValueLosses
         {
             CompareByContract(value, copy, contract, place);
         }
-
-        _depth--;
     }
 
     /// <summary>Without a handler of references, the serializer has proven that a contract's values have no cycle.
@@ -90,7 +122,7 @@ internal sealed class ValueLosses
 
     private void CompareObjects(object value, object copy, JsonTypeInfo declared, Place place)
     {
-        var type = copy.GetType();
+        var type = _hasCopy ? copy.GetType() : StoredTypeOf(value, declared);
         if (value.GetType() != type)
         {
             var stored = Contracts.NameOf(type);
@@ -122,6 +154,11 @@ internal sealed class ValueLosses
         }
     }
 
+    private static Type StoredTypeOf(object value, JsonTypeInfo declared) =>
+        declared.PolymorphismOptions?.DerivedTypes.Any(derived => derived.DerivedType == value.GetType()) == true
+            ? value.GetType()
+            : declared.Type;
+
     /// <summary>A null or a zero is left out to save space, and must still arrive. Other values are left out on
     /// purpose.</summary>
     private static bool IsLeftOut(JsonPropertyInfo member, object owner, object? value) =>
@@ -130,6 +167,12 @@ internal sealed class ValueLosses
 
     private void CompareItems(object value, object copy, JsonTypeInfo? itemContract, Place place)
     {
+        // A default ImmutableArray or ArraySegment cannot be enumerated.
+        if (value is ValueType && OptionalMembers.IsZero(value) && OptionalMembers.IsZero(copy))
+        {
+            return;
+        }
+
         if (ItemPairs.Of(value, copy, itemContract) is not { } pairs)
         {
             AddChange(place);
@@ -185,6 +228,9 @@ internal sealed class ValueLosses
         _losses.Add(new($"{place} arrives with another value, {cause}.", $"{place}", place.IsConverted));
     }
 
+    private void AddDoubt(Place place, string cause) =>
+        _losses.Add(new($"{place} could not be compared, because {cause}.", $"{place}", IsUnproven: true));
+
     private readonly record struct Place(Type? Owner, MemberInfo? Member, string Name)
     {
         public static Place Job => new(null, null, "The job");
@@ -198,5 +244,6 @@ internal sealed class ValueLosses
 /// <summary>A difference between a job and its copy.</summary>
 /// <param name="Text">Names types and members, but no data.</param>
 /// <param name="Member">The member that differs; null if the text is about a type.</param>
-/// <param name="IsByConverter">A converter of the application made it, perhaps on purpose, as by rounding.</param>
-internal sealed record ValueLoss(string Text, string? Member = null, bool IsByConverter = false);
+/// <param name="IsUnproven">The comparison has failed, or the application's converter made the difference, perhaps
+/// on purpose, as by rounding.</param>
+internal sealed record ValueLoss(string Text, string? Member = null, bool IsUnproven = false);
