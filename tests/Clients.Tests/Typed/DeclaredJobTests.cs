@@ -44,6 +44,69 @@ public sealed class DeclaredJobTests
         Assert.Contains("\"Csv\"", (await server.Client.Schedules("report").GetAsync("report"))!.Meta);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_schedule_keeps_its_job_as_it_was_during_the_call(bool isNested, bool hasLaterOptions)
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var inbox = new Inbox();
+        var job = new Survey();
+
+        await using var app = await DeployAsync(server, builder =>
+        {
+            builder.AddJobType<Survey>(
+                (Survey run) => inbox.Enqueue($"{run.Region}{string.Concat(run.Towns)}"), new() { Name = "survey" });
+            foreach (var name in new[] { "east", "west" })
+            {
+                job.Towns.Clear();
+                job.Towns.AddRange(isNested ? [name] : []);
+                job.Region = isNested ? "" : name;
+                builder.AddSchedule(job, Hourly, name);
+            }
+
+            _ = hasLaterOptions ? builder.UseJson(json => json.Converters.Add(new JsonStringEnumConverter())) : builder;
+        });
+        await server.AdvanceAsync(TimeSpan.FromHours(1));
+
+        Assert.Equal(["east", "west"], inbox.Cast<string>().Order());
+        Assert.Equal(hasLaterOptions, (await server.Client.Schedules("survey").GetAsync("east"))!.Meta.Contains("Pdf"));
+    }
+
+    [Fact]
+    public async Task A_schedule_keeps_a_value_that_only_later_options_can_store()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var job = new Tally { Count = 1 };
+
+        await using var app = await DeployAsync(server, builder =>
+        {
+            builder.AddJobType<Tally>(() => { }, new() { Name = "tally" }).AddSchedule(job, Hourly, "first");
+            job.Count = 2;
+            builder.UseJson(json => json.IncludeFields = true);
+        });
+
+        Assert.Contains("\"count\":1", (await server.Client.Schedules("tally").GetAsync("first"))!.Meta);
+    }
+
+    [Fact]
+    public async Task A_changed_job_that_later_options_cannot_restore_is_refused()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var job = new Tally { Count = 1 };
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => DeployAsync(server, builder =>
+        {
+            builder.AddJobType<Tally>(() => { }, new() { Name = "tally" }).AddSchedule(job, Hourly, "first");
+            job.Towns.Add("Oslo");
+            builder.UseJson(json => json.IncludeFields = true);
+        }));
+
+        Assert.Contains("Call UseJson before AddSchedule", refusal.Message);
+    }
+
     [Fact]
     public async Task A_schedule_whose_job_cannot_be_read_is_not_declared()
     {
@@ -71,6 +134,22 @@ public sealed class DeclaredJobTests
     {
         Pdf,
         Csv,
+    }
+
+    private sealed class Survey
+    {
+        public string Region { get; set; } = "";
+
+        public List<string> Towns { get; init; } = [];
+
+        public Format Format { get; init; }
+    }
+
+    private sealed class Tally
+    {
+        public int Count;
+
+        public List<string> Towns { get; init; } = [];
     }
 
     private sealed record OldReport(int Days);

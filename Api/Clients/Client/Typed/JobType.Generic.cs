@@ -90,7 +90,7 @@ public sealed class JobType<T> : JobType
         {
             // Another version of the application has declared this run's data. The handler may change its copy.
             Report.OnDeclaredJobUsed(declared.ScheduleId, error);
-            return Read(Format.Write(declared.Job));
+            return Read(declared.MetaFor(this));
         }
     }
 

@@ -68,12 +68,5 @@ internal sealed record FormerCollection(Type DataType, string Name);
 /// <summary>Registered by <see cref="TimeMachineBuilder.AddLane"/>.</summary>
 internal sealed record DeclaredLane<T>(Func<T, JobLane?> LaneOf);
 
-/// <summary>The job of a schedule that the application declares.</summary>
-internal sealed record DeclaredJob<T>(string ScheduleId, T Job)
-{
-    /// <summary>Only the cluster can write such an id.</summary>
-    public bool HasRun(string jobId) => jobId.StartsWith($"{{{ScheduleId}}}@", StringComparison.Ordinal);
-}
-
 /// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
 internal sealed record LossyJobsRefused;

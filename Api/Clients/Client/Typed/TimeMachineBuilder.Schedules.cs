@@ -20,7 +20,8 @@ public sealed partial class TimeMachineBuilder
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = new JobTypes(Registered<JobType>()).Of<T>();
         var spec = type.SpecWith(job, meta: "null");
-        Services.AddSingleton(new DeclaredJob<T>(id, job));
+        var declared = new DeclaredJob<T>(id, job, type);
+        Services.AddSingleton(declared);
         var tags = spec.WithTags(recurrence.Tags).Tags;
         var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
         return Declare(Declaration.OfSchedule(type.Collection, schedule) with
@@ -43,7 +44,7 @@ public sealed partial class TimeMachineBuilder
         }
 
         Declaration WithFinalMeta(JobTypes types) =>
-            Declaration.OfSchedule(type.Collection, schedule with { Meta = types.Of<T>().Format.Write(job) }) with
+            Declaration.OfSchedule(type.Collection, schedule with { Meta = declared.MetaFor(types.Of<T>()) }) with
             {
                 CheckAsync = (client, token) =>
                     new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
