@@ -159,8 +159,11 @@ internal sealed class MachineCluster : IDisposable
         while (true)
         {
             Assert.True(watch.ElapsedMilliseconds < LimitMs);
-            RunUntil(() => ServerOf(group) is not null);
-            var (node, token) = (ServerOf(group)!, ++_token);
+
+            // The clock is real, so the leader's confirmation can end before a second look.
+            MachineNode? found = null;
+            RunUntil(() => (found = ServerOf(group)) is not null);
+            var (node, token) = (found!, ++_token);
             ask(node, token);
             RunUntil(() => node.Answers.ContainsKey(token) || !_nodes.ContainsValue(node));
             var answer = node.Answers[token].Answer;
