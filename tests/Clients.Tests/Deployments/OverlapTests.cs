@@ -42,9 +42,10 @@ public sealed class OverlapTests : DeploymentTestBase
     }
 
     [Fact]
+    [Extended]
     public async Task A_start_need_not_wait_for_an_instance_whose_process_has_ended()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux identifies the machine.");
+        Suite.Require(OperatingSystem.IsLinux(), "Only Linux identifies the machine.");
         await StartAsync(Old);
         await SetInRecordAsync("process", "2000000000");
 

@@ -59,7 +59,7 @@ public sealed class DeclaredJobTests
         {
             builder.AddJobType<Survey>(
                 (Survey run) => inbox.Enqueue($"{run.Region}{string.Concat(run.Towns)}"), new() { Name = "survey" });
-            foreach (var name in new[] { "east", "west" })
+            foreach (var name in (string[])["east", "west"])
             {
                 job.Towns.Clear();
                 job.Towns.AddRange(isNested ? [name] : []);
