@@ -222,7 +222,7 @@ public sealed class ExclusiveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Hosted_workers_stop_pulling_while_they_are_blocked_and_go_on_afterwards()
+    public async Task Hosted_workers_do_not_pull_while_they_are_blocked_and_go_on_afterwards()
     {
         const int BackupCount = 40;
         var end = new TaskCompletionSource<JobOutcome>();
@@ -234,7 +234,6 @@ public sealed class ExclusiveTests : IAsyncLifetime
 
         // The backups measure the time in which a worker that did not pause would pull again and again.
         await Jobs.EnqueueAsync(new Cleanup(), "cleanup");
-        await WaitForAsync(() => _cluster.Deliveries.Any(delivery => delivery.JobId == "cleanup"));
         for (var count = 1; count <= BackupCount; count++)
         {
             await Jobs.ScheduleAsync(new Backup(), TimeSpan.Zero);
@@ -249,7 +248,7 @@ public sealed class ExclusiveTests : IAsyncLifetime
         await second.StopAsync();
 
         Assert.True(hasWaited);
-        Assert.InRange(pullCount, 1, BackupCount / 2);
+        Assert.Equal(0, pullCount);
     }
 
     [Fact]

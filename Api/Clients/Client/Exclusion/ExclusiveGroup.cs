@@ -34,6 +34,8 @@ internal sealed class ExclusiveGroup
 
     public string Name { get; }
 
+    public bool IsBusy => Volatile.Read(ref _running) is not null;
+
     public bool TryEnter(TimeProvider time)
     {
         var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

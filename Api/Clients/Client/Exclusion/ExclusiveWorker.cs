@@ -4,8 +4,8 @@ using TimeMachine.AspNetCore;
 namespace TimeMachine.Client;
 
 /// <summary>Lets a worker run a job only while no other job of its exclusive group runs.</summary>
-/// <remarks>A job that must wait is released, and its worker stops pulling. So the job waits in the cluster, and uses
-/// up neither its attempts, nor its timeout, nor a slot.</remarks>
+/// <remarks>The worker does not pull while the group is busy, and releases a job that it has pulled nevertheless. So
+/// the job waits in the cluster, and uses up neither its attempts, nor its timeout, nor a slot.</remarks>
 internal sealed class ExclusiveWorker(
     ExclusiveGroup group, TimeMachineClient client, WorkerLog log, RepeatedFailure failures)
 {
@@ -52,6 +52,26 @@ internal sealed class ExclusiveWorker(
         {
             // The next job finds out whether the group is still busy.
             _isBlocked = false;
+        }
+    }
+
+    /// <summary>Returns whether a job would have to be released. If its worker were killed before that, the job would
+    /// lose an attempt. It never throws.</summary>
+    public async Task<bool> IsBusyAsync(CancellationToken stop)
+    {
+        if (group.IsBusy)
+        {
+            return true;
+        }
+
+        try
+        {
+            _isBlocked = await IsHeldAsync(stop).ConfigureAwait(false);
+            return _isBlocked;
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return true;
         }
     }
 

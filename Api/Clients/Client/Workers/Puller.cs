@@ -24,14 +24,14 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private HandlerSlots? Slots => worker.Share.Slots;
 
     /// <summary>Waits until the next pull is worth sending.</summary>
-    /// <returns>The most jobs that it should ask for; 0 if the worker stops.</returns>
+    /// <returns>The most jobs that it should ask for; 0 if the worker stops, or must wait again.</returns>
     public async Task<int> WaitAsync()
     {
         await Task.Delay(_pause, worker.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var wokenCount = _isIdle && worker.Share.Watcher is { } watcher
             ? await watcher.WaitAsync(new IdleWorker(worker.Route, OnIdle), stop).ConfigureAwait(false)
             : 1;
-        if (wokenCount == 0 || stop.IsCancellationRequested)
+        if (wokenCount == 0 || stop.IsCancellationRequested || await IsExcludedAsync().ConfigureAwait(false))
         {
             return 0;
         }
@@ -71,9 +71,14 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private static bool IsFinal(TimeMachineException error) => error.Error.RefusesWorker
         || (error.InnerException as ObjectDisposedException)?.ObjectName == typeof(HttpClient).FullName;
 
+    /// <summary>Without watches, only a pull tells whether a job is due, and keeps the worker listed.</summary>
+    private async Task<bool> IsExcludedAsync() =>
+        worker is { Exclusive: { } exclusive, Share.Watcher.IsOff: false }
+        && await exclusive.IsBusyAsync(stop).ConfigureAwait(false);
+
     private void PlanNext(bool hasJobs)
     {
-        _isIdle = !hasJobs || Slots is not null;
+        _isIdle = !hasJobs || Slots is not null || worker.Exclusive is not null;
         _emptyCount = hasJobs ? 0 : Math.Min(_emptyCount + 1, EmptyPauseStepsMax + 1);
         _pause = Slots is not null && _emptyCount > 1 ? (_emptyCount - 1) * EmptyPauseStep : TimeSpan.Zero;
     }

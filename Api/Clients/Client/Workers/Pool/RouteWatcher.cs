@@ -24,11 +24,14 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
     /// <summary>The first watch returns at once, because a route may still be missing.</summary>
     private TimeSpan _wait = TimeSpan.Zero;
 
+    /// <summary>Whether a wait ends at once, because the workers must pull by themselves for now.</summary>
+    public bool IsOff => _fallback is { } fallback && time.GetElapsedTime(fallback.BegunAt) < FallbackFor;
+
     /// <summary>Waits until a route should be pulled.</summary>
     /// <returns>The number of workers that were woken together; 0 if the wait was stopped.</returns>
     public async Task<int> WaitAsync(IdleWorker worker, CancellationToken stop)
     {
-        if (_fallback is { } fallback && time.GetElapsedTime(fallback.BegunAt) < FallbackFor)
+        if (IsOff)
         {
             return 1;
         }
@@ -105,7 +108,7 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
         {
             if (!_hasLoggedFallback && log is not null)
             {
-                LogFallback(log, error.Message);
+                LogFallback(log, error.Error.Status, error.Code);
                 _hasLoggedFallback = true;
             }
 
@@ -158,8 +161,9 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
 
     [LoggerMessage(
         LogLevel.Information,
-        "Each worker sends its own requests until the cluster accepts one request for all of them. {Reason}")]
-    private static partial void LogFallback(ILogger logger, string reason);
+        "Each idle worker sends its own requests, because POST /watch was refused with the status {Status} {Code}. "
+        + "It needs feature level 6, and must pass any proxy.")]
+    private static partial void LogFallback(ILogger logger, int? status, string? code);
 
     private sealed record Fallback(long BegunAt);
 }

@@ -22,6 +22,7 @@ internal sealed class WorkerPool : IDisposable
         TimeMachineClient client,
         IOptions<TimeMachineOptions> options,
         IEnumerable<RegisteredWorker> workers,
+        IEnumerable<ExclusiveRoute> exclusive,
         ILogger<JobWorker>? log = null)
     {
         _client = client;
@@ -32,7 +33,7 @@ internal sealed class WorkerPool : IDisposable
         _threads = new ReservedThreads(_slots?.Limit ?? 0);
 
         // The pull of a single worker waits as well as a watch, and brings the job one request sooner.
-        _isShared = _slots is not null || workers.Count() > 1;
+        _isShared = _slots is not null || workers.Count() > 1 || exclusive.Any();
     }
 
     public JobWorker Create(string route, WorkerOptions options)
