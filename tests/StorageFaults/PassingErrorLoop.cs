@@ -101,6 +101,12 @@ public sealed class PassingErrorLoop(FaultLoopOptions options, Action<string> pr
             return true;
         }
 
+        // A replica with an empty log does not vote. If it were promoted, its leader's next stall would be final.
+        if (isMember && !(raft.TryGetProgress(replica, out var match, out _) && match >= raft.ConfigurationIndex))
+        {
+            return false;
+        }
+
         var kind = isMember ? ConfigurationChangeKind.Promote : ConfigurationChangeKind.AddLearner;
         engine.ProposeConfiguration(group, new ConfigurationChange(kind, replica, node), out _);
         return false;
@@ -195,9 +201,17 @@ public sealed class PassingErrorLoop(FaultLoopOptions options, Action<string> pr
             EndFailed();
             if (watch.Elapsed > Patience)
             {
-                throw new TimeoutException($"The nodes make no progress in life {_life}.");
+                var states = _running.Values.Select(static running => Describe(running.Node));
+                throw new TimeoutException($"The nodes make no progress in life {_life}.\n{string.Join('\n', states)}");
             }
         }
+    }
+
+    private static string Describe(DiskNode node)
+    {
+        var groups = node.Core.Engine.Groups.Select(static raft =>
+            $"{raft.Role} in term {raft.Term}, commit {raft.CommitIndex} of {raft.Log.LastIndex}");
+        return $"Node {node.Core.Self}: {string.Join("; ", groups)}";
     }
 
     private void Guard(int number, Action work)
