@@ -32,7 +32,8 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
         options ??= new DiskNodeOptions();
         files ??= RealFileSystem.EndingTheProcess();
         _findPeer = options.FindPeer ?? (static _ => throw new InvariantViolationException("it is alone"));
-        _machine = new NodeMachine(OptionsOf(path, life, options), files, this, options.Fail, new LifeTime(life));
+        var time = new LifeTime(life, options.LifeBegunAt ?? TimeProvider.System.GetTimestamp());
+        _machine = new NodeMachine(OptionsOf(path, life, options), files, this, options.Fail, time);
     }
 
     /// <summary>The core.</summary>
@@ -144,12 +145,11 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
     }
 
     /// <summary>The machine's time, with a wall clock of each life's own.</summary>
-    private sealed class LifeTime(int life) : TimeProvider
+    private sealed class LifeTime(int life, long begunAt) : TimeProvider
     {
         private const long EpochMs = 1_800_000_000_000;
-        private readonly long _begun = System.GetTimestamp();
 
         public override DateTimeOffset GetUtcNow() =>
-            DateTimeOffset.FromUnixTimeMilliseconds(EpochMs + (life * 1_000_000L)) + System.GetElapsedTime(_begun);
+            DateTimeOffset.FromUnixTimeMilliseconds(EpochMs + (life * 1_000_000L)) + System.GetElapsedTime(begunAt);
     }
 }

@@ -22,4 +22,8 @@ public sealed record DiskNodeOptions
 
     /// <summary>Receives lost replicas; null for none.</summary>
     public INodeObserver? Observer { get; init; }
+
+    /// <summary>The timestamp from which the wall clock counts; by default, that of the node's start. The nodes of a
+    /// cluster must share it, because a node whose clock differs from the others' does not lead.</summary>
+    public long? LifeBegunAt { get; init; }
 }

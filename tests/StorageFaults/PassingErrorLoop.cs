@@ -31,6 +31,7 @@ public sealed class PassingErrorLoop(FaultLoopOptions options, Action<string> pr
     private readonly WrittenJobs _jobs = new();
     private SplitMix64 _draws = new(options.Seed);
     private int _life;
+    private long _lifeBegunAt = Stopwatch.GetTimestamp();
     private int _endCount;
     private int _wrongCount;
 
@@ -158,6 +159,7 @@ public sealed class PassingErrorLoop(FaultLoopOptions options, Action<string> pr
     private void StartAll(Action<FailingFileSystem> arm)
     {
         _life++;
+        _lifeBegunAt = Stopwatch.GetTimestamp();
         for (var number = 1; number <= NodeCount; number++)
         {
             Start(number, arm);
@@ -171,6 +173,7 @@ public sealed class PassingErrorLoop(FaultLoopOptions options, Action<string> pr
         var node = new DiskNode(Path.Combine(options.Directory, $"node{number}"), _life, files, new DiskNodeOptions
         {
             Number = number,
+            LifeBegunAt = _lifeBegunAt,
             FindPeer = peer => _running.GetValueOrDefault(peer.Value).Node,
             Fail = error => _fatal.Enqueue((number, error)),
             Observer = this,
