@@ -53,6 +53,17 @@ public sealed class NodeRunTests
         Assert.True(result.Counters[CounterCatalog.All.Single(counter => counter.Name == figure)] > 0);
     }
 
+    [Fact, Extended]
+    public void A_repeated_report_does_not_end_a_newer_version_of_a_debounced_job()
+    {
+        // In seed 36, the repeat comes while a pinned version has a successor.
+        var result = SeedRunner.RunOne(36, new NodeSetup());
+
+        Assert.Empty(result.Violations);
+        var repeats = CounterCatalog.All.Single(counter => counter.Name == "report repeated after a debounce");
+        Assert.True(result.Counters[repeats] > 0);
+    }
+
     /// <summary>Consecutive seeds have different faults, so these have all.</summary>
     [Fact, Extended]
     public void Jobs_arrive_on_time_under_each_lasting_fault()

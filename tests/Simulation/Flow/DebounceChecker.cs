@@ -10,12 +10,25 @@ internal sealed class DebounceChecker(FlowChecker flow)
     private static readonly Counter DuringClaim = Counter.Reach("debounced during a claim");
     private static readonly Counter WaitCut = Counter.Reach("debounced at its longest wait");
     private static readonly Counter Overtaken = Counter.Reach("judged: debounce-starved");
+    private static readonly Counter LateRepeat = Counter.Reach("report repeated after a debounce");
     private readonly Dictionary<JobKey, DebouncedId> _ids = [];
 
     public void Committed(FlowStep step)
     {
         _ids.TryAdd(step.Key, new DebouncedId(new SuccessorChecker(flow, step.Key)));
         var id = _ids[step.Key];
+        if (step is { Finishes: true, Command: RecordOutcome report })
+        {
+            // A repeated report gets the first one's answer, and says nothing about the versions since then.
+            if (report.Claim == id.FinishingClaim)
+            {
+                flow.CountIf(report.Version < id.Newest, LateRepeat);
+                return;
+            }
+
+            id.FinishingClaim = report.Claim;
+        }
+
         id.Successors.Committed(step);
         switch (step.Command)
         {
@@ -146,6 +159,9 @@ internal sealed class DebounceChecker(FlowChecker flow)
         public bool IsOwed { get; set; }
 
         public CommandNumber CancelledAt { get; set; }
+
+        /// <summary>The last claim whose report has finished a version.</summary>
+        public CommandNumber? FinishingClaim { get; set; }
 
         /// <summary>Whether a request has come since the last claim or cancel.</summary>
         public bool IsWaiting { get; set; }
