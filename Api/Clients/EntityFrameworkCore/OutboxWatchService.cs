@@ -9,7 +9,7 @@ internal sealed class OutboxWatchService(
     public override Task StartAsync(CancellationToken cancellationToken) =>
         testServer is null ? base.StartAsync(cancellationToken) : Task.CompletedTask;
 
-    /// <summary>A process may end before its first check.</summary>
+    /// <summary>Checks again at the stop, because a short process may end before its first check.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken).ConfigureAwait(false);

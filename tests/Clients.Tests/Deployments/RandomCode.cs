@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace TimeMachine.Clients.Tests.Deployments;
 
-/// <summary>A version of an application with up to two job types, each with random options.</summary>
+/// <summary>Generates a version of an application that has up to two job types with random options.</summary>
 internal sealed class RandomCode(Random random)
 {
     public static readonly string[] Names = ["first", "second"];

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace TimeMachine.Client;
 
-/// <summary>What the steps that apply and remove declarations share.</summary>
+/// <summary>Holds the state that is needed to apply and remove declarations.</summary>
 internal sealed class DeclarationContext
 {
     private const int NameLengthMax = 200;

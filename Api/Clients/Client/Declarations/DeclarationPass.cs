@@ -207,7 +207,7 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
             }
             else
             {
-                // The requests of two codes have crossed. The higher rank sends its own again.
+                // Two versions have sent requests at once. The one with the higher rank repeats its request.
                 plan.NoteValues(entry);
                 entry.By = null;
             }

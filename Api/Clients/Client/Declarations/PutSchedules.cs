@@ -4,7 +4,7 @@ namespace TimeMachine.Client;
 /// the removal of that declaration must not delete the schedule. Thread-safe.</summary>
 internal sealed class PutSchedules
 {
-    /// <summary>Further ones are not noted. Such a call usually comes with the start.</summary>
+    /// <summary>Schedules beyond this limit are not tracked. These calls usually come at the start.</summary>
     private const int CountMax = 1_000;
 
     private readonly Lock _gate = new();

@@ -13,7 +13,7 @@ internal sealed class HostPurpose
     private const string TestServerAssembly = "Microsoft.AspNetCore.TestHost";
     private const string FactoryAssembly = "Microsoft.AspNetCore.Mvc.Testing";
 
-    /// <summary>Each tool compiles this class into itself.</summary>
+    /// <summary>Tools load a host with their own copy of this class, so it is recognised by its name.</summary>
     private const string Resolver = "Microsoft.Extensions.Hosting.HostFactoryResolver";
 
     /// <summary><c>dotnet ef</c> is not among them. It never starts a host, and the jobs that it seeds are real.

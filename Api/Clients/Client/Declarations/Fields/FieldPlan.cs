@@ -32,7 +32,7 @@ internal sealed class FieldPlan
     /// <summary>Null if it does not exist.</summary>
     public StoredState? Stored { get; }
 
-    /// <summary>Whether something else than a recorded declaration has created it.</summary>
+    /// <summary>Whether the route or schedule was created without a recorded declaration.</summary>
     public bool IsAdopted { get; }
 
     /// <summary>The fields that the request returns to their defaults.</summary>
@@ -54,7 +54,7 @@ internal sealed class FieldPlan
         !wanted.Patch.ContainsKey(field.Key)
         && (!wanted.Create.ContainsKey(field.Key) || field.Value != wanted.HashOf(field.Key)));
 
-    /// <summary>Leaves the fields alone that another application names.</summary>
+    /// <summary>Keeps the fields that another application declares.</summary>
     public void Yield(RecordEntry ofOther)
     {
         foreach (var field in ofOther.Fields.Except(Wanted.Named))
@@ -97,8 +97,8 @@ internal sealed class FieldPlan
         }
     }
 
-    /// <summary>Notes the old and the new values as the code's, because the process may end before or after the
-    /// request.</summary>
+    /// <summary>Records that the code has set both the old and the new values. If the process ends during the request,
+    /// either may be stored.</summary>
     public void NoteIntent(RecordEntry entry)
     {
         entry.State = EntryState.Declared;

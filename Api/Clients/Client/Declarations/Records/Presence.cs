@@ -10,7 +10,7 @@ namespace TimeMachine.Client;
 /// successful reads counts, so neither wrong clocks nor an outage make a running code look gone.</remarks>
 internal sealed class Presence
 {
-    /// <summary>A further instance is not listed. It lists its code again if all the others leave.</summary>
+    /// <summary>An instance beyond this limit is not listed. It lists its version again if all others leave.</summary>
     private const int InstancesMax = 100;
 
     private static readonly TimeSpan BeatPause = TimeSpan.FromSeconds(20);

@@ -35,7 +35,7 @@ internal sealed class RecordEntry
         Set.GetValueOrDefault(field) == hash || Intended?.Contains(IntentOf(field, hash)) == true;
 }
 
-/// <summary>The numbers are stored.</summary>
+/// <summary>These numbers are stored in the record, so they must not change.</summary>
 internal enum EntryState
 {
     Declared = 0,

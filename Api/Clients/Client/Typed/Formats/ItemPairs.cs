@@ -60,7 +60,7 @@ internal static class ItemPairs
             }
             else if (key is string text && !byKey.Contains(key) && !byKey.Contains(PublicState.AsStored(text)))
             {
-                // A key of another type may have no Equals, so its absence proves nothing.
+                // Only a missing string key proves a loss, because other key types may not override Equals.
                 return null;
             }
         }
