@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
@@ -28,6 +29,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public LaneWrites LaneWrites => field ??= new LaneWrites(this);
 
     public LaneHolds Holds => field ??= new LaneHolds(this);
+
+    public LossTable Losses => field ??= new LossTable(this);
 
     public RouteFences Fences { get; } = new();
 

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -21,6 +22,7 @@ public sealed partial class JobStateMachine
         scratch.Probe.Has(LaneTable.TotalsKey);
         scratch.Probe.Has(FinishedJobs.StateKey);
         scratch.Probe.Has(WaitTable.StateKey);
+        scratch.Probe.Has(LossTable.StateKey);
         if (scratch.Probe.TryPeek(RowKeys.Meta, out var meta) && !meta.IsEmpty)
         {
             var reader = new ByteReader(meta.Span);

@@ -67,6 +67,7 @@ public sealed partial class JobStateMachine : IStateMachine
             machine.Operations.Load();
             machine.Jobs.Lanes.Load();
             machine.Jobs.Waits.Load();
+            machine._vnode.Losses.Load();
         }
 
         return machine;
@@ -191,6 +192,6 @@ public sealed partial class JobStateMachine : IStateMachine
             Jobs.Finished.Clock.Write(writer);
         }
 
-        return XxHash128.HashToUInt128(writer.Written) + _vnode.Inserts.Hash;
+        return XxHash128.HashToUInt128(writer.Written) + _vnode.Inserts.Hash + _vnode.Losses.Hash;
     }
 }

@@ -214,6 +214,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>One request can wait for the jobs of many routes. Below this level that is refused.</summary>
     public static readonly FeatureLevel Watches = new(6);
 
+    /// <summary>Groups remember what they have lost, a restore can fill only that, and jobs can be in doubt. Below this
+    /// level such a restore is refused.</summary>
+    public static readonly FeatureLevel Doubts = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

@@ -16,6 +16,7 @@ internal sealed class SystemRows(IRowStore store)
     public const byte RequestSpace = 0x04;
     public const byte DatabaseSpace = 0x05;
     public const byte ApiKeySpace = 0x06;
+    public const byte LossSpace = 0x07;
     private const int ScanRowsMax = 1_024;
     private readonly ByteWriter _key = new();
 

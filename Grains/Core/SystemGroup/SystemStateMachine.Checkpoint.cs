@@ -60,6 +60,7 @@ public sealed partial class SystemStateMachine
         LoadKeys();
         LoadNodes();
         LoadPermits();
+        LoadLosses();
         Requests.Load();
         Permits.OnGranted(lastGrant);
         Invariant.Require(_rows.Hash == hash);

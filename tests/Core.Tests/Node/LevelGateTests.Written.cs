@@ -140,6 +140,7 @@ public sealed partial class LevelGateTests
           ConnectRefused ConnectTimeout ConnectUnreachable CertificateExpired CertificateName
           CertificateIssuer NoTls TlsHandshake RouteCertificate NoSuchName NoNameAnswer ProxyConnect
           ProxyRefused NotHttp ConnectClosed RouteKeyMissing LeaseExpired=3 Worker=3 Postponed=4 Declined=4
+          InDoubt=6
         CancelResult: None Won Stopped Erased
         SystemCommandKind: PutRoute MarkRouteDeleting FinishRouteDelete UndoRouteDelete PauseRoute ResumeRoute
           AdmitNode RetireNode GrantPermits PatchRoute PutDatabase RaiseLevel

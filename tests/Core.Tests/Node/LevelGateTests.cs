@@ -100,6 +100,7 @@ public sealed partial class LevelGateTests
         ["WorkResult.Postpone"] = (AnEnd with { Result = WorkResult.Postpone }).LevelNeeded,
         ["WorkResult.Decline"] = (AnEnd with { Result = WorkResult.Decline }).LevelNeeded,
         ["AttemptError.Postponed"] = new SettleLease { Error = AttemptError.Postponed }.LevelNeeded,
+        ["AttemptError.InDoubt"] = FeatureLevel.Doubts,
         ["AttemptError.Declined"] = new SettleLease { Error = AttemptError.Declined }.LevelNeeded,
         ["Route.LeaseMs"] = new PutRoute { Route = NodeWorld.ARoute() with { LeaseMs = 1 } }.LevelNeeded,
         ["RouteFields.LeaseMs"] =

@@ -85,4 +85,7 @@ public enum AttemptError : byte
 
     /// <summary>A worker could not run the job, and has not begun it. This is no failure.</summary>
     Declined = 27,
+
+    /// <summary>The job's newest state was lost, so it may have been cancelled or delivered.</summary>
+    InDoubt = 28,
 }

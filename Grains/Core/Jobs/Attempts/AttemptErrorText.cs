@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Jobs;
 public static class AttemptErrorText
 {
     /// <summary>The error with the highest number: codecs refuse higher ones.</summary>
-    public const AttemptError Last = AttemptError.Declined;
+    public const AttemptError Last = AttemptError.InDoubt;
 
     /// <summary>Returns the text of an error. Texts are stable: clients compare them.</summary>
     /// <exception cref="InvariantViolationException">The error is not defined.</exception>
@@ -38,6 +38,7 @@ public static class AttemptErrorText
         AttemptError.Worker => "worker",
         AttemptError.Postponed => "postponed",
         AttemptError.Declined => "declined",
+        AttemptError.InDoubt => "in_doubt",
         _ => throw new InvariantViolationException($"An attempt failed in an unknown way: {(byte)error}."),
     };
 }

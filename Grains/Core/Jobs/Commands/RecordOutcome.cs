@@ -91,7 +91,7 @@ public record RecordOutcome : VersionCommand
             Outcome = (OutcomeKind)reader.Closed((byte)OutcomeKind.Complete, (byte)OutcomeKind.Postpone),
             At = reader.Time(),
             HttpStatus = reader.U16(),
-            Error = (AttemptError)reader.Closed(0, (byte)AttemptErrorText.Last),
+            Error = (AttemptError)reader.Closed(0, (byte)AttemptError.Declined),
             DurationMs = reader.VarInt(),
             Due = reader.Time(),
             WroteNothing = reader.Closed(0, (2 * HoursFlag) - 1) is var flags && (flags & NothingFlag) != 0,

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Losses;
 
 namespace TimeMachine.Core.Jobs.Commands;
 
@@ -120,7 +121,7 @@ public sealed record RestoreJobs : KeyedCommand
         var retainedFrom = vnode.RetainedFrom(next.KeepsBody);
         var isKnown = next.FinishedAt != default && next.FinishedAt < retainedFrom;
         var endedAt = next.FinishedAt == default ? vnode.Time : next.EndedAt;
-        if (!isKnown)
+        if (!isKnown && !Doubts.IsInDoubt(next))
         {
             next = next.EndedAs(next.State, vnode.Rules, endedAt, retainedFrom, next.IsReplayable);
         }

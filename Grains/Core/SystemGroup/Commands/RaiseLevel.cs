@@ -7,6 +7,9 @@ namespace TimeMachine.Core.SystemGroup;
 /// </summary>
 public sealed record RaiseLevel : SystemCommand
 {
+    /// <summary>A restart after a lost majority continues at this index or a higher one.</summary>
+    private const long RestartedIndexMin = 1L << 30;
+
     public override SystemCommandKind Kind => SystemCommandKind.RaiseLevel;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.First;
@@ -35,6 +38,13 @@ public sealed record RaiseLevel : SystemCommand
         if (NewestAdmission != system.Nodes.NewestAdmission)
         {
             return new JobAnswer(ErrorCode.VersionMismatch);
+        }
+
+        // A restart below this level could not record its loss, and an empty group always restarts below it.
+        var wasRestarted = system.NumbersAhead > 0 && number.Index.Value >= RestartedIndexMin;
+        if (wasRestarted && system.Level < FeatureLevel.Doubts && Level >= FeatureLevel.Doubts)
+        {
+            system.RecordLoss(system.Clock.Last);
         }
 
         system.Raise(Level);

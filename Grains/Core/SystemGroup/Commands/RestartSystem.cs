@@ -27,6 +27,11 @@ public sealed record RestartSystem : SystemCommand
     {
         system.Routes.Advance(number);
         system.Raise(LevelNeeded);
+        if (system.Level >= FeatureLevel.Doubts)
+        {
+            system.RecordLoss(Time);
+        }
+
         return new JobAnswer(ErrorCode.None, number);
     }
 }

@@ -1,0 +1,39 @@
+namespace TimeMachine.Core.Jobs.Losses;
+
+/// <summary>Sets aside the jobs that may have been cancelled or delivered in a state that was lost.</summary>
+/// <remarks>Such a job is unknown, so nothing sends it, and its retention counts from a time that never comes. A
+/// redrive or a cancel replaces that time.</remarks>
+internal static class Doubts
+{
+    /// <summary>The <see cref="JobRow.FinishedAt"/> of a job in doubt.</summary>
+    public static readonly UnixMs Never = new(JobRow.TimeMsMax);
+
+    /// <summary>How many of the latest attempts the job keeps.</summary>
+    private const int AttemptsMax = 256;
+
+    public static bool IsInDoubt(JobRow row) =>
+        row is { State: JobState.Unknown, Attempts: [.., { Error: AttemptError.InDoubt }] } && row.FinishedAt == Never;
+
+    /// <summary>Returns an unfinished job as a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
+    /// debounced job, only the newest version remains.</summary>
+    /// <param name="row">The row as a store or a backup has it.</param>
+    /// <param name="time">The time of the repair or the restore.</param>
+    public static JobRow Of(JobRow row, UnixMs time)
+    {
+        Invariant.Require(row.IsUnfinished);
+        var newest = row.Successor ?? row;
+        var attempts = new List<AttemptRecord>(newest.Attempts);
+        attempts.RemoveRange(0, Math.Max(0, attempts.Count - AttemptsMax));
+        attempts.Add(new AttemptRecord(newest.AttemptCount + 1, time, 0, AttemptError.InDoubt, 0));
+        var inDoubt = newest with
+        {
+            // A job whose time has come may have arrived, so its next attempt must not claim to be the first.
+            AttemptCount = newest.AttemptCount + (newest.TriggerTime <= time ? 1 : 0),
+            Attempts = attempts,
+            LastClaim = CommandNumber.None,
+            Debounce = null,
+            Requests = row.Requests,
+        };
+        return inDoubt.EndedAs(JobState.Unknown, FeatureLevel.Doubts, endedAt: time, retainedFrom: Never);
+    }
+}
