@@ -45,6 +45,13 @@ internal sealed class NodeStatus
         }
     }
 
+    /// <summary>The reason replaces that of an earlier failure.</summary>
+    public void SetPaused(string reason)
+    {
+        _lastFailure = null;
+        SetDown(reason);
+    }
+
     public void SetFailed(string failure, bool failsTheStart)
     {
         _lastFailure = failure;

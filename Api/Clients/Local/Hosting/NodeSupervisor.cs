@@ -12,6 +12,8 @@ internal sealed partial class NodeSupervisor(
     /// application has not ended yet.</summary>
     private const int FirstTriesMax = 3;
 
+    private const string Reserved = "tm has reserved the directory. The node starts again when tm has ended.";
+
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SignalPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestartPauseMin = TimeSpan.FromMilliseconds(100);
@@ -21,6 +23,7 @@ internal sealed partial class NodeSupervisor(
     private static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
 
     private int _failureCount;
+    private bool _hasDirectory;
 
     public NodeStatus Status { get; } = new();
 
@@ -29,7 +32,6 @@ internal sealed partial class NodeSupervisor(
     /// <summary>Runs until the token is canceled, and then stops the node.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        IDisposable? held = null;
         using var process = Process;
         try
         {
@@ -37,7 +39,7 @@ internal sealed partial class NodeSupervisor(
             {
                 try
                 {
-                    held ??= await TakeLockAsync(stop).ConfigureAwait(false);
+                    using var held = await TakeLockAsync(stop).ConfigureAwait(false);
                     await RunNodeAsync(stop).ConfigureAwait(false);
                 }
                 catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -45,16 +47,12 @@ internal sealed partial class NodeSupervisor(
                     Fail(error.Message, isLasting: true);
                 }
 
-                await Task.Delay(RestartPauseOf(_failureCount), stop).ConfigureAwait(false);
+                await PauseAsync(stop).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             Status.SetDown("The application has stopped.");
-        }
-        finally
-        {
-            held?.Dispose();
         }
     }
 
@@ -64,9 +62,31 @@ internal sealed partial class NodeSupervisor(
         return doubled < RestartPauseMax ? doubled : RestartPauseMax;
     }
 
+    /// <summary>A reservation ends the pause, because a repair may remove the cause of the failures.</summary>
+    private async Task PauseAsync(CancellationToken stop)
+    {
+        var paused = Stopwatch.StartNew();
+        while (!directory.IsReserved)
+        {
+            await Task.Delay(LockPause, stop).ConfigureAwait(false);
+            if (paused.Elapsed >= RestartPauseOf(_failureCount))
+            {
+                return;
+            }
+        }
+
+        _failureCount = 0;
+    }
+
     private async Task<IDisposable> TakeLockAsync(CancellationToken stop)
     {
-        directory.Create();
+        // If the directory disappears later, an empty one must not take its place.
+        if (!_hasDirectory)
+        {
+            directory.Create();
+            _hasDirectory = true;
+        }
+
         while (true)
         {
             if (directory.TryLock() is { } held)
@@ -81,7 +101,11 @@ internal sealed partial class NodeSupervisor(
 
     private void Share(NodeAccess? published)
     {
-        if (published is null)
+        if (published is null && directory.IsReserved)
+        {
+            Status.SetPaused(Reserved);
+        }
+        else if (published is null)
         {
             Status.SetDown("Another process has the directory: an instance whose node is starting, or tm.");
         }
@@ -111,6 +135,20 @@ internal sealed partial class NodeSupervisor(
                 await ServeAsync(run, stop).ConfigureAwait(false);
             }
 
+            var isReserved = directory.IsReserved;
+            if (isReserved)
+            {
+                LogReserved(directory.FullPath);
+            }
+
+            Status.SetDown("The node is stopping.");
+            await run.Process.StopAsync().ConfigureAwait(false);
+            stop.ThrowIfCancellationRequested();
+            if (isReserved || !run.Process.Ended.IsCompleted)
+            {
+                return;
+            }
+
             var status = await run.Process.Ended.WaitAsync(stop).ConfigureAwait(false);
             if (age.Elapsed >= StableAfter)
             {
@@ -130,15 +168,13 @@ internal sealed partial class NodeSupervisor(
 
         await WaitForEndAsync(run, stop).ConfigureAwait(false);
         TryWrite(directory.Withdraw);
-        await run.Process.StopAsync().ConfigureAwait(false);
-        stop.ThrowIfCancellationRequested();
     }
 
     /// <summary>Returns when the node has ended or is to be stopped. A signal stops it, unless the application has got
     /// one too: its workers then still need the node.</summary>
     private async Task WaitForEndAsync(NodeRun run, CancellationToken stop)
     {
-        while (!run.Process.Ended.IsCompleted && !stop.IsCancellationRequested)
+        while (run.IsWanted && !stop.IsCancellationRequested)
         {
             var hasSignal = run.TakeSignal();
             await run.Process.WaitForEndAsync(SignalPause, stop).ConfigureAwait(false);
@@ -169,7 +205,7 @@ internal sealed partial class NodeSupervisor(
     private void Fail(string reason, bool isLasting)
     {
         var failure = $"The local node of Time Machine DB in '{directory.FullPath}' is not running. "
-            + directory.DescribeShortage() + reason;
+            + directory.DescribeShortage() + DirectoryOwner.DescribeForbidden(directory) + reason;
         _failureCount++;
         Status.SetFailed(failure, failsTheStart: isLasting || _failureCount >= FirstTriesMax);
         LogFailed(failure);
@@ -195,6 +231,10 @@ internal sealed partial class NodeSupervisor(
 
     [LoggerMessage(LogLevel.Debug, "The local node has got a signal, but runs until the application has stopped.")]
     private partial void LogSignalIgnored();
+
+    [LoggerMessage(
+        LogLevel.Warning, "tm has reserved {Directory}. The local node stops, and starts again when tm has ended.")]
+    private partial void LogReserved(string directory);
 
     [LoggerMessage(LogLevel.Error, "{Failure}")]
     private partial void LogFailed(string failure);

@@ -1,8 +1,5 @@
 using System.Buffers.Text;
-using System.Formats.Tar;
-using System.Security.AccessControl;
 using System.Security.Cryptography;
-using System.Security.Principal;
 
 namespace TimeMachine.Local;
 
@@ -16,7 +13,6 @@ internal sealed class LocalDirectory(string path)
     private const string KeyHeader = "Authorization: Bearer ";
     private const int FreeMibMin = 64;
     private const int KeyBytes = 32;
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
     private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
@@ -28,6 +24,11 @@ internal sealed class LocalDirectory(string path)
     /// <summary>Whether a node has been started on the directory.</summary>
     public bool IsUsed => ListNames().Contains(NodeFolder.FirstNode);
 
+    public string ReservationFile => PathOf("reservation");
+
+    /// <summary>Whether a <see cref="DirectoryReservation"/> has the directory or waits for it.</summary>
+    public bool IsReserved => IsLocked(ReservationFile);
+
     private string AddressFile => PathOf("address");
 
     private string SettingsFile => PathOf("settings");
@@ -38,11 +39,7 @@ internal sealed class LocalDirectory(string path)
     public void Create()
     {
         var names = ListNames();
-        if (names.Contains("node2"))
-        {
-            throw new IOException("It belongs to a cluster of several nodes. Name another directory.");
-        }
-
+        RefuseCluster(names);
         var isOurs = names.Contains(LockName) || names.Contains(NodeFolder.FirstNode);
         if (!isOurs && names.Find(IsForeign) is { } foreign)
         {
@@ -50,19 +47,35 @@ internal sealed class LocalDirectory(string path)
                 $"It contains other files, such as '{foreign}'. Name a new directory, for example one inside it.");
         }
 
-        RestrictToOwner(Directory.CreateDirectory(path));
+        DirectoryRights.TryRestrict(Directory.CreateDirectory(path), isNew: !isOurs);
+    }
+
+    /// <summary>Refuses a directory that is not a local node's. It changes nothing.</summary>
+    public void CheckUsed()
+    {
+        RefuseCluster(ListNames());
+        if (!IsUsed)
+        {
+            throw new IOException("No node has run in this directory.");
+        }
     }
 
     /// <summary>Takes the lock, which the system releases when this process ends.</summary>
-    /// <returns>Null if another process has it.</returns>
-    public IDisposable? TryLock() => TryLock(PathOf(LockName));
+    /// <returns>Null if another process has it, or has reserved the directory.</returns>
+    public IDisposable? TryLock() => IsReserved ? null : TryLockReserved();
+
+    /// <summary>Takes the lock for the process that has reserved the directory.</summary>
+    public IDisposable? TryLockReserved() => TryLock(PathOf(LockName));
+
+    public IDisposable? TryReserve() => TryLock(ReservationFile, FileOptions.DeleteOnClose);
 
     /// <summary>Locks a file, which is created if necessary.</summary>
     /// <returns>Null if it is locked already.</returns>
-    public static IDisposable? TryLock(string file)
+    public static IDisposable? TryLock(string file, FileOptions more = FileOptions.None)
     {
         var options = PrivateFile.OptionsFor(FileMode.OpenOrCreate);
         options.Share = FileShare.None;
+        options.Options |= more;
         try
         {
             return new FileStream(file, options);
@@ -81,30 +94,6 @@ internal sealed class LocalDirectory(string path)
         var key = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
         NodeFolder.EnsureFile(KeyFile, $"{KeyHeader}{key}\n");
         return ReadKey();
-    }
-
-    /// <summary>Refuses to let root run the node of another user, who could not open the files that it creates.
-    /// </summary>
-    public void CheckOwner()
-    {
-        if (OperatingSystem.IsWindows() || !Environment.IsPrivilegedProcess)
-        {
-            return;
-        }
-
-        // .NET reveals the owner of a file only in the entry of an archive.
-        using var archive = new MemoryStream();
-        using (var writer = new TarWriter(archive, leaveOpen: true))
-        {
-            writer.WriteEntry(PathOf(NodeFolder.FirstNode), NodeFolder.FirstNode);
-        }
-
-        archive.Position = 0;
-        using var reader = new TarReader(archive);
-        if (reader.GetNextEntry()!.Uid is not 0 and var owner)
-        {
-            throw new IOException($"It belongs to the user {owner}. Run this program as that user, not as root.");
-        }
     }
 
     /// <summary>Returns the application's settings with which the node has last run.</summary>
@@ -171,6 +160,25 @@ internal sealed class LocalDirectory(string path)
     /// <summary>A new volume may have hidden files, and <c>lost+found</c>.</summary>
     private static bool IsForeign(string name) => !name.StartsWith('.') && name != "lost+found";
 
+    /// <summary>Tests with a shared lock, so that two processes that test at once do not see each other.</summary>
+    private static bool IsLocked(string file)
+    {
+        try
+        {
+            if (File.Exists(file))
+            {
+                File.OpenHandle(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete).Dispose();
+            }
+
+            return false;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // After any other error, the file has just been created or deleted. The caller tests again soon.
+            return LockedErrors.Contains(error.HResult);
+        }
+    }
+
     private static int? ReadPort(string file)
     {
         try
@@ -185,36 +193,11 @@ internal sealed class LocalDirectory(string path)
         }
     }
 
-    /// <summary>Only the owner of a directory may change its mode, and a volume may belong to root. The files in it
-    /// are private in any case.</summary>
-    /// <returns>False if the directory stays as it is.</returns>
-    private static bool RestrictToOwner(DirectoryInfo directory)
+    private static void RefuseCluster(List<string> names)
     {
-        try
+        if (names.Contains("node2"))
         {
-            if (OperatingSystem.IsWindows())
-            {
-                using var user = WindowsIdentity.GetCurrent();
-                var security = new DirectorySecurity();
-                security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-                security.AddAccessRule(new FileSystemAccessRule(
-                    user.User!,
-                    FileSystemRights.FullControl,
-                    InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit,
-                    PropagationFlags.None,
-                    AccessControlType.Allow));
-                directory.SetAccessControl(security);
-            }
-            else if ((directory.UnixFileMode & ~OwnerOnly) != 0)
-            {
-                directory.UnixFileMode &= OwnerOnly;
-            }
-
-            return true;
-        }
-        catch (UnauthorizedAccessException)
-        {
-            return false;
+            throw new IOException("It belongs to a cluster of several nodes. Name another directory.");
         }
     }
 

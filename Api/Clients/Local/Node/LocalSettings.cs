@@ -46,9 +46,17 @@ internal static class LocalSettings
     public static Dictionary<string, string> Create(
         LocalDirectory directory, string key, IReadOnlyDictionary<string, string> chosen)
     {
-        var settings = NodeFolder.SettingsOf(directory.FullPath);
+        var settings = Combine(directory, chosen);
         AddPorts(settings, directory.ReadLastPort());
         AddKey(settings, "local", key);
+        return settings;
+    }
+
+    /// <summary>Returns the settings without the API key, and without the ports that each start chooses.</summary>
+    public static Dictionary<string, string> Combine(
+        LocalDirectory directory, IReadOnlyDictionary<string, string> chosen)
+    {
+        var settings = NodeFolder.SettingsOf(directory.FullPath);
         settings["Listen:UsesLinks"] = "false";
         settings["Node:Replicas"] = "1";
         settings["Console:Format"] = "json";
@@ -79,7 +87,7 @@ internal static class LocalSettings
         using var rest = Bind(lastRestPort ?? 0);
         using var silo = Bind(0);
         using var gateway = Bind(0);
-        settings[RestPort] = PortOf(rest);
+        settings.TryAdd(RestPort, PortOf(rest));
         settings["Listen:SiloPort"] = PortOf(silo);
         settings["Listen:GatewayPort"] = PortOf(gateway);
     }

@@ -22,6 +22,7 @@ internal sealed class NodeRun : IAsyncDisposable
     ];
 
     private readonly ConcurrentQueue<string> _errors = new();
+    private readonly LocalDirectory _directory;
     private readonly Action<NodeLine> _onLine;
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _hasSignal;
@@ -38,6 +39,7 @@ internal sealed class NodeRun : IAsyncDisposable
         IReadOnlyDictionary<string, string> chosen,
         Action<NodeLine> onLine)
     {
+        _directory = directory;
         _onLine = onLine;
         directory.Withdraw();
         var key = directory.Prepare();
@@ -59,19 +61,27 @@ internal sealed class NodeRun : IAsyncDisposable
     /// <summary>The last reason why the node was not ready.</summary>
     public string Wait => _wait;
 
+    /// <summary>Whether the node runs, and <c>tm</c> has not asked for its directory.</summary>
+    public bool IsWanted => !Process.Ended.IsCompleted && !_directory.IsReserved;
+
     /// <summary>Returns whether an exit status means bad settings, data that needs a decision, or a full disk.
     /// </summary>
     public static bool IsLasting(int status) => status is 2 or 3 or 5;
 
     /// <summary>Waits until the node is ready, or has served requests for a while. With a damaged vnode it never
     /// becomes ready, but the jobs of the other vnodes must run.</summary>
-    /// <returns>False if the node has ended first.</returns>
+    /// <returns>False if the node has ended first, or <c>tm</c> has reserved the directory.</returns>
     public async Task<bool> WaitUntilUsableAsync(CancellationToken token)
     {
         // Until then, another program may have the port, and must not get the key.
-        await Task.WhenAny(_listening.Task, Process.Ended).WaitAsync(token).ConfigureAwait(false);
+        while (!_listening.Task.IsCompleted && IsWanted)
+        {
+            await Task.WhenAny(_listening.Task, Task.Delay(ProbePause, token)).ConfigureAwait(false);
+            token.ThrowIfCancellationRequested();
+        }
+
         var servingCount = 0;
-        for (var probeCount = 1; !Process.Ended.IsCompleted; probeCount++)
+        for (var probeCount = 1; IsWanted; probeCount++)
         {
             if (await Access.FindProblemAsync(token).ConfigureAwait(false) is not { } problem)
             {

@@ -10,6 +10,7 @@ internal sealed class NodeVisit : IAsyncDisposable
     private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(30);
     private IDisposable? _lock;
+    private DirectoryOwner? _owner;
     private NodeRun? _run;
 
     public NodeAccess Access { get; private set; } = null!;
@@ -20,12 +21,7 @@ internal sealed class NodeVisit : IAsyncDisposable
     /// <exception cref="IOException">There is no node, or it does not start.</exception>
     public async Task OpenAsync(LocalDirectory directory, CancellationToken token)
     {
-        if (!directory.IsUsed)
-        {
-            throw new IOException("No node has run in this directory.");
-        }
-
-        directory.Create();
+        directory.CheckUsed();
         var waited = Stopwatch.StartNew();
         while ((_lock = directory.TryLock()) is null)
         {
@@ -45,7 +41,7 @@ internal sealed class NodeVisit : IAsyncDisposable
             await Task.Delay(Pause, token).ConfigureAwait(false);
         }
 
-        directory.CheckOwner();
+        _owner = DirectoryOwner.FindIfOther(directory);
 
         // With other settings, the node could remove finished jobs sooner than the application has chosen.
         var settings = directory.ReadSettings();
@@ -57,13 +53,14 @@ internal sealed class NodeVisit : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        using var held = _lock;
         if (_run is not null)
         {
             await _run.Process.StopAsync().ConfigureAwait(false);
             await _run.DisposeAsync().ConfigureAwait(false);
         }
 
-        _lock?.Dispose();
+        _owner?.ReturnFiles();
     }
 
     private static async Task WaitForAsync(NodeRun run, LocalDirectory directory, CancellationToken token)
@@ -74,6 +71,11 @@ internal sealed class NodeVisit : IAsyncDisposable
         {
             if (!await run.WaitUntilUsableAsync(limit.Token).ConfigureAwait(false))
             {
+                if (!run.Process.Ended.IsCompleted)
+                {
+                    throw new IOException("Another tm has reserved the directory.");
+                }
+
                 var status = await run.Process.Ended.WaitAsync(token).ConfigureAwait(false);
                 throw new IOException(directory.DescribeShortage() + run.DescribeEnd(status));
             }
