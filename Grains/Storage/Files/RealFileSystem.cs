@@ -41,13 +41,13 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         return new RealFile(path, handle, this);
     }
 
-    public void DeleteFile(string path) => File.Delete(path);
+    public void DeleteFile(string path) => HeldFiles.Retry(() => File.Delete(path));
 
     public void DeleteDirectory(string path)
     {
         if (DirectoryExists(path))
         {
-            Directory.Delete(path, recursive: true);
+            HeldFiles.Retry(() => Directory.Delete(path, recursive: true));
         }
     }
 
@@ -100,7 +100,7 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     {
         try
         {
-            return action();
+            return HeldFiles.Retry(action);
         }
         catch (IOException error) when (IsFull(error))
         {

@@ -1,3 +1,5 @@
+using TimeMachine.Storage.Files;
+
 namespace TimeMachine.Local;
 
 /// <summary>Writes a file that only its owner can read. It appears under its name only when it is complete.</summary>
@@ -36,7 +38,7 @@ internal sealed class PrivateFile : IDisposable
     public void Commit()
     {
         Stream.Dispose();
-        File.Move(_partial, _path, overwrite: true);
+        HeldFiles.Retry(() => File.Move(_partial, _path, overwrite: true));
     }
 
     public void Dispose()
@@ -47,7 +49,7 @@ internal sealed class PrivateFile : IDisposable
         }
         finally
         {
-            File.Delete(_partial);
+            HeldFiles.Retry(() => File.Delete(_partial));
         }
     }
 }
