@@ -13,7 +13,9 @@ public static class ProcessDescriptors
     private const int MaxElsewhere = 4_096;
 
     /// <summary>The limit that the system reports; null if it reports none.</summary>
-    public static int? Limit { get; } = File.Exists(LimitsFile) ? MaxIn(File.ReadLines(LimitsFile)) : null;
+    /// <remarks>On Windows, the file's name is an ordinary path on the current drive.</remarks>
+    public static int? Limit { get; } =
+        OperatingSystem.IsLinux() && File.Exists(LimitsFile) ? MaxIn(File.ReadLines(LimitsFile)) : null;
 
     internal static int Max => Limit ?? MaxElsewhere;
 
