@@ -10,6 +10,9 @@ mkdir -p "$2"
 cd "$2"
 url=http://127.0.0.1:19110
 
+# This target is the first of each build, and needs no packages of the platform.
+warnings_for() { dotnet msbuild -t:PrepareForBuild "-p:RuntimeIdentifier=$1" -p:OutDir=other/ -nologo -v:quiet; }
+
 install() {
     dotnet new web --name Hello --output . --no-restore --no-update-check > /dev/null
     echo "<configuration><packageSources><add key='ours' value='$1' /></packageSources></configuration>" > nuget.config
@@ -29,6 +32,13 @@ install() {
         fail 'the node lacks its notices'
     dotnet publish -o single --use-current-runtime --self-contained -p:PublishSingleFile=true --nologo -v quiet \
         -p:NuGetAudit=false
+    local platform
+    for platform in win-x86 linux-arm; do
+        [[ $(warnings_for "$platform") == *"TM0002"*"cannot run on $platform."* ]] || fail "$platform gets no warning"
+    done
+    for platform in win-arm64 linux-musl-x64; do
+        [[ -z $(warnings_for "$platform") ]] || fail "$platform gets a warning"
+    done
     echo "the first job needs $changes more lines than the template"
 }
 
@@ -64,6 +74,16 @@ refuses() {
     grep -q "is not running. $2" refused.log || fail "the cause '$2' is not in: $(< refused.log)"
 }
 
+# dotnet watch ignores the files that are no items of the project. The running node's store lies in its folder.
+check_watch() {
+    local items
+    mkdir -p ../Settings
+    touch ../Settings/watched.txt
+    items=$(dotnet msbuild ../Hello.csproj -getItem:None,Content -p:DotNetWatchBuild=true | grep '"Identity"')
+    [[ $items == *Settings/watched.txt* ]] || fail 'dotnet watch ignores a file of the application'
+    ! grep published/data/ <<< "$items" || fail 'dotnet watch reacts to these files of the store'
+}
+
 use() {
     trap 'jobs -pr | xargs -r kill; wait' EXIT
     unset "${!TimeMachine__@}"
@@ -78,6 +98,7 @@ use() {
     start_application first.log dotnet Hello.dll
     curl --silent --fail --noproxy '*' -X POST "$url/greet/Ada" > /dev/null
     wait_for "$pid" first.log 'Hello, Ada'
+    check_watch
 
     # A stopped application cannot run the job, however late the kill comes.
     kill -STOP "$pid"

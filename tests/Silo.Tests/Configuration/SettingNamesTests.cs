@@ -14,6 +14,7 @@ public sealed partial class SettingNamesTests
     [
         nameof(Client.TimeMachineOptions.RunsJobs), nameof(Client.TimeMachineOptions.HandlersMax),
         nameof(Client.TimeMachineOptions.Application), "LocalNode:Directory",
+        nameof(Client.TimeMachineOptions.Urls), nameof(Client.TimeMachineOptions.ApiKey),
     ];
 
     public static TheoryData<string> Files =>
