@@ -40,6 +40,21 @@ jobs:
           if-no-files-found: ignore
           overwrite: true
 
+  # Its recipes depend on the versions of Wine and of the C++ library in Debian 12.
+  platforms:
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 120
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git libicu72 procps
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: .ci/long platforms
+
   # It needs root and cgroup v1, and GitHub's runners have only v2. The variable names the label of your own runner.
   deployment:
     if: vars.DEPLOYMENT_RUNNER != ''

@@ -8,7 +8,7 @@ fail() {
 
 # wait_for PID FILE TEXT: waits until a process has written the text to the file.
 wait_for() {
-    local end=$((SECONDS + 600))
+    local end=$((SECONDS + ${WAIT_SECONDS_MAX:-600}))
     until grep -qsF "$3" "$2"; do
         if ! kill -0 "$1" 2> /dev/null || ((SECONDS >= end)); then
             fail "'$3' did not appear in: $(< "$2")"
