@@ -11,12 +11,14 @@ COPY . .
 RUN dotnet publish deploy/Cli -c Release --use-current-runtime --self-contained -p:PublishReadyToRun=true \
         -p:RunAnalyzers=false -o /image/app \
     && mv /image/app/TimeMachine.Cli /image/app/tm \
-    && mkdir /image/data
+    && mkdir /image/data /image/backups
 
 FROM $BASE_IMAGE
 LABEL org.opencontainers.image.title=time-machine org.opencontainers.image.licenses=MIT
 COPY --from=build /image/app /app
 COPY --from=build --chown=1654:1654 /image/data /data
+# A new volume gets the owner of the directory on which it is mounted.
+COPY --from=build --chown=1654:1654 /image/backups /backups
 USER 1654:1654
 WORKDIR /data
 # The base image sets ASPNETCORE_HTTP_PORTS, but a node takes its port from its settings.

@@ -15,7 +15,7 @@ programs=$(realpath "$1") version=$2 file=$(realpath "$3") user=1654
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-mkdir -p files/{etc/ssl/certs,tmp,var/lib/dpkg} volume/data layout/blobs/sha256
+mkdir -p files/{etc/ssl/certs,tmp,var/lib/dpkg} volume/{data,backups} layout/blobs/sha256
 
 ssl=$(dpkg-query -S libssl.so.3 | head -n 1 | cut -d : -f 1)
 apt-get download -qq libc6 libgcc-s1 libstdc++6 zlib1g "$ssl" ca-certificates
@@ -35,7 +35,7 @@ cp -r "$programs" files/app
 chmod -R a+rX files
 chmod 1777 files/tmp
 tar -C files --sort name --numeric-owner --owner 0 --group 0 -cf layer.tar .
-tar -C volume --numeric-owner --owner "$user" --group "$user" -rf layer.tar ./data
+tar -C volume --numeric-owner --owner "$user" --group "$user" -rf layer.tar ./data ./backups
 content=$(sha256sum < layer.tar)
 gzip -n layer.tar
 

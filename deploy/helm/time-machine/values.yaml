@@ -13,7 +13,11 @@ image:
   # The names of secrets.
   pullSecrets: []
 
-# The number of nodes. With fewer than three, each job has only one copy.
+# One node that needs neither PostgreSQL nor certificates, and writes its own backups to backup.claim. It ignores sql
+# and tls. An installed release cannot change this value.
+singleNode: false
+
+# The number of nodes of a cluster. With fewer than three, each job has only one copy.
 replicas: 3
 
 # The chart creates no secret. These name an existing one, and a key in it.
@@ -21,7 +25,7 @@ replicas: 3
 sql: { secret: time-machine, key: sql }
 # An API key with all scopes: 16 to 256 characters.
 apiKey: { secret: time-machine, key: api-key }
-# The key for the credentials of routes, which a restore needs. Without a secret, the nodes keep one in PostgreSQL.
+# The key for the credentials of routes, which a restore needs. Without a secret, the nodes keep one in their SQL database.
 encryptionKey: { secret: time-machine, key: encryption-key }
 
 # Secrets with tls.crt, tls.key and ca.crt, as cert-manager writes them.
@@ -88,6 +92,7 @@ backup:
   # An existing PersistentVolumeClaim. Without one, there are no backups.
   claim: ""
   # In UTC. "17 * * * *" is hourly, and "" mounts the claim only for a restore.
+  # A single node makes a backup each day, or as often as settings.Backup.IntervalMinutes says.
   schedule: "17 2 * * *"
   keep: 7
 
@@ -107,5 +112,6 @@ monitoring:
   # The labels by which your Prometheus selects both.
   labels: {}
 
-# Only for 'helm template': the arguments of tm for a single pod, such as a restore.
+# Only for 'helm template': the arguments of tm for a single pod, such as a restore. With singleNode, the
+# commands of 'tm node' get the settings and the volume of the node, which must be stopped.
 run: []

@@ -21,8 +21,12 @@ app.kubernetes.io/component: node
 {{ if regexMatch "^v?0\\.1\\.0($|[-@])" .Values.image.tag }}true{{ end }}
 {{- end }}
 
+{{- define "time-machine.replicas" -}}
+{{ ternary 1 .Values.replicas (.Values.singleNode | default false) }}
+{{- end }}
+
 {{- define "time-machine.hasScaleHook" -}}
-{{ if and .Values.scaleHook (not (include "time-machine.isFirstVersion" .)) }}true{{ end }}
+{{ if and .Values.scaleHook (not .Values.singleNode) (not (include "time-machine.isFirstVersion" .)) }}true{{ end }}
 {{- end }}
 
 {{- define "time-machine.scheme" -}}

@@ -1,7 +1,9 @@
 {{/* The settings file of the nodes. */}}
 {{- define "time-machine.settings" }}
 {{- $settings := dict "Sql" (dict "Provider" "postgresql") }}
-{{- if .Values.tls.secret }}
+{{- if .Values.singleNode }}
+  {{- $settings = include "time-machine.singleNodeSettings" . | fromYaml }}
+{{- else if .Values.tls.secret }}
   {{- $_ := set $settings "Tls" (dict
     "CertificateFile" "/etc/time-machine/tls/tls.crt"
     "KeyFile" "/etc/time-machine/tls/tls.key"
@@ -17,13 +19,25 @@
 {{- if .Values.encryptionKey.secret }}
   {{- $_ := set $settings "Encryption" (dict "KeyFile" "/etc/time-machine/encryption/key") }}
 {{- end }}
-{{- if not (include "time-machine.isFirstVersion" .) }}
+{{- if include "time-machine.isFirstVersion" . }}
+  {{- if not (dig "Api" "Keys" list .Values.settings) }}
+    {{- fail "Version 0.1.0 cannot read its API key from a secret. Add the key's hash to settings.Api.Keys." }}
+  {{- end }}
+{{- else if not .Values.singleNode }}
   {{- $_ := set $settings "Node" (dict "ExpectedNodes" (min .Values.replicas 3)) }}
-{{- else if not (dig "Api" "Keys" list .Values.settings) }}
-  {{- fail "Version 0.1.0 cannot read its API key from a secret. Add the key's hash to settings.Api.Keys." }}
 {{- end }}
 {{- /* "::" is IPv4 and IPv6. Versions before 0.3 cannot start with it on a kernel without IPv6. */}}
 {{- $isOlder := regexMatch "^v?0\\.[12]\\." .Values.image.tag }}
 {{- $_ := set $settings "Listen" (dict "Address" (ternary "0.0.0.0" "::" $isOlder)) }}
 {{- dict "TimeMachine" (mustMergeOverwrite $settings (deepCopy .Values.settings)) | toPrettyJson }}
+{{- end }}
+
+{{/* By default, a node uses SQLite, and opens only its REST port to other machines. */}}
+{{- define "time-machine.singleNodeSettings" }}
+Node: { Replicas: 1 }
+# A second pod would have its own jobs behind the same service. It refuses to start, because it is not named here.
+Nodes: { {{ include "time-machine.name" . }}-0: {} }
+{{- if and .Values.backup.claim .Values.backup.schedule }}
+Backup: { Directory: /backups, Keep: {{ int .Values.backup.keep }} }
+{{- end }}
 {{- end }}

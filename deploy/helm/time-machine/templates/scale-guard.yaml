@@ -28,11 +28,15 @@ spec:
         || (has(object.metadata.annotations) && 'time-machine/no-scale-hook' in object.metadata.annotations)
   validations:
     # Stopping all nodes loses nothing, and neither does starting them again.
-    - expression: "!variables.isScale || variables.after in [0, {{ .Values.replicas }}]"
+    - expression: "!variables.isScale || variables.after in [0, {{ include "time-machine.replicas" . }}]"
       message: >-
+        {{- if .Values.singleNode }}
+        only 0 and 1 are allowed, because the release has singleNode=true
+        {{- else }}
         only 0 and {{ .Values.replicas }} are allowed, because nodes must hand over their replicas before they go.
         Set replicas in your values, and run:
         helm upgrade {{ .Release.Name }} CHART --namespace {{ .Release.Namespace }} -f VALUES --wait --timeout 1h
+        {{- end }}
     - expression: >-
         variables.after == 0 || variables.after >= variables.before
         || !variables.skipsHook || variables.tool == 'decommissioned'

@@ -2,7 +2,7 @@
 {{- if not (include "time-machine.hasScaleHook" .) }}
   {{- /* 'helm template' finds nothing here. Then only the policy in scale-guard.yaml refuses. */}}
   {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 }}
-  {{- if lt (int .Values.replicas) (int $running) }}
+  {{- if and (not .Values.singleNode) (lt (int .Values.replicas) (int $running)) }}
     {{- fail "To remove nodes, run 'helm upgrade' with --set scaleHook=true, and a later version than 0.1.0." }}
   {{- end }}
 {{- else }}

@@ -22,4 +22,6 @@ spec:
   selector: {{- include "time-machine.nodeLabels" . | nindent 4 }}
   ports:
     - { name: rest, port: 8001, targetPort: rest }
+    {{- if not .Values.singleNode }}
     - { name: gateway, port: 30001, targetPort: gateway }
+    {{- end }}

@@ -5,4 +5,4 @@ metadata:
   labels: {{- include "time-machine.labels" . | nindent 4 }}
 data:
   # The hook of the next upgrade reads this.
-  replicas: {{ quote .Values.replicas }}
+  replicas: {{ include "time-machine.replicas" . | quote }}

@@ -10,16 +10,22 @@ metadata:
   annotations: { time-machine/no-scale-hook: "true" }
   {{- end }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ include "time-machine.replicas" . }}
   serviceName: {{ $name }}-nodes
   # No node is ready before a majority runs, so pods that start in order would wait for ever.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
     matchLabels: {{- include "time-machine.nodeLabels" . | nindent 6 }}
+      {{- if .Values.singleNode }}
+      time-machine/single-node: "true"
+      {{- end }}
   template:
     metadata:
       labels: {{- include "time-machine.nodeLabels" . | nindent 8 }}
+        {{- if .Values.singleNode }}
+        time-machine/single-node: "true"
+        {{- end }}
       annotations:
         {{- /* The cluster autoscaler would otherwise never move a pod that has an emptyDir. */}}
         {{- $defaults := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
@@ -60,29 +66,15 @@ spec:
           resources: {{ toJson .Values.resources }}
           ports:
             - { name: rest, containerPort: 8001 }
+            {{- if not .Values.singleNode }}
             - { name: silo, containerPort: 11111 }
             - { name: link, containerPort: 12111 }
             - { name: gateway, containerPort: 30001 }
+            {{- end }}
           env:
-            - { name: TIMEMACHINE_CONFIG, value: /etc/time-machine/settings/settings.json }
             - name: TIMEMACHINE_NODE__NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: TIMEMACHINE_LISTEN__SILOADDRESS
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
-            - name: TIMEMACHINE_SQL__CONNECTIONSTRING
-              {{- include "time-machine.secretRef" .Values.sql | nindent 14 }}
-            {{- include "time-machine.tmVariables" . | nindent 12 }}
-            - name: TIME_MACHINE_KEY
-              {{- include "time-machine.secretRef" .Values.apiKey | nindent 14 }}
-            {{- if not (include "time-machine.isFirstVersion" .) }}
-            - name: TIMEMACHINE_API__ADMINKEY
-              {{- include "time-machine.secretRef" .Values.apiKey | nindent 14 }}
-            {{- if .Values.spread.replicasByZone }}
-            - name: TIMEMACHINE_NODE__ZONE
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
-            {{- end }}
-            {{- end }}
-            {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
+            {{- include "time-machine.nodeVariables" . | nindent 12 }}
           startupProbe:
             httpGet: { path: /livez, port: rest, scheme: {{ $scheme }} }
             periodSeconds: 2
@@ -101,36 +93,9 @@ spec:
             # The service keeps sending requests to a deleted pod for a moment.
             preStop: { sleep: { seconds: 5 } }
           volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: tmp, mountPath: /tmp }
-            - { name: settings, mountPath: /etc/time-machine/settings }
-            {{- range list "tls" "https" }}
-            {{- if (index $.Values .).secret }}
-            - { name: {{ . }}, mountPath: /etc/time-machine/{{ . }} }
-            {{- end }}
-            {{- end }}
-            {{- if .Values.encryptionKey.secret }}
-            - { name: encryption, mountPath: /etc/time-machine/encryption }
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+            {{- include "time-machine.nodeMounts" . | nindent 12 }}
       volumes:
-        {{- include "time-machine.tmpVolume" . | nindent 8 }}
-        - name: settings
-          downwardAPI:
-            items:
-              - path: settings.json
-                fieldRef: { fieldPath: "metadata.annotations['time-machine/settings']" }
-        {{- range $volume := list "tls" "https" }}
-        {{- with (index $.Values $volume).secret }}
-        - name: {{ $volume }}
-          secret: { secretName: {{ quote . }} }
-        {{- end }}
-        {{- end }}
-        {{- with .Values.encryptionKey.secret }}
-        - name: encryption
-          secret: { secretName: {{ quote . }}, items: [{ key: {{ quote $.Values.encryptionKey.key }}, path: key }] }
-        {{- end }}
-        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- include "time-machine.nodeVolumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data

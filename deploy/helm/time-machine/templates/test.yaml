@@ -10,5 +10,5 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
-  {{- $args := list "cluster" "wait" "--nodes" (toString .Values.replicas) }}
+  {{- $args := list "cluster" "wait" "--nodes" (include "time-machine.replicas" .) }}
   {{- include "time-machine.tm" (dict "root" . "args" $args) | nindent 2 }}
