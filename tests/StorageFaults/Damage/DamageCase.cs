@@ -1,0 +1,236 @@
+namespace TimeMachine.StorageFaults.Damage;
+
+/// <summary>One seed: a node works, one fault damages its directories, its operator follows the manual, and the
+/// <see cref="Judge"/> checks what is left.</summary>
+internal sealed class DamageCase(ulong seed, History history) : IDisposable
+{
+    private const long ScrubStepMs = 30_000;
+
+    private readonly Dice _dice = new(seed);
+    private readonly List<string> _steps = [];
+    private Recipient _recipient = null!;
+    private TrialNode? _node;
+    private List<RepairedGroup>? _repaired;
+
+    public Findings Findings { get; } = new();
+
+    public Fault? Fault { get; private set; }
+
+    public bool IsRunning { get; private set; }
+
+    public bool WasRepaired => _repaired is not null;
+
+    public Cost Cost { get; private set; }
+
+    /// <summary>What has happened, for the report of a failure.</summary>
+    public IReadOnlyList<string> Steps => _steps;
+
+    /// <summary>The disk as the repair found it; null if there was no repair.</summary>
+    public TrialDisk? DamagedDisk { get; private set; }
+
+    private TrialMachine Machine => history.Machine;
+
+    private TrialNode Node => _node!;
+
+    private Workload Workload => new(Node, history.Ledger, _recipient, _dice);
+
+    public void Run()
+    {
+        try
+        {
+            var reach = Damage();
+            var unfinished = history.Ledger.Jobs.Count(static job => job.Fate == Fate.Pending);
+            Remedy(reach);
+            var (lost, inDoubt) = new Judge(Node, history.Ledger, _recipient, Findings).Run(reach, _repaired ?? []);
+            Cost = new Cost(unfinished, lost, inDoubt);
+            CheckLastingHealth();
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            Findings.Add("crash", error.ToString());
+        }
+    }
+
+    public void Dispose() => Stop();
+
+    private Reach Damage()
+    {
+        Start();
+        Workload.Work(_dice.Below(200));
+        if (_dice.Percent(50))
+        {
+            Workload.Rest(_dice.Between(20_000, 240_000));
+            Workload.Work(_dice.Below(200));
+        }
+
+        Workload.LeaveAttemptsOpen();
+        var checkpoints = TrialMachine.Groups
+            .ToDictionary(static group => group, group => Node.Loop.CheckpointOf(group).Value);
+        IsRunning = _dice.Percent(40);
+        if (!IsRunning)
+        {
+            Stop();
+        }
+
+        var log = new LogMap(Machine.Disk);
+        var needed = log.Records.FindAll(record => record.IsEntry && record.Index > checkpoints[record.Group]);
+        Fault = new FaultDraw(Machine.Disk, log, needed, _dice).Draw();
+        var reach = Reach.Of(Fault, Machine, log, checkpoints, IsRunning);
+        Fault.Apply(Machine.Disk);
+        _steps.Add($"{Fault.Describe(Machine.Disk)}, while the node {(IsRunning ? "runs" : "is stopped")}");
+        _steps.Add($"it could affect {reach}");
+        return reach;
+    }
+
+    /// <summary>The operator repairs the node once, if it refuses to start or reports damage.</summary>
+    private void Remedy(Reach reach)
+    {
+        var isReported = IsRunning && GoOnRunning();
+        if (isReported && _dice.Percent(30))
+        {
+            isReported = IsStillReportedAfterRestart();
+        }
+        else if (!isReported)
+        {
+            isReported = !TryRestart() || IsReportedByScrub();
+        }
+
+        if (!isReported)
+        {
+            return;
+        }
+
+        if (reach.IsRoutine)
+        {
+            Findings.Add("needless-outage", "the node needs a repair for bytes that it does not need");
+        }
+
+        Stop();
+        DamagedDisk = Machine.Disk.Clone();
+        _repaired = Repair.Run(Machine);
+        _steps.Add($"the repair reports: {string.Join(", ", _repaired)}");
+        Start();
+        RestoreRoutes(reach);
+    }
+
+    /// <returns>Whether the node has reported the damage, or has ended because it cannot write its log.</returns>
+    private bool GoOnRunning()
+    {
+        try
+        {
+            Workload.Work(_dice.Below(100));
+            return _dice.Percent(60) ? IsReportedByScrub() : Node.Damaged.Count > 0;
+        }
+        catch (LogFailedException error)
+        {
+            _steps.Add($"the node ends: {error.Message}");
+            return false;
+        }
+    }
+
+    private bool IsStillReportedAfterRestart()
+    {
+        var known = Node.Damaged;
+        if (!TryRestart())
+        {
+            return true;
+        }
+
+        var forgotten = known.Except(Node.Damaged).ToList();
+        var isReported = IsReportedByScrub();
+        foreach (var group in forgotten.Intersect(Node.Damaged))
+        {
+            Findings.Add("damage-forgotten", $"after a restart, group {group} was shown as healthy");
+        }
+
+        return isReported;
+    }
+
+    /// <summary>Waits until the node reports damage, or a whole scrub has found none.</summary>
+    private bool IsReportedByScrub()
+    {
+        var begun = Node.Wall;
+        var scrubCount = Node.Loop.Passes.ScrubCount;
+        while (Node.Damaged.Count == 0 && !Node.HasSkipped && Node.Loop.Passes.ScrubCount < scrubCount + 2)
+        {
+            if (Node.Wall - begun > 12 * TrialMachine.ScrubMs)
+            {
+                throw new TimeoutException("The scrub does not end.");
+            }
+
+            Workload.Rest(Math.Clamp(Node.Loop.Passes.NextDeadline - Node.Now, 0, ScrubStepMs));
+        }
+
+        return Node.Damaged.Count > 0 || Node.HasSkipped;
+    }
+
+    /// <summary>An application declares its routes at each start. Only damage of the system group may cost one.
+    /// </summary>
+    private void RestoreRoutes(Reach reach)
+    {
+        Node.Run(100);
+        var client = new Client(Node, history.Ledger, _recipient);
+        if (client.HasRoutes)
+        {
+            return;
+        }
+
+        if (!reach.Gaps.ContainsKey(GroupId.System) || !_repaired!.Exists(static report => report.Group.IsSystem))
+        {
+            Findings.Add("route-lost", "a route is missing, without cause or without a report");
+        }
+
+        _steps.Add("the operator creates the missing routes");
+        client.PutRoutes();
+    }
+
+    private void CheckLastingHealth()
+    {
+        Start();
+        if (Node.Damaged.Count > 0 || (WasRepaired && IsReportedByScrub()))
+        {
+            Findings.Add("still-damaged", "the node reports damage after the remedy");
+        }
+
+        Stop();
+    }
+
+    private bool TryRestart()
+    {
+        Stop();
+        try
+        {
+            Open();
+        }
+        catch (Exception error) when (error is InvalidDataException or IOException)
+        {
+            _steps.Add($"the node refuses to start: {error.Message}");
+            return false;
+        }
+
+        Node.Begin();
+        return true;
+    }
+
+    private void Start()
+    {
+        Stop();
+        Open();
+        Node.Begin();
+    }
+
+    private void Open()
+    {
+        Machine.Now += 5_000;
+        _recipient = new Recipient(history.Ledger, Findings);
+        _node = new TrialNode(Machine, _recipient);
+        _steps.Add("the node starts");
+    }
+
+    private void Stop()
+    {
+        _steps.AddRange(_node?.Complaints.Take(4).Select(static text => $"the node has logged: {text}") ?? []);
+        _node?.Dispose();
+        _node = null;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Globalization;
+
+namespace TimeMachine.StorageFaults.Damage;
+
+/// <summary>The entries of one group whose effects may be gone. <paramref name="Last"/> is the highest index that they
+/// may have.</summary>
+internal readonly record struct Gap(long First, long Last)
+{
+    public const long OpenEnd = long.MaxValue;
+
+    public override string ToString() => Last == OpenEnd ? $"entries from {First}" : $"entries {First} to {Last}";
+}
+
+/// <summary>
+/// Decides which jobs a fault could affect, from the information that it has destroyed. It knows nothing about the
+/// repair.
+/// <list type="bullet">
+/// <item>A group's state is its last checkpoint and the log's later entries, or else a log that reaches back to its
+/// first entry. No other bytes are needed. Indexes and filters follow from the rows.</item>
+/// <item>A lost entry or row may have changed any older job of its vnode, and no job of another vnode.</item>
+/// <item>If a record's header is lost, only a later record of a group can prove that it was not that group's last
+/// entry.</item>
+/// </list>
+/// </summary>
+internal sealed class Reach
+{
+    private Reach(Dictionary<GroupId, Gap> gaps, bool isRoutine)
+    {
+        Gaps = gaps;
+        IsRoutine = isRoutine;
+    }
+
+    public IReadOnlyDictionary<GroupId, Gap> Gaps { get; }
+
+    /// <summary>Whether the damage is so plainly harmless that the node must not need an operator.</summary>
+    public bool IsRoutine { get; }
+
+    /// <param name="fault">The damage.</param>
+    /// <param name="machine">The machine before the damage.</param>
+    /// <param name="log">The log before the damage.</param>
+    /// <param name="checkpoints">The index of each group's checkpoint before the damage.</param>
+    /// <param name="isRunning">Whether the node goes on writing.</param>
+    public static Reach Of(
+        Fault fault, TrialMachine machine, LogMap log, IReadOnlyDictionary<GroupId, long> checkpoints, bool isRunning)
+    {
+        if (fault.File == FileKind.LogSlot)
+        {
+            return OfLog(fault, log, checkpoints, isRunning);
+        }
+
+        var isDirectory = fault.Kind == FaultKind.MissingDirectory;
+        var hasRows = isDirectory || fault.File is FileKind.Data or FileKind.Head or FileKind.Manifest;
+        var groups = hasRows && !machine.KeepsWholeLog ? GroupsOf(fault.Path, machine.Disk) : [];
+        var isOptional = fault.File is FileKind.Filter or FileKind.Scrub or FileKind.History or FileKind.Cluster;
+        return new Reach(
+            groups.ToDictionary(static group => group, group => new Gap(0, checkpoints[group])),
+            isOptional && !isDirectory && fault.Kind != FaultKind.Unreadable);
+    }
+
+    /// <summary>A later write or cancel settles a job. The result of a write in a lane, of a debounce, and of a step of
+    /// a schedule also depends on earlier state.</summary>
+    public bool MayBeInDoubt(TrialJob job) =>
+        Gaps.TryGetValue(job.Group, out var gap) && (job.DecidedAt <= gap.Last || DependsOnOthers(job));
+
+    public bool MayBeLost(TrialJob job) => Gaps.TryGetValue(job.Group, out var gap)
+        && ((gap.First <= job.WrittenAt && job.WrittenAt <= gap.Last) || job.Kind == JobKind.Occurrence);
+
+    public override string ToString() =>
+        Gaps.Count == 0 ? "nothing" : string.Join(", ", Gaps.Select(static gap => $"group {gap.Key}: {gap.Value}"));
+
+    private static bool DependsOnOthers(TrialJob job) =>
+        job.Kind is JobKind.InLane or JobKind.Debounced or JobKind.Occurrence;
+
+    private static IReadOnlyList<GroupId> GroupsOf(string path, TrialDisk disk)
+    {
+        if (TrialDisk.IsWithin(disk.StoreDirectory, path))
+        {
+            return TrialMachine.Groups;
+        }
+
+        var name = Path.GetRelativePath(disk.StoreDirectory, path);
+        return [new GroupId(int.Parse(name.Split('-')[0], CultureInfo.InvariantCulture))];
+    }
+
+    private static Reach OfLog(Fault fault, LogMap log, IReadOnlyDictionary<GroupId, long> checkpoints, bool isRunning)
+    {
+        var hit = log.Records.FindAll(record => fault.Touches(record.Bytes));
+
+        // A running node goes on writing to a file that has lost its name.
+        var isEndLost = (fault.IsMissing && isRunning) || (!fault.IsSilent && fault.Touches(log.Batches[^1]));
+        var gaps = new Dictionary<GroupId, Gap>();
+        foreach (var group in TrialMachine.Groups)
+        {
+            var entries = log.Records.FindAll(record => record.Group == group && record.IsEntry);
+            var lost = entries.Intersect(hit).Where(entry => entry.Index > checkpoints[group]).ToList();
+            if (isEndLost || !IsEndKnown(group, log, fault, hit))
+            {
+                var next = entries.Select(static entry => entry.Index).Append(checkpoints[group]).Max() + 1;
+                gaps[group] = new Gap(lost.Select(static entry => entry.Index).Append(next).Min(), Gap.OpenEnd);
+            }
+            else if (lost.Count > 0)
+            {
+                gaps[group] = new Gap(lost.Min(static entry => entry.Index), lost.Max(static entry => entry.Index));
+            }
+        }
+
+        var hitsOnlyPayloads = fault.IsSilent && fault.Changed.Start >= LogMap.SectorBytes
+            && hit.TrueForAll(record => record.IsEntry && !fault.Touches(record.Header));
+        return new Reach(gaps, isRoutine: gaps.Count == 0 && hitsOnlyPayloads);
+    }
+
+    /// <summary>Returns whether the intact records prove which entry is a group's last one.</summary>
+    private static bool IsEndKnown(GroupId group, LogMap log, Fault fault, List<LogRecord> hit)
+    {
+        var suspects = hit.FindAll(
+            record => fault.Touches(record.Header) && (record.Group == group || fault.Touches(record.Directory)));
+        if (suspects.Count == 0)
+        {
+            return true;
+        }
+
+        // A group's records are numbered, so a record of any kind shows that none is missing before it.
+        var isNoneMissing = !suspects.Exists(record => record.Group == group);
+        return log.Records.Skip(log.Records.IndexOf(suspects[^1]) + 1).Except(hit)
+            .Any(record => record.Group == group && !record.IsCopy && (record.IsEntry || isNoneMissing));
+    }
+}
