@@ -235,6 +235,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         Self = options.Self,
         DataDirectory = options.DataDirectory,
         LogDirectory = options.LogDirectory,
+        RepairCommand = options.RepairCommand,
         Log = options.Log,
         Node = Migration.WithOldRules(options.Node),
         Formation = options.Forms ? identity => AloneIn(options, identity) : null,

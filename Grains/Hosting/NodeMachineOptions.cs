@@ -17,6 +17,9 @@ public sealed record NodeMachineOptions
     /// <summary>The directory of the node's log; it holds no other files.</summary>
     public required string LogDirectory { get; init; }
 
+    /// <inheritdoc cref="NodeLoopOptions.RepairCommand"/>
+    public string RepairCommand { get; init; } = "tm node repair";
+
     /// <summary>The log's sizes. Its id comes from the disk's identity.</summary>
     public LogOptions Log { get; init; } = new();
 

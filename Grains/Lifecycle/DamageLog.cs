@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
+using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
 
 namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>Logs damaged replicas and failed file operations. Called on the node's thread.</summary>
-internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INodeObserver
+internal sealed partial class DamageLog(ILogger logger, TimeProvider time, string repairCommand) : INodeObserver
 {
     /// <summary>A failed checkpoint is repeated every second, for each vnode. On a slow disk, one store after the
     /// other seems to hang.</summary>
@@ -13,6 +14,14 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
     private long? _errorLoggedAt;
     private long? _hangLoggedAt;
 
+    public void OnRecovered(LogRecoveryResult recovered)
+    {
+        if (recovered.DamageCount > 0 && recovered.Groups.All(static group => group.Status == GroupCondition.Ok))
+        {
+            LogHarmlessDamage(recovered.DamageCount);
+        }
+    }
+
     public void OnLost(ReplicaLoss loss)
     {
         var repair = loss.Repair switch
@@ -20,7 +29,8 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
             ReplicaRepair.FromLog => "Its rows are set aside, and rebuilt from the log.",
             ReplicaRepair.FromSnapshot => "It goes on voting, and keeps its rows until the leader has sent new ones.",
             ReplicaRepair.FromPeers => "Its rows are kept until the other nodes have rebuilt it.",
-            ReplicaRepair.None => "It may be the only copy, so it is stopped and its files stay unchanged.",
+            ReplicaRepair.None => "It may be the only copy, so it is stopped and its files are kept. If no other "
+                + $"node has a copy, stop the node and run: {repairCommand}",
             _ => throw new ArgumentOutOfRangeException(nameof(loss), loss.Repair, "not a known repair"),
         };
         LogLost(loss.Replica.Value, loss.Group.Value, loss.Reason, repair);
@@ -80,6 +90,10 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time) : INo
     [LoggerMessage(LogLevel.Error, "The log file {Slot:D5}.log is damaged at byte {Offset}. The node writes its log "
         + "again. Check the disk, and replace it if this recurs. See docs/stored-data.md.")]
     private partial void LogDamagedLog(int slot, int offset);
+
+    [LoggerMessage(LogLevel.Warning, "The log is damaged in {Count} places, but no record there is still needed. The "
+        + "node writes its log again. Check the disk, and replace it if this recurs. See docs/stored-data.md.")]
+    private partial void LogHarmlessDamage(int count);
 
     [LoggerMessage(LogLevel.Warning, "The {Pass} has skipped {Part}, and is repeated later: {Reason}. Check the disk "
         + "and its free space. See docs/stored-data.md.")]

@@ -160,6 +160,7 @@ internal sealed partial class NodeOpener(
             Self = self,
             DataDirectory = Path.GetFullPath(options.Node.DataDirectory),
             LogDirectory = Path.GetFullPath(options.Node.LogDirectory),
+            RepairCommand = RepairCommand.Of(options),
             Log = sizes,
             OnBuildingIndex = LogBuildingIndex,
             Node = new NodeOptions
@@ -190,7 +191,7 @@ internal sealed partial class NodeOpener(
                 },
             },
             JobStore = options.JobStore,
-            Observer = new DamageLog(log, time),
+            Observer = new DamageLog(log, time, RepairCommand.Of(options)),
             Forms = forms,
             Generations = plan.Generations,
             Known = plan.Find(local.Name) is { } known && !options.Node.AcceptsOlderCopy

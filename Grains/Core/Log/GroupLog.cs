@@ -24,6 +24,9 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     /// <summary>Whether recovery or recycling found damage. A damaged replica can only be ended.</summary>
     public bool IsDamaged { get; private set; }
 
+    /// <summary>The last index of a damaged log; 0 if it is unknown.</summary>
+    public LogIndex DamagedLast { get; private set; }
+
     /// <summary>The epoch of the Damaged record; 0 if there is none.</summary>
     public uint DamagedEpoch { get; set; }
 
@@ -72,12 +75,11 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
     public long LagBytes { get; private set; }
 
     /// <summary>Keeps this replica's <see cref="LagBytes"/> in a sum from now on; null takes them out of it. The sum
-    /// is read for every appended entry, so it is not computed from all replicas. Damaged replicas never count.
-    /// </summary>
+    /// is read for every appended entry, so it is not computed from all replicas.</summary>
     public void CountIn(StrongBox<long>? totalLagBytes)
     {
         _totalLagBytes?.Value -= LagBytes;
-        _totalLagBytes = IsDamaged ? null : totalLagBytes;
+        _totalLagBytes = totalLagBytes;
         _totalLagBytes?.Value += LagBytes;
     }
 
@@ -99,10 +101,21 @@ internal sealed class GroupLog(GroupId group, ReplicaId replica)
         return LagBytes - _applied.Bytes;
     }
 
-    public void MarkDamaged()
+    public void MarkDamaged(LogIndex last)
     {
         IsDamaged = true;
-        CountIn(null);
+        DamagedLast = last;
+    }
+
+    /// <summary>Forgets an entry that cannot be read. The other entries stay, because a repair needs them.</summary>
+    public void Lose(LogIndex index)
+    {
+        AddLag(index > Checkpoint ? -Entries[index].Length : 0);
+        Entries[index] = default;
+        if (!IsDamaged)
+        {
+            MarkDamaged(Entries.Last);
+        }
     }
 
     public void SetHardState(Term term, ReplicaId vote, LogIndex commit)

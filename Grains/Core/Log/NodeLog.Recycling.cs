@@ -81,7 +81,7 @@ public sealed partial class NodeLog
         var log = Find(location.Group);
         if (!LogRecordReader.TryRead(bytes, location, out var entry))
         {
-            log.MarkDamaged();
+            log.Lose(location.Index);
             _hasSeenDamage = true;
             return false;
         }
@@ -108,7 +108,6 @@ public sealed partial class NodeLog
 
     private bool IsLive(in LogLocation location) =>
         _groups.TryGetValue(location.Group.Value, out var log)
-        && !log.IsDamaged
         && log.Entries.Contains(location.Index)
         && log.Entries[location.Index] == new EntrySpot(location.Epoch, location.Offset, location.Length);
 
@@ -135,7 +134,7 @@ public sealed partial class NodeLog
     private bool IsRecyclingDue(MonoMs now) =>
         NeedsFreeSlot
         && CanRecycleOldest
-        && _oldestEpoch == _segments[0].Epoch
+        && _oldestEpoch <= _segments[0].Epoch
         && (IsPastRetention(now) || !CanAllocate);
 
     private bool IsPastRetention(MonoMs now)
@@ -166,10 +165,7 @@ public sealed partial class NodeLog
         _rewrites.Clear();
         foreach (var log in _ordered)
         {
-            if (!log.IsDamaged)
-            {
-                CollectRewrites(log, victim);
-            }
+            CollectRewrites(log, victim);
         }
     }
 
@@ -295,7 +291,8 @@ public sealed partial class NodeLog
 
     private bool AddDamageMark(GroupLog log)
     {
-        var status = TryAddNumbered(log, NewRecord(log, LogRecordKind.Damaged), []);
+        var header = NewRecord(log, LogRecordKind.Damaged) with { Index = log.DamagedLast };
+        var status = TryAddNumbered(log, header, []);
         if (status == LogAppendStatus.Appended)
         {
             log.DamagedEpoch = GroupLog.InOpenBatch;

@@ -25,7 +25,7 @@ public sealed partial class NodeLog
         _slots.MarkAllStale();
     }
 
-    /// <summary>Returns whether a group's log is damaged. Recycling copies none of its entries.</summary>
+    /// <summary>Returns whether a group's log is damaged.</summary>
     public bool IsDamaged(GroupId group) => _groups.TryGetValue(group.Value, out var log) && log.IsDamaged;
 
     /// <summary>Gives up a renewal.</summary>
@@ -62,7 +62,7 @@ public sealed partial class NodeLog
     private bool IsRenewalDue(MonoMs now) =>
         _slots.HasStale
         && _segments.Exists(segment => _slots.IsStale(segment.Slot))
-        && _oldestEpoch == _segments[0].Epoch
+        && _oldestEpoch <= _segments[0].Epoch
         && (now >= _copyFrom || IsUnneeded(_segments[0], now))
         && CanRecycleOldest;
 

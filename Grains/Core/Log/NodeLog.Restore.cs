@@ -8,7 +8,7 @@ public sealed partial class NodeLog
         _lastEpoch = point.HighestEpoch;
         _oldestEpoch = plan.OldestEpoch;
         _tail = _synced = plan.Tail;
-        SealedBatch = SyncedBatch = plan.LastBatch;
+        SealedBatch = SyncedBatch = NeededBatch = plan.LastBatch;
         _lastSealedAt = point.Now;
         RestoreSegments(point);
         foreach (var group in replay.Groups)

@@ -19,12 +19,20 @@ public sealed partial class NodeLog
         _isRunning = true;
         AddDamageMarks();
         var isOldestMoved = Recycle(now);
-        if (_open.RecordCount == 0 && !isOldestMoved)
+        var hasNews = _open.RecordCount > 0 || isOldestMoved;
+        AddRollCall(now);
+        if (!hasNews && _open.RecordCount == 0)
         {
             return null;
         }
 
-        _isMarkerWanted = true;
+        if (hasNews)
+        {
+            _isMarkerWanted = true;
+            _rollCall.Request(now, _ordered.Count);
+        }
+
+        _open.HasNews = hasNews;
         return SealOpen(now);
     }
 
@@ -42,6 +50,7 @@ public sealed partial class NodeLog
         }
 
         _isMarkerWanted = false;
+        _rollCall.Request(now, _ordered.Count);
         batch = SealOpen(now);
         return true;
     }
@@ -56,6 +65,7 @@ public sealed partial class NodeLog
             _inFlight.Dequeue();
             _synced = first.End;
             SyncedBatch = first.Number;
+            NeededBatch = first.HasNews ? first.Number : NeededBatch;
             ReleaseBelow(first.OldestEpoch);
             _pool.Return(first);
         }
@@ -63,6 +73,31 @@ public sealed partial class NodeLog
         if (_lastSealedAt < now)
         {
             _lastSealedAt = now;
+        }
+    }
+
+    // A roll call is optional, so it never takes the room that recycling or accepted work may need.
+    private void AddRollCall(MonoMs now)
+    {
+        if (Level < RollCall.Level || _victim is not null || !_rollCall.TryTake(now) || IsAtReserve)
+        {
+            return;
+        }
+
+        Span<byte> payload = stackalloc byte[RollCall.PayloadBytes];
+        foreach (var log in _ordered.FindAll(static log => !log.IsDamaged))
+        {
+            RollCall.Write(log, payload);
+            var header = NewRecord(log, LogRecordKind.HardState) with
+            {
+                Term = log.Term,
+                Index = log.Commit,
+                Origin = LogRecordOrigin.Rewrite,
+            };
+            if (TryAdd(header, payload, OrdinarySlotsReserved) == LogAppendStatus.Appended)
+            {
+                log.NextSequence++;
+            }
         }
     }
 

@@ -21,6 +21,7 @@ public sealed partial class NodeLog
     private readonly SlotTable _slots = new();
     private readonly Queue<LogBatch> _inFlight = [];
     private readonly BatchPool _pool = new();
+    private readonly RollCall _rollCall = new();
     private LogBatch _open = new();
     private LogSegment? _current;
     private LogPosition _tail;
@@ -39,6 +40,9 @@ public sealed partial class NodeLog
     public LogOptions Options => _options;
 
     public long SyncedBatch { get; private set; }
+
+    /// <summary>The last synced batch whose loss would matter. Only idle markers and roll calls follow it.</summary>
+    public long NeededBatch { get; private set; }
 
     /// <summary>The epoch of the last batch reported synced, or found at start; 0 if there is none.</summary>
     public uint SyncedEpoch => _synced.Epoch;

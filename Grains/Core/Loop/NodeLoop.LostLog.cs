@@ -22,21 +22,51 @@ public sealed partial class NodeLoop
     public bool IsLogLost { get; private set; }
 
     private bool IsLost(LogRecoveryResult recovered) => recovered.Status == LogRecoveryStatus.Recovered
-        && (recovered.IsFramingLost || recovered.NewestEpoch < Identity.LogEpoch || IsOlderCopy(recovered));
+        && (HasFatalGap(recovered) || recovered.NewestEpoch < Identity.LogEpoch || IsOlderCopy(recovered));
+
+    /// <summary>Returns whether the log has lost records of unknown groups, and cannot be continued.</summary>
+    /// <remarks>Each replica has a store before it has a record, so the stores show whether a whole group is lost. The
+    /// end of a replica may be lost too. That matters only while its group still has it as a member, and its rows are
+    /// set aside for that long.</remarks>
+    private bool HasFatalGap(LogRecoveryResult recovered)
+    {
+        if (!recovered.IsFramingLost)
+        {
+            return false;
+        }
+
+        var known = recovered.Groups.Select(static group => (group.Group, group.Replica)).Union(recovered.DeadReplicas);
+        if (recovered.Groups.Count == 0 || _rows.List().Except(known).Any(rows => Identity.Owns(rows.Replica)))
+        {
+            return true;
+        }
+
+        var damaged = recovered.Groups.Where(static group => group.Status != GroupCondition.Ok).ToList();
+        if (!recovered.Groups.All(IsKnownAlone))
+        {
+            return damaged.Count > 0 || _rows.ListSetAside().Count > 0;
+        }
+
+        // The intact vnodes can run. But the entries before a lost segment would be overwritten before a repair.
+        return damaged.Exists(group => group.Group.IsSystem || recovered.IsSegmentLost);
+    }
+
+    private bool IsKnownAlone(RecoveredGroup group) =>
+        KnownConfigurationOf(group)?.IsOnlyVoter(group.Replica) ?? IsAlone(group);
 
     /// <summary>Returns whether the cluster knows of a synced batch that this log does not have.</summary>
     private bool IsOlderCopy(LogRecoveryResult recovered) =>
         _options.Known.Tag == Identity.Tag && recovered.NextBatch <= _options.Known.Batch;
 
     /// <summary>How far the disk was written; its tag is 0 while the log is lost.</summary>
-    public DiskMark Mark => IsLogLost ? default : new DiskMark(Identity.Tag, Core.Engine.Log.SyncedBatch);
+    public DiskMark Mark => IsLogLost ? default : new DiskMark(Identity.Tag, Core.Engine.Log.NeededBatch);
 
     /// <summary>Switches to a new disk identity, in memory only, and returns an empty log.</summary>
     /// <exception cref="InvalidDataException">A group may exist on this disk only.</exception>
     private LogRecoveryResult BeginWithoutLog(LogRecoveryResult recovered)
     {
         var own = _rows.List().Where(found => Identity.Owns(found.Replica));
-        var alone = recovered.Groups.Where(group => StartChecks.IsAlone(group, _options))
+        var alone = recovered.Groups.Where(IsAlone)
             .Select(static group => group.Group)
             .Concat(own.Where(IsAloneByRows).Select(static found => found.Group))
             .ToHashSet();
@@ -44,9 +74,9 @@ public sealed partial class NodeLoop
         {
             throw new InvalidDataException(
                 $"The log in '{_options.LogDirectory}' is not the one that belongs to '{_options.DataDirectory}', it "
-                + $"lost its end, or both are an older copy. {alone.Count} groups may have no other copy. Nothing was "
-                + "changed. Restore the log directory and start again. If other nodes have all data, remove both "
-                + "directories instead.");
+                + $"has lost records, or both are an older copy. {alone.Count} groups may have no other copy. Nothing "
+                + "was changed. Restore the log directory and start again. If other nodes have all data, remove both "
+                + $"directories instead. If no copy exists, keep what can still be read: {_options.RepairCommand}");
         }
 
         IsLogLost = true;
@@ -57,22 +87,13 @@ public sealed partial class NodeLoop
     /// <summary>Returns whether a group may have no other copy, according to the last checkpoint of its rows.</summary>
     private bool IsAloneByRows((GroupId Group, ReplicaId Replica) found)
     {
-        try
+        if (ReadPoint(found.Group, found.Replica) is not { } point)
         {
-            using var store = _rows.Open(found.Group, found.Replica);
-            if (AppliedPoint.TryRead(store.Rows, out var point))
-            {
-                StartChecks.CheckHome(found.Replica, point.Configuration, _options);
-                return point.Configuration.IsOnlyVoter(found.Replica);
-            }
-        }
-        catch (RowsDamagedException)
-        {
-            // Only the replica's id is known.
             return StartChecks.IsOfFormation(found.Replica, _options);
         }
 
-        return StartChecks.IsOfFormation(found.Replica, _options);
+        StartChecks.CheckHome(found.Replica, point.Configuration, _options);
+        return point.Configuration.IsOnlyVoter(found.Replica);
     }
 
     /// <summary>Stores the new identity and begins a new log. Keeps the old log, which may be another node's.</summary>

@@ -28,7 +28,7 @@ public sealed partial class NodeLoop
 
         foreach (var group in missing)
         {
-            var repair = StartChecks.IsAlone(group, _options) ? ReplicaRepair.None : ReplicaRepair.FromPeers;
+            var repair = IsAlone(group) ? ReplicaRepair.None : ReplicaRepair.FromPeers;
             _stopped.Add(group.Group, group.Replica);
             if (repair == ReplicaRepair.FromPeers)
             {

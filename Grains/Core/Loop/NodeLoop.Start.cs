@@ -23,13 +23,14 @@ public sealed partial class NodeLoop
     private readonly List<(GroupId Group, ReplicaId Replica)> _lostAtStart = [];
     private readonly Dictionary<GroupId, ReplicaId> _stopped = [];
     private long _formedBy;
+    private bool _isLogDamaged;
     private bool _isNoting;
     private bool _hasNoteFailed;
 
     private NodeCore Recover()
     {
         using var images = _disk.ReadLog();
-        var recovered = LogRecovery.Recover(LogOptionsOf(), images.All, Now);
+        var recovered = LogRecovery.Recover(LogOptionsOf(), images.All, Now, StoredCheckpoints.Of(ReadPoint));
         if (recovered.Log is { } log && log.Level > _options.Node.Engine.LevelMax)
         {
             throw new VersionTooOldException(log.Level, _options.Node.Engine.LevelMax);
@@ -47,6 +48,7 @@ public sealed partial class NodeLoop
         }
 
         _observer.OnRecovered(recovered);
+        _isLogDamaged = recovered.DamageCount > 0;
         var dead = recovered.DeadReplicas.Select(replica => replica.Replica);
         var engine = new MultiRaft(_options.Node.Engine, _options.Self, recovered.Log, dead, _options.Seed);
         var core = new NodeCore(_options.Node, engine, Identity.Tag, _options.Seed);
@@ -80,6 +82,30 @@ public sealed partial class NodeLoop
     }
 
     private LogOptions LogOptionsOf() => _options.Log with { LogId = Identity.Tag };
+
+    /// <summary>Reads the checkpoint of a store that is not open; null if it is missing, damaged or empty.</summary>
+    private AppliedPoint? ReadPoint(GroupId group, ReplicaId replica)
+    {
+        try
+        {
+            using var store = _rows.List().Contains((group, replica)) ? _rows.Open(group, replica) : null;
+            return store is not null && AppliedPoint.TryRead(store.Rows, out var point) ? point : null;
+        }
+        catch (RowsDamagedException)
+        {
+            // The replica is judged when its store is opened.
+            return null;
+        }
+    }
+
+    /// <summary>Returns whether a replica may be the only copy. A damaged log may have lost a change of the members.
+    /// </summary>
+    private bool IsAlone(RecoveredGroup group) =>
+        (group.Status != GroupCondition.Ok && StartChecks.IsOfFormation(group.Replica, _options))
+        || (KnownConfigurationOf(group)?.IsOnlyVoter(group.Replica) ?? false);
+
+    private Configuration? KnownConfigurationOf(RecoveredGroup group) =>
+        StartChecks.NewestConfigurationOf(group) ?? ReadPoint(group.Group, group.Replica)?.Configuration;
 
     private void Open(NodeCore core, RecoveredGroup group, string? damage)
     {
@@ -152,7 +178,7 @@ public sealed partial class NodeLoop
             core.Engine.Close(group.Group);
         }
 
-        if (StartChecks.IsAlone(group, _options))
+        if (IsAlone(group))
         {
             _stopped.Add(group.Group, group.Replica);
             NoteLoss(group.Group, group.Replica, ReplicaRepair.None, reason);

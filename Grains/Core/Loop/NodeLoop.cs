@@ -51,7 +51,7 @@ public sealed partial class NodeLoop : IDisposable
             Identity = StartChecks.ReadIdentity(_disk, options);
             Core = Recover();
             _attempts = new AttemptStarts(Core, _clock, _outlets);
-            Passes = new DiskPasses(this, ports, options.Node);
+            Passes = new DiskPasses(this, ports, options.Node, _isLogDamaged);
             _lostAtStart.ForEach(lost => DeleteOnceEnded(lost.Group, lost.Replica));
             FormIfNew();
             NodeRecovery.RaiseGenerations(this, options.Generations);

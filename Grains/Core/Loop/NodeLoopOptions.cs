@@ -18,6 +18,9 @@ public sealed record NodeLoopOptions
     /// <summary>The name of the node's log directory, for error messages.</summary>
     public required string LogDirectory { get; init; }
 
+    /// <summary>The command that repairs this node's directories, for error messages.</summary>
+    public string RepairCommand { get; init; } = "tm node repair";
+
     /// <summary>The sizes of the log. The log id is replaced by the disk's tag.</summary>
     public required LogOptions Log { get; init; }
 

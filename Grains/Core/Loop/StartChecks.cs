@@ -24,19 +24,14 @@ internal static class StartChecks
                 $"'{options.DataDirectory}' has no identity that can be read, but there is data in it or in "
                 + $"'{options.LogDirectory}'. Nothing was changed. Check that the volumes of both are mounted, or "
                 + "restore what is missing. Only if other nodes have copies of all vnodes, you may remove both "
-                + "directories: the node then starts as a new one, and the others fill it.");
+                + "directories: the node then starts as a new one, and the others fill it. If no copy exists, keep "
+                + $"what can still be read: {options.RepairCommand}");
         }
 
         identity = new NodeIdentity(options.NewTag, IsFormed: false);
         disk.WriteIdentity(identity);
         return identity;
     }
-
-    /// <summary>Returns whether a replica may be the only copy, according to the newest known configuration.</summary>
-    public static bool IsAlone(RecoveredGroup group, NodeLoopOptions options) =>
-        NewestConfigurationOf(group) is { } configuration
-            ? configuration.IsOnlyVoter(group.Replica)
-            : IsOfFormation(group.Replica, options);
 
     /// <summary>Checks that this version can read a store. A newer format does not count as damage.</summary>
     public static void CheckFormat(GroupId group, IRowStore rows, NodeLoopOptions options)
@@ -70,7 +65,7 @@ internal static class StartChecks
     public static Configuration? NewestConfigurationOf(RecoveredGroup group)
     {
         var bytes = group.BaseConfiguration;
-        foreach (var entry in group.Entries)
+        foreach (var entry in group.Readable)
         {
             if ((EntryKind)entry.Kind == EntryKind.Configuration)
             {

@@ -307,7 +307,14 @@ public sealed class NodeLogDamageTests
         // A batch may lose its padding, and trailing bytes that are zero anyway.
         var whole = ends.Last(end => end.End <= cut).Number;
         Assert.True(last == whole || (last == whole + 1 && IsZero(world, cut, ends, last)), $"cut {cut}: {last}");
-        (last == 0 ? new Model() : world.History[last]).ShouldBe(result, world.Model);
+
+        // A crash leaves zeros, and never a short file. So a file that ends where a batch may have been has lost it.
+        var isTruncated = bytes.Length < world.Options.SegmentBytes && cut >= LogFormat.SegmentHeaderBytes;
+        Assert.Equal(isTruncated, result.IsFramingLost);
+        if (!isTruncated)
+        {
+            (last == 0 ? new Model() : world.History[last]).ShouldBe(result, world.Model);
+        }
     }
 
     private static bool IsZero(LogWorld world, int cut, List<(int End, long Number)> ends, long batch) =>

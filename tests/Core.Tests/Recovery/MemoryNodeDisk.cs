@@ -14,7 +14,9 @@ internal sealed class MemoryNodeDisk : INodeDisk
     private TestDisk _log = new(SegmentBytes);
     private NodeIdentity? _identity;
 
-    public MemoryRowDisk Rows { get; } = new();
+    public MemoryRowDisk Rows { get; private init; } = new();
+
+    public TestDisk Log => _log;
 
     public bool HasData => _log.SlotCount > 0;
 
@@ -22,6 +24,9 @@ internal sealed class MemoryNodeDisk : INodeDisk
 
     /// <summary>While true, no allocation of a slot in the background ends.</summary>
     public bool IsPrepareHanging { get; set; }
+
+    /// <summary>Copies what is durable.</summary>
+    public MemoryNodeDisk Clone() => new() { _log = _log.Clone(), _identity = _identity, Rows = Rows.Clone() };
 
     /// <summary>Finishes the writes of the last turn.</summary>
     public void Complete(NodeLoop loop)

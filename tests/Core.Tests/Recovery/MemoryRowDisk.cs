@@ -31,6 +31,18 @@ internal sealed class MemoryRowDisk : IRowDisk
     public void InstallFrom(MemoryRowDisk other, GroupId group) =>
         _durable[KeyOf(group)] = other._durable[other.KeyOf(group)].Clone();
 
+    /// <summary>Copies the checkpoints, which never change.</summary>
+    public MemoryRowDisk Clone()
+    {
+        var clone = new MemoryRowDisk();
+        foreach (var (key, rows) in _durable)
+        {
+            clone._durable[key] = rows;
+        }
+
+        return clone;
+    }
+
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List() => [.. _durable.Keys];
 
     public IReplicaStore Open(GroupId group, ReplicaId replica)

@@ -28,7 +28,7 @@ internal static class DiskMutants
             Rule = "disk-log",
         },
         new("lost-records-of-unknown-groups-ignored", LostLog,
-            "recovered.IsFramingLost || recovered", "recovered") { Rule = "log-with-gap" },
+            "HasFatalGap(recovered) || recovered", "recovered") { Rule = "log-with-gap" },
         new("disk-without-its-log-keeps-its-tag", LostLog,
             "Identity = new NodeIdentity(_options.NewTag, IsFormed: true);",
             "Identity = Identity with { LogEpoch = 0 };") { Rule = "disk-term" },

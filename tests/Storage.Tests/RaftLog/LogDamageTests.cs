@@ -1,3 +1,5 @@
+using TimeMachine.Core.Log;
+
 namespace TimeMachine.Storage.Tests.RaftLog;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace TimeMachine.Storage.Tests.RaftLog;
 public sealed class LogDamageTests
 {
     [Fact]
-    public void The_last_file_cut_at_any_byte_costs_only_the_batches_behind_the_cut()
+    public void The_last_file_cut_at_any_byte_is_damage_unless_only_unused_space_is_lost()
     {
         var recorded = RecordedLog.Of(RecordedLog.SmallOptions, seed: 1, batches: 24, isMarked: false);
         var slots = recorded.Slots();
@@ -15,15 +17,16 @@ public sealed class LogDamageTests
         var whole = slots[last];
         Assert.True(recorded.UsedSlots.Count() > 2);
 
-        for (var cut = 0; cut <= whole.Length; cut++)
+        // The identity detects a file without its header.
+        for (var cut = LogFormat.SegmentHeaderBytes; cut <= whole.Length; cut++)
         {
             slots[last] = whole[..cut];
             var recovered = recorded.Recover(slots);
 
             var damaged = recorded.ShouldServeTheTruth(recovered, $"cut at {cut}");
             var kept = recorded.Ends.FindLastIndex(end => end.Slot != last || end.End <= cut) + 1;
-            Assert.Equal(0, damaged);
-            Assert.Equal(0, recovered.DamageCount);
+            var isEndSeen = cut >= Math.Min(whole.Length, recorded.Ends[^1].End + LogFormat.BatchHeaderBytes);
+            Assert.Equal(isEndSeen, damaged + recovered.DamageCount == 0);
             Assert.InRange(recovered.NextBatch - 1, kept, kept + 1);
         }
     }

@@ -29,6 +29,9 @@ public sealed class LogBatch
     /// <summary>The size of the header and the records so far, in bytes.</summary>
     internal int Length { get; private set; } = LogFormat.BatchHeaderBytes;
 
+    /// <summary>False if the batch is an idle marker, or has only a roll call.</summary>
+    internal bool HasNews { get; set; }
+
     internal LogPosition End { get; set; }
 
     /// <summary>Segments below this epoch are free once the batch is synced.</summary>
@@ -40,6 +43,7 @@ public sealed class LogBatch
     {
         _operations.Clear();
         RecordCount = 0;
+        HasNews = false;
         Length = LogFormat.BatchHeaderBytes;
     }
 

@@ -1,36 +1,49 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
 
 namespace TimeMachine.Core.Log;
 
 /// <summary>Rebuilds one group from its records, in log order.</summary>
-internal sealed class GroupRecovery(GroupId group)
+/// <remarks>A <i>gap</i> is a run of lost records. It leaves the vote and the end of the log unknown, until later
+/// records state them again. GroupRecovery.Cover.cs decides whether anything that was lost is still needed.</remarks>
+internal sealed partial class GroupRecovery(GroupId group)
 {
-    private readonly List<StoredEntry> _appended = [];
-    private readonly Dictionary<long, StoredEntry> _rewritten = [];
-    private readonly Dictionary<uint, FoundSegment> _segments = [];
+    private readonly FoundEntries _entries = new();
     private ulong _lastSequence;
-    private LogIndex _firstAppended;
+    private ushort _gapCount;
     private bool _isSuspect;
+    private bool _isSequenceVoid;
     private bool _isDamaged;
+    private bool _isEndUnknown;
+    private bool _isVoteUnknown;
     private bool _hasStart;
     private bool _hasHardState;
     private uint _startEpoch;
     private uint _hardStateEpoch;
     private uint _damagedEpoch;
-    private LogIndex _last;
+
+    /// <summary>The last entry according to a roll call after the latest gap.</summary>
+    private (LogIndex Index, Term Term) _statedEnd;
 
     /// <summary>The replica of the latest record.</summary>
     public ReplicaId Replica { get; private set; }
 
     private RecoveredGroup Facts { get; set; } = new(group, ReplicaId.None, GroupCondition.Ok);
 
-    /// <summary>Records that a synced record of the group is lost. Only a new replica repairs that.</summary>
+    /// <summary>Records that the replica is damaged for good. Only a new replica repairs that.</summary>
     public void MarkDamaged() => _isDamaged = true;
 
-    /// <summary>Records of unknown groups were lost. This group counts as damaged unless the sequence number of its
-    /// next record shows no gap.</summary>
+    /// <summary>Records were lost that may be this group's. The number of its next record shows whether they were.
+    /// </summary>
     public void MarkSuspect() => _isSuspect = true;
+
+    /// <summary>Forgets all but the replica's id. The records before a lost segment prove nothing, because they may
+    /// belong to a tail that was cut.</summary>
+    public void LoseSegment()
+    {
+        Reset();
+        _isSequenceVoid = true;
+        MarkSuspect();
+    }
 
     /// <summary>Replays a record. Its header must be valid, and it must not be a GroupEnd.</summary>
     public void Take(in FoundRecord record, FoundSegment segment)
@@ -43,29 +56,51 @@ internal sealed class GroupRecovery(GroupId group)
 
         CheckContinuity(header);
         var payload = segment.Bytes.Slice(record.Offset + LogFormat.RecordHeaderBytes, header.PayloadLength);
-        if (header.Kind == LogRecordKind.Entry)
+        switch (header.Kind)
         {
-            TakeEntry(record, segment);
-        }
-        else if (!record.IsPayloadGood)
-        {
-            MarkDamaged();
-        }
-        else
-        {
-            TakeFact(header, payload);
+            case LogRecordKind.Entry:
+                TakeEntry(record, segment);
+                break;
+            case LogRecordKind.HardState:
+                TakeHardState(header, record.IsPayloadGood ? payload.Span : []);
+                break;
+            case LogRecordKind.GroupStart:
+                TakeStart(header, payload, record.IsPayloadGood);
+                break;
+            case LogRecordKind.Damaged:
+                TakeDamageMark(header);
+                break;
+            default:
+                Invariant.Fail("ends are taken elsewhere");
+                break;
         }
     }
 
-    public RecoveredGroup Finish()
+    public RecoveredGroup Finish(LogCheckpoints? checkpoints = null)
     {
-        _isDamaged |= _isSuspect;
-        _isDamaged |= !_hasStart || !HasAllEntries();
-        if (_isDamaged)
+        if (_isSuspect)
         {
-            return new RecoveredGroup(group, Replica, GroupCondition.Damaged);
+            BeginGap();
         }
 
+        var isWhole = _gapCount == 0 && !_isVoteUnknown && _hasStart && _entries.AreIntactAfter(Facts.BaseIndex);
+        if (_isDamaged || !isWhole)
+        {
+            _isDamaged = checkpoints is null || !TryCover(checkpoints);
+        }
+
+        if (_isDamaged)
+        {
+            var readable = _entries.ListIntact(Facts.BaseIndex);
+            return new RecoveredGroup(group, Replica, GroupCondition.Damaged)
+            {
+                Readable = new RecoveredEntries(readable.Count, at => _entries.Read(readable[at])),
+                LastIndex = _isEndUnknown ? null : _entries.Last,
+            };
+        }
+
+        var count = (int)Math.Max(0, _entries.Last - Facts.BaseIndex);
+        var entries = new RecoveredEntries(count, at => _entries.Read(Facts.BaseIndex + 1 + at));
         return new RecoveredGroup(group, Replica, GroupCondition.Ok)
         {
             Term = Facts.Term,
@@ -74,7 +109,9 @@ internal sealed class GroupRecovery(GroupId group)
             BaseIndex = Facts.BaseIndex,
             BaseTerm = Facts.BaseTerm,
             BaseConfiguration = Facts.BaseConfiguration,
-            Entries = new RecoveredEntries(Facts.BaseIndex + 1, (int)Math.Max(0, _last - Facts.BaseIndex), EntryAt),
+            Entries = entries,
+            Readable = entries,
+            LastIndex = _entries.Last,
         };
     }
 
@@ -84,7 +121,8 @@ internal sealed class GroupRecovery(GroupId group)
         var log = new GroupLog(group, Replica) { NextSequence = _lastSequence + 1 };
         if (_isDamaged)
         {
-            log.MarkDamaged();
+            KeepReadable(log);
+            log.MarkDamaged(_isEndUnknown ? default : _entries.Last);
             log.DamagedEpoch = _damagedEpoch;
             return log;
         }
@@ -97,77 +135,103 @@ internal sealed class GroupRecovery(GroupId group)
             log.HardStateEpoch = _hardStateEpoch;
         }
 
-        for (var index = Facts.BaseIndex + 1; index <= _last; index += 1)
+        for (var index = Facts.BaseIndex + 1; index <= _entries.Last; index += 1)
         {
-            TryFind(index, out var stored);
-            log.Append(index, stored.Term, stored.Spot);
-            if (stored.Kind == LogFormat.ConfigurationEntryKind)
+            var found = _entries[index];
+            log.Append(index, found.Term, found.Spot);
+            if (found.Kind == LogFormat.ConfigurationEntryKind)
             {
-                log.AddConfiguration(index, EntryAt(index).Payload.Span);
+                log.AddConfiguration(index, _entries.Read(index).Payload.Span);
             }
         }
 
         return log;
     }
 
+    // A repair needs these entries. A missing one gets no location, so recycling passes over it.
+    private void KeepReadable(GroupLog log)
+    {
+        var needless = _coveredThrough > Facts.BaseIndex ? _coveredThrough : Facts.BaseIndex;
+        foreach (var index in _entries.ListIntact(after: needless))
+        {
+            var found = _entries[index];
+            if (log.Entries.Count == 0 || index - log.Entries.Last > FoundEntries.HoleMax)
+            {
+                log.Restart(index - 1, found.Term, []);
+            }
+
+            while (log.Entries.Last < index - 1)
+            {
+                log.Append(log.Entries.Last + 1, found.Term, default);
+            }
+
+            log.Append(index, found.Term, found.Spot);
+        }
+    }
+
     // A new replica makes all earlier records irrelevant, including damaged ones.
     private void Begin(in RecordHeader header)
     {
+        Reset();
+        _gapCount = 0;
         _isDamaged = false;
         _isSuspect = false;
+        _isSequenceVoid = false;
+        _isEndUnknown = false;
+        _isVoteUnknown = false;
+        _damagedEpoch = 0;
+        Replica = header.Replica;
+        _lastSequence = header.Sequence - 1;
+    }
+
+    private void Reset()
+    {
         _hasStart = false;
         _hasHardState = false;
         _startEpoch = 0;
         _hardStateEpoch = 0;
-        _damagedEpoch = 0;
-        Replica = header.Replica;
-        _lastSequence = header.Sequence - 1;
-        Facts = new RecoveredGroup(group, header.Replica, GroupCondition.Ok);
-        Clear();
-    }
-
-    private void Clear()
-    {
-        _appended.Clear();
-        _rewritten.Clear();
-        _last = default;
+        Facts = new RecoveredGroup(group, Replica, GroupCondition.Ok);
+        _entries.Clear();
     }
 
     private void CheckContinuity(in RecordHeader header)
     {
         var isFirst = Replica == ReplicaId.None;
-        var isNext = header.Replica == Replica && header.Sequence == _lastSequence + 1;
-        _isDamaged |= !isFirst && !isNext;
-        _isSuspect &= !isNext;
+        var isComparable = !isFirst && !_isSequenceVoid;
+        if ((!isFirst && header.Replica != Replica) || (isComparable && header.Sequence <= _lastSequence))
+        {
+            _entries.Clear();
+            BeginGap();
+            MarkDamaged();
+        }
+        else if (isComparable ? header.Sequence > _lastSequence + 1 : _isSuspect)
+        {
+            BeginGap();
+        }
+
+        _isSuspect = false;
+        _isSequenceVoid = false;
         Replica = header.Replica;
         _lastSequence = header.Sequence;
     }
 
-    private void TakeFact(in RecordHeader header, ReadOnlyMemory<byte> payload)
+    private void BeginGap()
     {
-        switch (header.Kind)
-        {
-            case LogRecordKind.HardState:
-                TakeHardState(header, payload.Span);
-                break;
-            case LogRecordKind.GroupStart:
-                TakeStart(header, payload);
-                break;
-            case LogRecordKind.Damaged:
-                MarkDamaged();
-                _damagedEpoch = header.Epoch;
-                break;
-            default:
-                Invariant.Fail("entries and ends are taken elsewhere");
-                break;
-        }
+        _isDamaged |= _gapCount == ushort.MaxValue;
+        _gapCount++;
+        _isEndUnknown = true;
+        _isVoteUnknown = true;
+        _statedEnd = default;
     }
 
+    /// <summary>The payload is empty if it is damaged.</summary>
     private void TakeHardState(in RecordHeader header, ReadOnlySpan<byte> payload)
     {
         if (!BinaryPrimitives.TryReadUInt64LittleEndian(payload, out var vote))
         {
-            MarkDamaged();
+            // A rewritten record only repeats the previous one.
+            _isVoteUnknown |= header.Origin != LogRecordOrigin.Rewrite || !_hasHardState;
+            Facts.Term = header.Term;
             return;
         }
 
@@ -175,128 +239,59 @@ internal sealed class GroupRecovery(GroupId group)
         Facts.Vote = new ReplicaId(vote);
         Facts.Commit = header.Index;
         _hasHardState = true;
+        _isVoteUnknown = false;
         _hardStateEpoch = header.Epoch;
+        if (_gapCount > 0 && RollCall.TryReadEnd(payload, out var end))
+        {
+            _statedEnd = end;
+            _entries.EndAt(end.Index);
+            _isEndUnknown = false;
+        }
     }
 
-    private void TakeStart(in RecordHeader header, ReadOnlyMemory<byte> configuration)
+    private void TakeStart(in RecordHeader header, ReadOnlyMemory<byte> configuration, bool isIntact)
     {
         if (header.Origin == LogRecordOrigin.Restart)
         {
-            Clear();
+            _entries.Clear();
+            _isEndUnknown = false;
         }
 
         Facts.BaseIndex = header.Index;
         Facts.BaseTerm = header.Term;
         Facts.BaseConfiguration = configuration;
-        _hasStart = true;
+        _hasStart = isIntact;
         _startEpoch = header.Epoch;
-        if (_last < header.Index)
-        {
-            _last = header.Index;
-        }
+        _entries.Reach(header.Index);
+    }
+
+    private void TakeDamageMark(in RecordHeader header)
+    {
+        MarkDamaged();
+        _damagedEpoch = header.Epoch;
+        _isEndUnknown = header.Index == default;
+        _entries.Reach(header.Index);
     }
 
     private void TakeEntry(in FoundRecord record, FoundSegment segment)
     {
         var header = record.Header;
-        _segments[header.Epoch] = segment;
-        var stored = new StoredEntry
+        var found = new FoundEntry
         {
             Term = header.Term,
             Spot = new EntrySpot(header.Epoch, record.Offset, LogFormat.RecordHeaderBytes + header.PayloadLength),
             Kind = header.EntryKind,
             IsGood = record.IsPayloadGood,
+            GapCount = _gapCount,
         };
         if (header.Origin == LogRecordOrigin.Rewrite)
         {
-            _rewritten[header.Index.Value] = stored;
-            if (_last < header.Index)
-            {
-                _last = header.Index;
-            }
-
+            _entries.Rewrite(header.Index, found, segment);
             return;
         }
 
-        TruncateFrom(header.Index);
-        if (_appended.Count == 0)
-        {
-            _firstAppended = header.Index;
-        }
-
-        _appended.Add(stored);
-        _last = header.Index;
-    }
-
-    // An entry replaces all entries from its index on (Raft paper 5.3).
-    private void TruncateFrom(LogIndex index)
-    {
-        if (_appended.Count == 0)
-        {
-            return;
-        }
-
-        var kept = index - _firstAppended;
-        _isDamaged |= kept > _appended.Count;
-        CollectionsMarshal.SetCount(_appended, (int)Math.Clamp(kept, 0, _appended.Count));
-    }
-
-    private LogEntry EntryAt(LogIndex index)
-    {
-        var isThere = TryFind(index, out var stored);
-        Invariant.Require(isThere);
-        var record = _segments[stored.Spot.Epoch].Bytes.Slice(stored.Spot.Offset, stored.Spot.Length);
-        return new LogEntry(index, stored.Term, stored.Kind, record[LogFormat.RecordHeaderBytes..]);
-    }
-
-    private bool HasAllEntries()
-    {
-        var count = _last - Facts.BaseIndex;
-        if (count > _appended.Count + (long)_rewritten.Count)
-        {
-            return false;
-        }
-
-        for (var index = Facts.BaseIndex + 1; index <= _last; index += 1)
-        {
-            if (!TryFind(index, out var stored) || !stored.IsGood)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    // If an entry was both appended and rewritten, the later copy in the log wins.
-    private bool TryFind(LogIndex index, out StoredEntry stored)
-    {
-        var isRewritten = _rewritten.TryGetValue(index.Value, out stored);
-        var at = _appended.Count == 0 ? -1 : index - _firstAppended;
-        if (at < 0 || at >= _appended.Count)
-        {
-            return isRewritten;
-        }
-
-        var appended = _appended[(int)at];
-        if (!isRewritten || stored.Order <= appended.Order)
-        {
-            stored = appended;
-        }
-
-        return true;
-    }
-
-    private readonly record struct StoredEntry
-    {
-        public Term Term { get; init; }
-
-        public EntrySpot Spot { get; init; }
-
-        public byte Kind { get; init; }
-
-        public bool IsGood { get; init; }
-
-        public LogPosition Order => new(Spot.Epoch, Spot.Offset);
+        var isNext = _entries.Append(header.Index, found, segment);
+        _isDamaged |= !isNext && _gapCount == 0;
+        _isEndUnknown = false;
     }
 }

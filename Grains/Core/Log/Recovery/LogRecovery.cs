@@ -15,10 +15,11 @@ public static class LogRecovery
     /// <param name="options">The log id and segment size must be those that the log was written with.</param>
     /// <param name="images">All slot files. Each must be synced before it is read.</param>
     /// <param name="now">The age of recovered segments counts from here.</param>
+    /// <param name="checkpoints">Without it, each lost record counts as needed.</param>
     /// <returns>The result, whose payloads are slices of the files. Corrupt content never throws.</returns>
     /// <exception cref="InvariantViolationException">An option or a slot number is out of range.</exception>
     public static LogRecoveryResult Recover(
-        LogOptions options, IReadOnlyList<SegmentImage> images, MonoMs now)
+        LogOptions options, IReadOnlyList<SegmentImage> images, MonoMs now, LogCheckpoints? checkpoints = null)
     {
         foreach (var image in images)
         {
@@ -33,7 +34,7 @@ public static class LogRecovery
 
         var plan = RecoveryPlan.Of(options, scan);
         var replay = RecoveryReplay.Of(plan);
-        var groups = replay.Finish();
+        var groups = replay.Finish(checkpoints);
         var log = new NodeLog(options);
         log.Restore(new RestorePoint(images, plan, scan.HighestEpoch, now), replay);
         log.RaiseLevel(scan.Level);
@@ -48,6 +49,7 @@ public static class LogRecovery
             TailOffset = plan.Tail.Offset,
             NextBatch = log.SealedBatch + 1,
             IsFramingLost = replay.IsFramingLost,
+            IsSegmentLost = plan.IsSegmentLost,
             DamageCount = replay.DamageCount,
             NewestEpoch = scan.NewestEpoch,
             ForeignCount = scan.ForeignCount,

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Log;
 /// <summary>Whether a recovered group may be served.</summary>
 public enum GroupCondition : byte
 {
-    /// <summary>All synced records are intact.</summary>
+    /// <summary>All synced records are intact, or no longer needed.</summary>
     Ok = 1,
 
     /// <summary>A synced record is or may be lost. End the replica and rebuild it under a new id.</summary>
@@ -50,10 +50,13 @@ public sealed class LogRecoveryResult
     public long NextBatch { get; internal init; }
 
     /// <summary>
-    /// Whether records of unknown groups were lost, so that a group may be missing from the result. The host must end
-    /// every replica of the node and start a new log, because this log would never recycle the lost part.
+    /// Whether records of unknown groups were lost, so that a group may be missing from the result. The host must rule
+    /// that out, or else end every replica of the node and start a new log.
     /// </summary>
     public bool IsFramingLost { get; internal init; }
+
+    /// <summary>Whether a needed segment is missing. The log then has none of the entries before it.</summary>
+    public bool IsSegmentLost { get; internal init; }
 
     /// <summary>How many bad records, batches and segments were found below the highest synced position.</summary>
     public int DamageCount { get; internal init; }

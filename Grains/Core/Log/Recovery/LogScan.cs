@@ -61,10 +61,18 @@ internal sealed class LogScan
             ForeignCount++;
             var foreignEpoch = NewestBatch(header.Slot, bytes.Span, header.LogId).Epoch;
             HighestEpoch = Math.Max(HighestEpoch, Math.Max(header.Epoch, foreignEpoch));
+
+            // A misdirected write may have replaced only the header.
+            Add(image.Slot, bytes, newestBatch.Epoch, newestBatch.Previous);
         }
         else if (header.SegmentBytes != _options.SegmentBytes)
         {
             Status = LogRecoveryStatus.SegmentBytesMismatch;
+        }
+        else if (header.Epoch < newestBatch.Epoch)
+        {
+            // The write of the header was lost, so the slot still has that of its previous segment.
+            Add(image.Slot, bytes, newestBatch.Epoch, newestBatch.Previous);
         }
         else
         {

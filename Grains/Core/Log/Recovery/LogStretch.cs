@@ -12,9 +12,10 @@ internal readonly record struct LogStretch(FoundSegment Segment, int Offset, int
     public static void Cut(FoundSegment segment, ulong logId, bool isLast, List<LogStretch> into)
     {
         var at = LogFormat.BlockBytes;
+        var lastNumber = 0L;
         while (at < segment.Limit)
         {
-            var next = NextBatch(segment, logId, at, out var header);
+            var next = NextBatch(segment, logId, at, lastNumber, out var header);
             if (next > at && (next < segment.Limit || !isLast))
             {
                 into.Add(new LogStretch(segment, at, next, default));
@@ -26,11 +27,12 @@ internal readonly record struct LogStretch(FoundSegment Segment, int Offset, int
             }
 
             at = next + header.PaddedBytes;
+            lastNumber = header.Number;
         }
     }
 
     // Returns the offset of the next valid batch that fits in the segment, or the segment's limit if there is none.
-    private static int NextBatch(FoundSegment segment, ulong logId, int from, out BatchHeader header)
+    private static int NextBatch(FoundSegment segment, ulong logId, int from, long lastNumber, out BatchHeader header)
     {
         var bytes = segment.Bytes.Span;
         for (var at = from; at < segment.Limit; at += LogFormat.BlockBytes)
@@ -38,7 +40,10 @@ internal readonly record struct LogStretch(FoundSegment Segment, int Offset, int
             var isBatch = BatchHeader.TryRead(bytes[at..], out header);
             var isOurs = isBatch && header.LogId == logId && header.Slot == segment.Slot;
             isOurs &= header.Epoch == segment.Epoch;
-            if (isOurs && at + (long)header.Bytes <= segment.Limit)
+
+            // A misdirected write can leave a valid batch in the place of an earlier or a later one.
+            var isInPlace = header.Number > lastNumber && header.Synced <= new LogPosition(segment.Epoch, at);
+            if (isOurs && isInPlace && at + (long)header.Bytes <= segment.Limit)
             {
                 return at;
             }

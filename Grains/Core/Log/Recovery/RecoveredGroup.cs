@@ -15,7 +15,8 @@ public sealed class RecoveredGroup
     /// <summary>The replica's id; none when damage left no trace of it.</summary>
     public ReplicaId Replica { get; }
 
-    /// <summary>Whether the replica may be served. If it is damaged, the properties below are empty.</summary>
+    /// <summary>Whether the replica may be served. If it is damaged, only <see cref="Readable"/> and
+    /// <see cref="LastIndex"/> describe its log.</summary>
     public GroupCondition Status { get; }
 
     /// <summary>The term of the last hard state.</summary>
@@ -37,4 +38,11 @@ public sealed class RecoveredGroup
 
     /// <summary>The entries after the base index, without gaps. Payloads are slices of the files' content.</summary>
     public IReadOnlyList<LogEntry> Entries { get; internal set; } = [];
+
+    /// <summary>The intact entries after the base, in ascending order. A damaged log may lack any of its entries.
+    /// </summary>
+    public IReadOnlyList<LogEntry> Readable { get; internal init; } = [];
+
+    /// <summary>The index of the log's last entry; null if lost records may have had later entries.</summary>
+    public LogIndex? LastIndex { get; internal init; }
 }

@@ -23,6 +23,9 @@ internal sealed class RecoveryPlan
     /// <summary>Whether a needed segment is missing.</summary>
     public bool IsSegmentLost { get; private set; }
 
+    /// <summary>Whether the last segment's file is truncated where a batch may have been.</summary>
+    public bool IsEndLost { get; private set; }
+
     public bool IsTailCut { get; private set; }
 
     /// <summary>The end of the last stretch to replay.</summary>
@@ -41,6 +44,7 @@ internal sealed class RecoveryPlan
         var plan = new RecoveryPlan(options, scan);
         plan.CutTail();
         plan.DropUnneeded(scan.Chain);
+        plan.IsEndLost = scan.Chain is [.., { IsWhole: false } last] && !plan.HasSpaceAfterTail(last);
         return plan;
     }
 
@@ -80,6 +84,13 @@ internal sealed class RecoveryPlan
                 Stretches.RemoveRange(at, Stretches.Count - at);
             }
         }
+    }
+
+    private bool HasSpaceAfterTail(FoundSegment last)
+    {
+        var end = last.Epoch == Tail.Epoch ? Tail.Offset : LogFormat.BlockBytes;
+        return last.Bytes.Length >= end + LogFormat.BatchHeaderBytes
+            && !(BatchHeader.TryRead(last.Bytes.Span[end..], out var next) && next.Epoch == last.Epoch);
     }
 
     private void DropUnneeded(List<FoundSegment> chain)

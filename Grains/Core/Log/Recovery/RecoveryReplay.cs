@@ -28,15 +28,20 @@ internal sealed class RecoveryReplay
         }
 
         replay.Replay(plan.Stretches);
+        if (plan.IsEndLost)
+        {
+            replay.LoseFraming();
+        }
+
         return replay;
     }
 
-    public List<RecoveredGroup> Finish()
+    public List<RecoveredGroup> Finish(LogCheckpoints? checkpoints)
     {
         var finished = new List<RecoveredGroup>(_groups.Count);
         foreach (var group in _groups.Values)
         {
-            finished.Add(group.Finish());
+            finished.Add(group.Finish(checkpoints));
         }
 
         return finished;
@@ -78,7 +83,7 @@ internal sealed class RecoveryReplay
         DamageCount += record.IsPayloadGood ? 0 : 1;
         if (!record.IsHeaderGood)
         {
-            Find(record.Group).MarkDamaged();
+            Find(record.Group).MarkSuspect();
             return;
         }
 
@@ -149,7 +154,7 @@ internal sealed class RecoveryReplay
             if (IsFramingLost)
             {
                 // The group's first records may be among the lost ones.
-                group.MarkDamaged();
+                group.MarkSuspect();
             }
         }
 
@@ -166,14 +171,13 @@ internal sealed class RecoveryReplay
         }
     }
 
-    // Sequence numbers prove nothing across a lost segment: the records before it may belong to a tail that was cut.
     private void LoseSegment()
     {
         IsFramingLost = true;
         DamageCount++;
         foreach (var group in _groups.Values)
         {
-            group.MarkDamaged();
+            group.LoseSegment();
         }
     }
 }

@@ -20,7 +20,7 @@ public sealed class DiskPasses
     private MonoMs _saveAt;
     private int _openSaveCount;
 
-    internal DiskPasses(NodeLoop loop, LoopPorts ports, NodeOptions options)
+    internal DiskPasses(NodeLoop loop, LoopPorts ports, NodeOptions options, bool isLogDamaged = false)
     {
         _loop = loop;
         _ports = ports;
@@ -34,6 +34,11 @@ public sealed class DiskPasses
         if (ports.Scrub is { } disk)
         {
             Load(disk);
+        }
+
+        if (isLogDamaged && ports.Scrub is not null)
+        {
+            _renewal.Begin();
         }
     }
 
