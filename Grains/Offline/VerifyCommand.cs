@@ -8,7 +8,7 @@ namespace TimeMachine.Grains.Offline;
 public static class VerifyCommand
 {
     internal const string StoreRemedy = "Check the disk. A running node repairs a damaged store from an intact replica "
-        + "when it next reads the file. See docs/troubleshooting.md.\n";
+        + "when it next reads the file. If no other node has a copy, run: tm node repair. See docs/repair.md.\n";
 
     /// <summary>Prints each damaged place.</summary>
     /// <param name="logDirectory">The node's log directory.</param>

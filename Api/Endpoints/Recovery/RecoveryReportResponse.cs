@@ -48,7 +48,7 @@ internal readonly struct RecoveryReportResponse(RecoveryReply reply)
         if (vnodes.Count(IsEmpty) is > 0 and var emptyCount)
         {
             yield return $"{emptyCount} vnodes have no surviving replica with data. All their jobs and schedules may "
-                + "be lost.";
+                + "be lost. If a node still has damaged files of them, tm node repair keeps more than a recovery.";
         }
 
         if (vnodes.FindAll(static vnode => !IsEmpty(vnode)) is { Count: > 0 } kept)

@@ -10,6 +10,13 @@ public sealed record Route
     /// <summary>The default of <see cref="BackoffInitialMs"/>.</summary>
     public const int BackoffInitialMsDefault = 1_000;
 
+    /// <summary>The <see cref="Created"/> of a route whose creation is lost. No job is older, and no command has this
+    /// number.</summary>
+    public static readonly CommandNumber CreatedBeforeAll = new(1);
+
+    /// <summary>Like <see cref="CreatedBeforeAll"/>, for a route that <see cref="IsStandIn"/>.</summary>
+    public static readonly CommandNumber CreatedAsStandIn = new(2);
+
     public required RouteKey Key { get; init; }
 
     /// <summary>The number of the command that last changed it; none before it was written.</summary>
@@ -27,6 +34,10 @@ public sealed record Route
 
     /// <summary>Whether workers pull the route's jobs. An edit never changes this.</summary>
     public bool IsPull => LeaseMs > 0;
+
+    /// <summary>Whether a repair has made this route in place of a lost one, so that its jobs wait. Its settings mean
+    /// nothing, and a put may give it any type.</summary>
+    public bool IsStandIn => Created == CreatedAsStandIn;
 
     /// <summary>The mode of jobs that do not set one: at least once or at most once.</summary>
     public DeliveryMode Mode { get; init; } = DeliveryMode.AtLeastOnce;

@@ -13,7 +13,14 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
     /// <param name="edited">The new route, still with the revisions of <paramref name="present"/>.</param>
     public RouteEditProblem TryApply(Route? present, out Route edited)
     {
-        var old = present ?? new Route { Key = Values.Key, WebhookUrl = "", LeaseMs = Values.LeaseMs };
+        var blank = new Route { Key = Values.Key, WebhookUrl = "", LeaseMs = Values.LeaseMs };
+        var old = present ?? blank;
+        if (old.IsStandIn)
+        {
+            // The first edit defines the route. It is still older than the jobs that have waited for it.
+            old = blank with { Revision = old.Revision, Created = Route.CreatedBeforeAll, IsPaused = old.IsPaused };
+        }
+
         edited = RouteFieldTable.Copy(Fields, Values, old);
         if (Has(RouteFields.BackoffInitialMs) && Values.BackoffInitialMs <= 0)
         {

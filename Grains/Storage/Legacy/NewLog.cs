@@ -12,14 +12,19 @@ internal sealed class NewLog : IDisposable
     private readonly NodeLog _log;
 
     public NewLog(IFileSystem files, string path, LogOptions options, FeatureLevel level)
+        : this(files, path, LogRecovery.Recover(WithoutRecycling(options), [], default).Log!) => _log.RaiseLevel(level);
+
+    /// <summary><paramref name="empty"/> must have options from <see cref="WithoutRecycling"/>.</summary>
+    public NewLog(IFileSystem files, string path, NodeLog empty)
     {
-        // Every record is needed, so these options prevent recycling.
-        var endless = options with { SlotsMax = 65_536, RetainBytes = long.MaxValue, RetainMs = long.MaxValue };
-        _log = LogRecovery.Recover(endless, [], default).Log!;
-        _log.RaiseLevel(level);
+        _log = empty;
         _path = path;
-        _directory = LogDirectory.Open(files, path, options.SegmentBytes);
+        _directory = LogDirectory.Open(files, path, empty.Options.SegmentBytes);
     }
+
+    /// <summary>Returns options under which no segment is recycled, because every record is needed.</summary>
+    public static LogOptions WithoutRecycling(LogOptions options) =>
+        options with { SlotsMax = 65_536, RetainBytes = long.MaxValue, RetainMs = long.MaxValue };
 
     /// <summary>Adds a record. It writes the open batch or allocates a slot first, if the record needs that.</summary>
     /// <exception cref="StorageFullException">The disk has no room.</exception>
@@ -60,7 +65,7 @@ internal sealed class NewLog : IDisposable
     {
         if (!_log.TryTakeSpare(out var slot) || !_directory.TryPrepare(slot))
         {
-            throw new StorageFullException($"no room for the converted log in '{_path}'");
+            throw new StorageFullException($"no room for the new log in '{_path}'");
         }
 
         _log.OnPrepared(slot, succeeded: true, default);

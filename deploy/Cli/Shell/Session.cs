@@ -87,7 +87,12 @@ internal sealed class Session(Terminal terminal) : IDisposable
     /// <param name="description">Its help text.</param>
     /// <param name="symbols">Its arguments and options.</param>
     /// <param name="run">Runs it, and returns the exit status.</param>
-    public Command Command(string name, string description, IEnumerable<Symbol> symbols, Func<Task<int>> run)
+    public Command Command(string name, string description, IEnumerable<Symbol> symbols, Func<Task<int>> run) =>
+        OfflineCommand(name, description, symbols, local => local is null ? run() : RunLocallyAsync(local, run));
+
+    /// <summary>Creates a command that starts no local node. It gets the value of <c>--local</c> instead.</summary>
+    public Command OfflineCommand(
+        string name, string description, IEnumerable<Symbol> symbols, Func<string?, Task<int>> run)
     {
         var command = new Command(name, description);
         var all = symbols.ToList();
@@ -96,7 +101,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         command.SetAction((parsed, token) =>
         {
             (_parsed, Token) = (parsed, token);
-            return Get(_local) is { } directory ? RunLocallyAsync(directory, run) : run();
+            return run(Get(_local));
         });
         return command;
     }

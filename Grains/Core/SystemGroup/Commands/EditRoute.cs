@@ -42,7 +42,7 @@ public abstract record EditRoute : WriteRoute
             return new JobAnswer(ErrorCode.DatabaseRoutesFull);
         }
 
-        system.Put(edited with { Revision = number, Created = present?.Created ?? number });
+        system.Put(edited with { Revision = number, Created = present is null ? number : edited.Created });
         return new JobAnswer(ErrorCode.None, number) { IsNew = present is null };
     }
 }

@@ -27,6 +27,7 @@ internal static class NodeCommands
                 "Check a node's log and job stores. The exit status is 1 if something is damaged",
                 [log, data],
                 () => Task.FromResult(VerifyCommand.Run(session.Get(log), session.Get(data), session.Terminal.Out))),
+            RepairCommands.Create(session, config),
             session.Command(
                 "encryption-key",
                 "Print the keys that decrypt the credentials of routes. A restore into a new cluster needs them",
@@ -43,7 +44,7 @@ internal static class NodeCommands
                 [config],
                 () => Own().ProbeAsync()),
         ];
-        return Symbols.Group("node", "Prepare the stop of a node, or read the files of one on this machine", commands);
+        return Symbols.Group("node", "Prepare the stop of a node, or check and repair one on this machine", commands);
 
         string[] Settings() => session.Get(config) is { } file ? ["--config", file] : [];
 

@@ -1,0 +1,80 @@
+using System.Linq;
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Raft;
+using TimeMachine.Core.Replication;
+using TimeMachine.Core.SystemGroup;
+
+namespace TimeMachine.Core.Node.Salvage;
+
+/// <summary>Builds the system group's new state from the readable parts of its store and its log.</summary>
+/// <remarks>A job dies if its route is missing, or was created after it. So one lost page here would cost the jobs of
+/// all vnodes. Instead, each route that may have changed is paused, and counts as older than all jobs.</remarks>
+internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOptions options, UnixMs now)
+{
+    /// <summary>The lease of a route that stands in for a lost one. A pull route needs no address.</summary>
+    private const int LeaseMs = 5_000;
+
+    /// <summary>Writes the state into an empty store, and adds the losses to the result.</summary>
+    public SystemStateMachine Run(IRowStore store, Func<UsedRoutes> findUsed, SalvageResult result)
+    {
+        var hasAllRows = !rows.Gaps.Any();
+        RowPages.Copy(rows, store);
+        var system = SystemStateMachine.LoadIncomplete(store, options);
+
+        // Without the meta row, entries are applied again that the rows may include. The last change of a route wins.
+        system.SkipTo(rows.IsCertain(SystemRows.MetaKey) ? default : log.BaseIndex);
+        var lastLost = log.FindLastLost(system.Applied);
+        foreach (var entry in log.After(system.Applied))
+        {
+            system.SkipTo(new LogIndex(entry.Index.Value - 1));
+            system.Apply(entry.Index, entry.Term, (EntryKind)entry.Kind, entry.Payload, new ApplyOutput());
+        }
+
+        result.IsExact = hasAllRows && lastLost is null;
+        if (!result.IsExact)
+        {
+            system.SkipTo(lastLost ?? default);
+            Finish(system, findUsed(), hasLostEntries: lastLost is not null, result);
+        }
+
+        result.KeptCount = system.Routes.Count - result.Paused.Count - result.LostRoutes.Count;
+        return system;
+    }
+
+    private static void Replace(SystemStateMachine system, Route route)
+    {
+        var revision = new CommandNumber(system.Routes.Revision.Value + 1);
+        system.Put(route with { Revision = revision, IsPaused = true });
+    }
+
+    private void Finish(SystemStateMachine system, UsedRoutes used, bool hasLostEntries, SalvageResult result)
+    {
+        var revisions = system.Routes.List().Select(static route => route.Revision);
+        var highest = revisions.Append(system.Routes.Revision).Append(used.Revision).Max().Index;
+        var numbered = system.Applied + system.NumbersAhead;
+        var numbersFrom = (highest > numbered ? highest : numbered) + MajorityRecovery.NumbersApart;
+        system.Raise(FeatureLevel.Doubts);
+        system.RecordLoss(now);
+        system.Routes.Advance(CommandNumber.At(numbersFrom, 0));
+        foreach (var route in system.Routes.List())
+        {
+            if (hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))
+            {
+                Replace(system, route with { Created = route.IsStandIn ? route.Created : Route.CreatedBeforeAll });
+                result.AddPaused(route.Key.ToString());
+            }
+        }
+
+        foreach (var key in used.Keys.Where(key => system.FindRoute(key) is null).Order())
+        {
+            var standIn = new Route { Key = key, WebhookUrl = "", LeaseMs = LeaseMs, Created = Route.CreatedAsStandIn };
+            Replace(system, standIn);
+            result.AddLostRoute(key.ToString());
+        }
+
+        byte[] spaces = [SystemRows.RouteSpace, SystemRows.DatabaseSpace, SystemRows.ApiKeySpace];
+        result.MayHaveLostDefinitions = hasLostEntries || spaces.Any(rows.HasGapIn);
+        system.NumberAfter(system.Routes.Revision.Index);
+    }
+}
