@@ -1,3 +1,5 @@
+using TimeMachine.Core.Node.Salvage;
+
 namespace TimeMachine.StorageFaults.Damage;
 
 /// <summary>One seed: a node works, one fault damages its directories, its operator follows the manual, and the
@@ -10,7 +12,7 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
     private readonly List<string> _steps = [];
     private Recipient _recipient = null!;
     private TrialNode? _node;
-    private List<RepairedGroup>? _repaired;
+    private IReadOnlyList<SalvageResult>? _repaired;
 
     public Findings Findings { get; } = new();
 
@@ -52,6 +54,11 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
     }
 
     public void Dispose() => Stop();
+
+    private static string Describe(SalvageResult group) =>
+        $"the repair of group {group.Group}: {group.KeptCount} kept, {group.DoubtCount} in doubt, "
+        + $"{group.LostCount} lost, at most {group.UnnamedLostCountMax?.ToString(provider: null) ?? "any"} more, "
+        + $"{group.Paused.Count} paused, {group.LostRoutes.Count} routes lost";
 
     private Reach Damage()
     {
@@ -107,10 +114,10 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
 
         Stop();
         DamagedDisk = Machine.Disk.Clone();
-        _repaired = Repair.Run(Machine);
-        _steps.Add($"the repair reports: {string.Join(", ", _repaired)}");
+        _repaired = Machine.Repair().Groups;
+        _steps.AddRange(_repaired.Select(Describe));
         Start();
-        RestoreRoutes(reach);
+        new Operator(Node, history.Ledger, _recipient, Findings).Follow(_repaired, reach);
     }
 
     /// <returns>Whether the node has reported the damage, or has ended because it cannot write its log.</returns>
@@ -162,26 +169,6 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         }
 
         return Node.Damaged.Count > 0 || Node.HasSkipped;
-    }
-
-    /// <summary>An application declares its routes at each start. Only damage of the system group may cost one.
-    /// </summary>
-    private void RestoreRoutes(Reach reach)
-    {
-        Node.Run(100);
-        var client = new Client(Node, history.Ledger, _recipient);
-        if (client.HasRoutes)
-        {
-            return;
-        }
-
-        if (!reach.Gaps.ContainsKey(GroupId.System) || !_repaired!.Exists(static report => report.Group.IsSystem))
-        {
-            Findings.Add("route-lost", "a route is missing, without cause or without a report");
-        }
-
-        _steps.Add("the operator creates the missing routes");
-        client.PutRoutes();
     }
 
     private void CheckLastingHealth()

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Node.Salvage;
 
 namespace TimeMachine.StorageFaults.Damage;
 
@@ -20,7 +21,7 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
 
     /// <summary>Lets time pass until all is due, and decides the jobs in doubt as their owner would.</summary>
     /// <returns>The numbers of lost jobs and of jobs in doubt.</returns>
-    public (int Lost, int InDoubt) Run(Reach reach, List<RepairedGroup> repaired)
+    public (int Lost, int InDoubt) Run(Reach reach, IReadOnlyList<SalvageResult> repaired)
     {
         recipient.IsFlaky = false;
         Drain();
@@ -82,8 +83,9 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
         return unknown.FindAll(static job => FailureReason.Of(job.State, job.Attempts) == InDoubtReason);
     }
 
-    private void CheckInDoubt(List<JobView> inDoubt, Reach reach, List<RepairedGroup> repaired)
+    private void CheckInDoubt(List<JobView> inDoubt, Reach reach, IReadOnlyList<SalvageResult> repaired)
     {
+        var needless = new List<TrialJob>();
         foreach (var view in inDoubt)
         {
             if (ledger.Find(Recipient.IdOf(view.Key, view.Content)) is not { } job)
@@ -96,13 +98,18 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
             }
             else if (!reach.MayBeInDoubt(job) && job.Fate != Fate.Uncertain)
             {
-                findings.Add("needless-doubt", job.ToString());
+                needless.Add(job);
             }
+        }
+
+        if (needless.Count > reach.FalsePositivesMax)
+        {
+            needless.ForEach(job => findings.Add("needless-doubt", job.ToString()));
         }
 
         foreach (var group in inDoubt.GroupBy(static view => TrialJob.GroupOf(view.Key.Id)))
         {
-            var reported = repaired.Find(report => report.Group == group.Key)?.InDoubtCount ?? 0;
+            var reported = repaired.FirstOrDefault(report => report.Group == group.Key)?.DoubtCount ?? 0;
             if (reported < group.Count())
             {
                 findings.Add("doubt-unreported", $"group {group.Key} has {group.Count()}, its report says {reported}");
@@ -131,7 +138,7 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
         }
     }
 
-    private void CheckLost(List<TrialJob> lost, Reach reach, List<RepairedGroup> repaired)
+    private void CheckLost(List<TrialJob> lost, Reach reach, IReadOnlyList<SalvageResult> repaired)
     {
         foreach (var job in lost)
         {
@@ -150,10 +157,10 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
         {
             // The future jobs of a schedule are stored nowhere, so no report can count them.
             var count = group.Count(static job => job.Kind != JobKind.Occurrence);
-            var report = repaired.Find(report => report.Group == group.Key);
-            if (report is null || (report.LostCount < count && !report.MayHaveLostMore))
+            var report = repaired.FirstOrDefault(report => report.Group == group.Key);
+            if (report is null || report.LostCount + report.UnnamedLostCountMax < count)
             {
-                findings.Add("loss-uncounted", $"{count} are lost, such as {group.First()}. The report: {report}");
+                findings.Add("loss-uncounted", $"{count} are lost, such as {group.First()}");
             }
         }
     }

@@ -24,16 +24,23 @@ internal readonly record struct Gap(long First, long Last)
 /// </summary>
 internal sealed class Reach
 {
-    private Reach(Dictionary<GroupId, Gap> gaps, bool isRoutine)
+    private Reach()
     {
-        Gaps = gaps;
-        IsRoutine = isRoutine;
     }
 
-    public IReadOnlyDictionary<GroupId, Gap> Gaps { get; }
+    public IReadOnlyDictionary<GroupId, Gap> Gaps { get; private init; } = null!;
 
     /// <summary>Whether the damage is so plainly harmless that the node must not need an operator.</summary>
-    public bool IsRoutine { get; }
+    public bool IsRoutine { get; private init; }
+
+    /// <summary>How many new ids a Bloom filter may mistake for lost ones. It errs for one id in 200.</summary>
+    public int FalsePositivesMax => HasLostRows ? 2 : 0;
+
+    /// <summary>A lost row decides whether a later write of its id was accepted.</summary>
+    private bool HasLostRows { get; init; }
+
+    /// <summary>Without the filters of all segments, any id may have had such a row.</summary>
+    private bool HasLostFilters { get; init; }
 
     /// <param name="fault">The damage.</param>
     /// <param name="machine">The machine before the damage.</param>
@@ -52,21 +59,28 @@ internal sealed class Reach
         var hasRows = isDirectory || fault.File is FileKind.Data or FileKind.Head or FileKind.Manifest;
         var groups = hasRows && !machine.KeepsWholeLog ? GroupsOf(fault.Path, machine.Disk) : [];
         var isOptional = fault.File is FileKind.Filter or FileKind.Scrub or FileKind.History or FileKind.Cluster;
-        return new Reach(
-            groups.ToDictionary(static group => group, group => new Gap(0, checkpoints[group])),
-            isOptional && !isDirectory && fault.Kind != FaultKind.Unreadable);
+        return new Reach
+        {
+            Gaps = groups.ToDictionary(static group => group, group => new Gap(0, checkpoints[group])),
+            IsRoutine = isOptional && !isDirectory && fault.Kind != FaultKind.Unreadable,
+            HasLostRows = groups.Count > 0,
+            HasLostFilters = isDirectory,
+        };
     }
 
     /// <summary>A later write or cancel settles a job. The result of a write in a lane, of a debounce, and of a step of
     /// a schedule also depends on earlier state.</summary>
-    public bool MayBeInDoubt(TrialJob job) =>
-        Gaps.TryGetValue(job.Group, out var gap) && (job.DecidedAt <= gap.Last || DependsOnOthers(job));
+    public bool MayBeInDoubt(TrialJob job) => Gaps.TryGetValue(job.Group, out var gap)
+        && (job.DecidedAt <= gap.Last || DependsOnOthers(job) || DependsOnLostRow(job, gap));
 
     public bool MayBeLost(TrialJob job) => Gaps.TryGetValue(job.Group, out var gap)
         && ((gap.First <= job.WrittenAt && job.WrittenAt <= gap.Last) || job.Kind == JobKind.Occurrence);
 
     public override string ToString() =>
         Gaps.Count == 0 ? "nothing" : string.Join(", ", Gaps.Select(static gap => $"group {gap.Key}: {gap.Value}"));
+
+    private bool DependsOnLostRow(TrialJob job, Gap gap) =>
+        HasLostRows && job.DecidedAt == job.WrittenAt && (HasLostFilters || job.FirstWrittenAt <= gap.Last);
 
     private static bool DependsOnOthers(TrialJob job) =>
         job.Kind is JobKind.InLane or JobKind.Debounced or JobKind.Occurrence;
@@ -106,7 +120,7 @@ internal sealed class Reach
 
         var hitsOnlyPayloads = fault.IsSilent && fault.Changed.Start >= LogMap.SectorBytes
             && hit.TrueForAll(record => record.IsEntry && !fault.Touches(record.Header));
-        return new Reach(gaps, isRoutine: gaps.Count == 0 && hitsOnlyPayloads);
+        return new Reach { Gaps = gaps, IsRoutine = gaps.Count == 0 && hitsOnlyPayloads };
     }
 
     /// <summary>Returns whether the intact records prove which entry is a group's last one.</summary>

@@ -26,12 +26,10 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
         ErrorCode.JobNotFound, ErrorCode.JobExists, ErrorCode.TooLate, ErrorCode.Finished, ErrorCode.MetaDeleted,
     ];
 
-    public bool HasRoutes => Routes.All(key => node.Loop.Core.Routes.TryGet(key, out _));
-
-    /// <summary>Creates the routes that are missing.</summary>
-    public void PutRoutes()
+    /// <summary>Defines the routes with these names, or else all.</summary>
+    public void PutRoutes(IReadOnlyList<string>? names = null)
     {
-        foreach (var key in Routes.Where(key => !node.Loop.Core.Routes.TryGet(key, out _)))
+        foreach (var key in Routes.Where(key => names?.Contains(key.ToString()) ?? true))
         {
             var route = new Route
             {
@@ -40,11 +38,18 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
                 BackoffInitialMs = 120_000,
                 BackoffMaxMs = 300_000,
             };
-            var put = new PutRoute { RequestId = NextRequestId(), Route = route };
-            Invariant.Require(node.Call(GroupId.System, new SystemCall(put)).IsOk);
+            Require(new PutRoute { RequestId = NextRequestId(), Route = route });
         }
 
         node.Run(100);
+    }
+
+    public void ResumeRoutes(IReadOnlyList<string> names)
+    {
+        foreach (var key in Routes.Where(key => names.Contains(key.ToString())))
+        {
+            Require(new ResumeRoute { RequestId = NextRequestId(), Key = key });
+        }
     }
 
     /// <summary>Sends requests for different jobs at the same time.</summary>
@@ -151,6 +156,20 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
         }
     }
 
+    public void ResumeSchedule(TrialSchedule schedule) =>
+        Require(ChangeSchedule(schedule.Id, new ResumeSchedule()), $"the resume of {schedule.Id}");
+
+    private static void Require(JobAnswer answer, string request)
+    {
+        if (!answer.IsOk)
+        {
+            throw new InvariantViolationException($"The node refuses {request}: {answer.Code}.");
+        }
+    }
+
+    private void Require(SystemCommand command) =>
+        Require(node.Call(GroupId.System, new SystemCall(command)), command.Kind.ToString());
+
     private JobAnswer ChangeSchedule(string id, ScheduleCommand command) => node.Call(
         TrialJob.GroupOf(id),
         new ChangeSchedule { Key = TrialJob.KeyOf(id), RequestId = NextRequestId(), Command = command });
@@ -209,6 +228,7 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
             Serial = serial,
             Predecessor = answer.IsSuccessor ? job.Predecessor ?? job.Serial : null,
             NotBefore = answer.TriggerTime,
+            FirstWrittenAt = job.FirstWrittenAt > 0 ? job.FirstWrittenAt : answer.Offset.Value,
             WrittenAt = answer.Offset.Value,
             DecidedAt = answer.Offset.Value,
         },

@@ -56,6 +56,9 @@ internal sealed record TrialJob(string Id, JobKind Kind)
     /// <summary>The tag by which a bulk cancel selects it; 0 for none.</summary>
     public int Batch { get; init; }
 
+    /// <summary>The log index of the first write of this id.</summary>
+    public long FirstWrittenAt { get; init; }
+
     /// <summary>The log index of the write of the current version.</summary>
     public long WrittenAt { get; init; }
 

@@ -4,6 +4,7 @@ using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Storage.JobStore;
+using TimeMachine.Storage.Repair;
 
 namespace TimeMachine.StorageFaults.Damage;
 
@@ -68,6 +69,21 @@ internal sealed class TrialMachine(TrialDisk disk, bool keepsWholeLog)
                 Seed = (ulong)Life,
             };
         }
+    }
+
+    /// <summary>Runs the product's offline repair. The node must be stopped.</summary>
+    public RepairReport Repair()
+    {
+        var options = new RepairOptions
+        {
+            DataDirectory = disk.DataDirectory,
+            LogDirectory = disk.LogDirectory,
+            Log = Options.Log,
+            JobStore = Options.JobStore,
+            Now = Now,
+            Known = Known,
+        };
+        return new NodeRepair(disk, options).Run();
     }
 
     public TrialMachine Clone() => new(disk.Clone(), keepsWholeLog) { Now = Now, Known = Known, Life = Life };
