@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Hosting;
 using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Front;
@@ -101,6 +102,8 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<IBackgroundLoop, EncryptionLoop>();
         services.AddSingleton<RecentAttempts>().AddSingleton<RouteWatch>().AddSingleton<HistoryLoop>();
         services.AddSingleton<IBackgroundLoop>(static provider => provider.GetRequiredService<HistoryLoop>());
+        services.AddSingleton<IOwnCluster, OwnCluster>().AddSingleton<BackupStatus>().AddSingleton<NodeBackups>();
+        services.AddSingleton<IBackgroundLoop, BackupLoop>();
         HealthServices.AddTo(services);
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());

@@ -29,6 +29,11 @@ public sealed record NodeServiceOptions
 
     public JobStoreOptions JobStore { get; init; } = new();
 
+    public BackupSettings Backup { get; init; } = new();
+
+    /// <summary>Distinguishes the cluster from others of the same name. It is not secret.</summary>
+    public string ClusterIdentity { get; init; } = "";
+
     /// <summary>The purpose for which the node was started.</summary>
     public NodeUse Use { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Lifecycle;
@@ -10,8 +11,12 @@ namespace TimeMachine.Grains.Health;
 /// <summary>Keeps the metrics of the cluster's health current, and finds the nodes that an unready node waits for.
 /// </summary>
 internal sealed class HealthLoop(
-    LocalNode local, HealthSurvey survey, Readiness readiness, IMeterFactory meters, TimeProvider time)
-    : IBackgroundLoop
+    LocalNode local,
+    HealthSurvey survey,
+    Readiness readiness,
+    BackupStatus backups,
+    IMeterFactory meters,
+    TimeProvider time) : IBackgroundLoop
 {
     private static readonly TimeSpan WhileReady = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WhileNotReady = TimeSpan.FromSeconds(1);
@@ -58,13 +63,18 @@ internal sealed class HealthLoop(
             static health => health.Problems.Count(static problem => problem.Code == ContentProblems.Code));
         meter.CreateObservableGauge<long>(
             "backup_age_seconds",
-            () => local.Plan is { BackedUpAtMs: > 0 and var atMs }
-                ? [new Measurement<long>((time.GetUtcNow().ToUnixTimeMilliseconds() - atMs) / 1_000)]
-                : [],
+            MeasureBackupAge,
             description: "The time since the last good backup of the whole cluster. Absent if there was none.");
 
         // Before the first survey there is no value, because 0 would mean that all is well.
         void Gauge(string name, string description, Func<ClusterHealth, int> read) => meter.CreateObservableGauge<int>(
             name, () => _health is { } health ? [new Measurement<int>(read(health))] : [], description: description);
+    }
+
+    /// <summary>The plan lacks this node's own backup if the SQL database was down at that time.</summary>
+    private IEnumerable<Measurement<long>> MeasureBackupAge()
+    {
+        var atMs = Math.Max(local.Plan?.BackedUpAtMs ?? 0, backups.LastAt?.ToUnixTimeMilliseconds() ?? 0);
+        return atMs > 0 ? [new Measurement<long>((time.GetUtcNow().ToUnixTimeMilliseconds() - atMs) / 1_000)] : [];
     }
 }

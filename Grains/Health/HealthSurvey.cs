@@ -1,5 +1,6 @@
 using System.Net;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Health;
@@ -7,7 +8,12 @@ namespace TimeMachine.Grains.Health;
 /// <summary>Finds the health of the cluster. Clients need no key for it, so they share one survey at a time, and its
 /// result is reused for half a second.</summary>
 internal sealed class HealthSurvey(
-    LocalNode local, NodeSurvey survey, SqlState sql, NodeServiceOptions options, TimeProvider time) : IDisposable
+    LocalNode local,
+    NodeSurvey survey,
+    SqlState sql,
+    BackupStatus backups,
+    NodeServiceOptions options,
+    TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan FreshFor = TimeSpan.FromMilliseconds(500);
 
@@ -66,6 +72,7 @@ internal sealed class HealthSurvey(
     private HealthProblem[] WarningsOf(ClusterPlan plan) =>
     [
         new("sql", sql.Warning),
+        new(BackupProblems.Code, BackupProblems.SentenceOf(local.Name, backups.Problem)),
         new("zones", SharedMachines.WarningFor(plan, ListRunning())),
         new("first_start", PlanChange.FirstStartWaitOf(plan, options.Node, local.Level) is { Length: > 0 } wait
             ? $"No job is accepted, because {wait}."

@@ -3,6 +3,7 @@ using Orleans.GrainDirectory;
 using Orleans.Placement;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Metrics;
@@ -23,6 +24,7 @@ internal sealed class NodeGrain(
     LocalAttempts attempts,
     WorkerRoster roster,
     NodeServiceOptions options,
+    BackupStatus backups,
     IEnumerable<CertificateCheck> certificates) : Grain, INodeGrain
 {
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
@@ -43,7 +45,13 @@ internal sealed class NodeGrain(
 
         var report = await host.ReportAsync(readiness.IsLeaving);
         var worst = certificates.Select(static check => check().Worst).MaxBy(static problem => problem?.Harm);
-        return (report with { TimeZoneVersion = options.TimeZones.Version, Certificate = worst }).Encode();
+        report = report with
+        {
+            TimeZoneVersion = options.TimeZones.Version,
+            Certificate = worst,
+            BackupProblem = backups.Problem,
+        };
+        return report.Encode();
     }
 
     public async Task<NodeDescription?> DescribeAsync()

@@ -10,7 +10,8 @@ namespace TimeMachine.Grains.Routing;
 /// into its last page of jobs.</param>
 /// <param name="After">The key at which reading resumes; empty at the beginning.</param>
 /// <remarks>Schedules are read first, so the backup has each job that its schedules count as created. Routes are read
-/// last, so the backup has the route of each job, unless the route was deleted.</remarks>
+/// last, so the backup has the route of each job, unless the route was deleted. <c>tm</c> computes the
+/// cursor after a part that it skips, so these numbers must keep their meaning.</remarks>
 internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
 {
     /// <summary>Returns the number for the schedules of the first vnode.</summary>
@@ -18,6 +19,32 @@ internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
 
     /// <summary>Returns the number for the remaining lanes of the first vnode.</summary>
     public static int FirstOfLanes(int vnodeCount) => FirstOfSchedules(vnodeCount) + vnodeCount;
+
+    /// <summary>Returns the group whose rows are read at this position.</summary>
+    public GroupId GroupOf(int vnodeCount)
+    {
+        if (VNode < vnodeCount)
+        {
+            return GroupId.Of(new VNodeId(VNode));
+        }
+
+        var first = FirstOfSchedules(vnodeCount);
+        return VNode < first ? GroupId.System : GroupId.Of(new VNodeId((VNode - first) % vnodeCount));
+    }
+
+    /// <summary>Returns the next position that belongs to another part of the backup; null if none follows.</summary>
+    public BackupCursor? SkipPart(int vnodeCount)
+    {
+        var group = GroupOf(vnodeCount);
+        if (group.IsSystem)
+        {
+            return null;
+        }
+
+        var isOfSchedules = VNode >= FirstOfSchedules(vnodeCount) && VNode < FirstOfLanes(vnodeCount);
+        var next = isOfSchedules ? VNode + 1 : group.VNode.Value + 1;
+        return new BackupCursor(next == FirstOfLanes(vnodeCount) ? 0 : next, default);
+    }
 
     public string Encode() => string.Create(
         CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Span)}");

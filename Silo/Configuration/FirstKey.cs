@@ -1,5 +1,6 @@
 using TimeMachine.Api;
 using TimeMachine.Grains.Offline;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Silo.Configuration;
 
@@ -58,7 +59,7 @@ internal static class FirstKey
 
         // The rename prevents a partly written key.
         File.WriteAllText(file + ".new", $"{Header}{key}\n");
-        File.Move(file + ".new", file, overwrite: true);
+        HeldFiles.Retry(() => File.Move(file + ".new", file, overwrite: true));
         return key;
     }
 }

@@ -19,6 +19,7 @@ internal static class SettingsRules
         .. settings.Tls.FindProblems(),
         .. KeyProblems(settings.Api),
         .. DirectoryProblems(settings.Node),
+        .. BackupProblems(settings.NodeOptions.Backup, settings.Node),
         .. SqlProblems(settings.Sql, settings.Node),
         .. FirstStartProblems(settings.Node),
     ];
@@ -92,6 +93,27 @@ internal static class SettingsRules
         {
             yield return "TimeMachine:Node: DataDirectory and LogDirectory must not be the same or one in the other.";
         }
+    }
+
+    private static IEnumerable<string> BackupProblems(BackupSettings backup, NodeSettings node)
+    {
+        const string Key = BackupSettings.Section + ":" + nameof(BackupSettings.Directory);
+        if (backup.Directory.Length == 0)
+        {
+            return [];
+        }
+
+        if (string.IsNullOrWhiteSpace(backup.Directory) || backup.Directory.Contains('\0', StringComparison.Ordinal))
+        {
+            return [$"{Key} is refused. Allowed: the path of a directory."];
+        }
+
+        string[] own = [node.DataDirectory, node.LogDirectory];
+        return from directory in own
+               where directory.Length > 0
+               where WithSlash(backup.Directory).StartsWith(WithSlash(directory), StringComparison.Ordinal)
+               select $"{Key} must not be inside the node's directory '{directory}', because the backups would be "
+                   + "lost with it. Name a directory on another disk.";
     }
 
     private static string WithSlash(string path) =>

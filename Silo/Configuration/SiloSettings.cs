@@ -39,8 +39,8 @@ public sealed class SiloSettings
     /// <summary>The settings that only the separate REST process uses.</summary>
     public ClientSettings Client { get; } = new();
 
-    /// <summary>The sections Node, Webhooks, Log, Checkpoints and JobStore. In the configuration they are at the same
-    /// level as the other sections.</summary>
+    /// <summary>The sections Node, Webhooks, Backup, Log, Checkpoints and JobStore. In the configuration they are at
+    /// the same level as the other sections.</summary>
     public NodeServiceOptions NodeOptions { get; } = new() { Node = new NodeSettings() };
 
     /// <summary>One sentence for each setting that is deprecated, or probably not meant.</summary>

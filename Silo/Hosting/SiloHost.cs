@@ -54,6 +54,7 @@ internal static class SiloHost
                 Use = settings.Use,
                 RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
                 Links = settings.Listen.UsesLinks ? links : null,
+                ClusterIdentity = secret.Identity,
                 CallToken = secret.CallToken,
                 AuditCategory = ApiOptions.AuditCategory,
                 RouteKeys = secret.RouteKeys,

@@ -182,7 +182,21 @@ tests:
           - exp_labels: { severity: warning, job: never }
             exp_annotations:
               summary: "The cluster has never been backed up"
-              description: "Schedule backups: see docs/backup.md."
+              description: "Set Backup:Directory: see docs/backup.md."
+  - name: a node whose own backups keep failing raises an alert
+    interval: 1m
+    input_series:
+      - { series: 'timemachine_backup_problem{instance="brief", reason="failed"}', values: '0x20 1x10' }
+      - { series: 'timemachine_backup_problem{instance="node1", reason="failed"}', values: '0x30' }
+      - { series: 'timemachine_backup_problem{instance="node1", reason="partial"}', values: '1x30' }
+    alert_rule_test:
+      - alertname: TimeMachineBackupFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: node1, reason: partial }
+            exp_annotations:
+              summary: "The backups of node1 have a problem: partial"
+              description: "'tm cluster health' shows the cause: see docs/backup.md."
   - name: a scrub or an erasure that is overdue raises an alert
     interval: 1m
     input_series:

@@ -200,10 +200,17 @@ groups:
         annotations:
           summary: "The last good backup is more than 26 hours old"
           description: "Read the log of the scheduled backup."
+      - alert: TimeMachineBackupFailing
+        expr: timemachine_backup_problem == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backups of {{ $labels.instance }} have a problem: {{ $labels.reason }}"
+          description: "'tm cluster health' shows the cause: see docs/backup.md."
       - alert: TimeMachineBackupMissing
         expr: count by (job) (timemachine_ready) unless count by (job) (timemachine_backup_age_seconds)
         for: 26h
         labels: { severity: warning }
         annotations:
           summary: "The cluster has never been backed up"
-          description: "Schedule backups: see docs/backup.md."
+          description: "Set Backup:Directory: see docs/backup.md."

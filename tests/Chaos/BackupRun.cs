@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using TimeMachine.Cli.Backups;
+using TimeMachine.Grains.Backups;
 
 namespace TimeMachine.Chaos;
 
@@ -84,7 +84,7 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         using (var killed = StartTool(cluster, "create", _file))
         {
             await _clock.WaitAsync(
-                () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.partial").Any(),
+                () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.tmp").Any(),
                 WaitMsMax);
             killed.Kill();
         }

@@ -63,6 +63,10 @@ public sealed record NodeReport
     /// <summary>The groups whose replica on the node has no usable rows.</summary>
     public IReadOnlyList<GroupId> Damaged { get; init; } = [];
 
+    /// <summary>The problem of the node's own backups, without a final full stop; empty if there is none. Clients
+    /// without a key can read it.</summary>
+    public string BackupProblem { get; init; } = "";
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -108,6 +112,11 @@ public sealed record NodeReport
         if (Level >= FeatureLevel.Repairs)
         {
             ReportLists.Write(writer, Damaged, group => writer.VarInt(group.Value));
+        }
+
+        if (Level >= FeatureLevel.BackupReports)
+        {
+            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(BackupProblem));
         }
 
         return writer.Written.ToArray();
@@ -168,6 +177,11 @@ public sealed record NodeReport
         if (report.Level >= FeatureLevel.Repairs)
         {
             report = report with { Damaged = ReadGroups(ref reader) };
+        }
+
+        if (report.Level >= FeatureLevel.BackupReports && reader.Remaining > 0)
+        {
+            report = report with { BackupProblem = System.Text.Encoding.UTF8.GetString(reader.Bytes()) };
         }
 
         return reader.Failed ? null : report;

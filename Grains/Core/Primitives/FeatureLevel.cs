@@ -198,6 +198,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>Nodes report their workers to each other. Below this level the list of workers is refused.</summary>
     public static readonly FeatureLevel WorkerLists = new(5);
 
+    /// <summary>A node reports a problem of its backups to the other nodes. Below this level only its own health
+    /// shows it.</summary>
+    public static readonly FeatureLevel BackupReports = new(6);
+
     /// <summary>The attempts of a pull route can run without a time limit. Below this level that is refused.</summary>
     public static readonly FeatureLevel UnlimitedAttempts = new(6);
 

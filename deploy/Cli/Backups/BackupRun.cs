@@ -1,76 +1,82 @@
 using System.Text.Json.Nodes;
-using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Cli.Backups;
 
-/// <summary>Writes the jobs, schedules, routes, API keys and database limits of a running cluster to a file or to
-/// the standard output.</summary>
-internal sealed class BackupRun(Session session, TimeMachineClient client)
+/// <summary>Backs up a running cluster to a file, to a directory or to the standard output.</summary>
+/// <param name="session">The running command.</param>
+/// <param name="database">The only database to back up; null for all.</param>
+internal sealed class BackupRun(Session session, string? database)
 {
     /// <summary>The time that a node may need for one page, beyond the usual timeout.</summary>
     public static readonly TimeSpan PageTime = TimeSpan.FromSeconds(20);
 
-    private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal)
-    {
-        ["databases"] = 0,
-        ["jobs"] = 0,
-        ["keys"] = 0,
-        ["routes"] = 0,
-        ["schedules"] = 0,
-    };
-
-    private long _offset;
-
-    /// <summary>Writes a file that is complete, or none.</summary>
-    public async Task<int> RunAsync(string path, string? database)
+    /// <summary>Writes a verified file, or none.</summary>
+    public async Task<int> RunAsync(string path)
     {
         if (path == "-")
         {
             await using var output = Console.OpenStandardOutput();
-            await WriteAsync(output, database);
-        }
-        else
-        {
-            using var file = new PrivateFile(path);
-            await WriteAsync(file.Stream, database);
-            file.Commit();
-            await RecordAsync(database);
+            return Finish(await MakeAsync(maker => maker.WriteAsync(output, session.Token)));
         }
 
-        return Finish();
+        var result = await MakeAsync(maker => maker.WriteFileAsync(path, session.Token));
+        await RecordAsync(result);
+        return Finish(result);
     }
 
     /// <summary>Adds a backup to a directory. Old ones are deleted only when the new one is checked and durable.
     /// </summary>
-    public async Task<int> RotateAsync(string path, string? database, int keptCount)
+    /// <exception cref="FormatException">The directory does not exist.</exception>
+    public async Task<int> RotateAsync(string path, int keptCount)
     {
-        var directory = new BackupDirectory(path, database);
-        var file = directory.FileFor(TimeProvider.System.GetUtcNow());
-        directory.DeletePartialFiles(file).ForEach(name => session.Note($"deleted {name}"));
-        using (var partial = new PrivateFile(file))
+        if (!Directory.Exists(path))
         {
-            await WriteAsync(partial.Stream, database);
-            partial.Stream.Position = 0;
-            await BackupFile.CheckAsync(partial.Stream, file);
-            partial.Commit();
+            throw new FormatException($"There is no directory '{path}'. With --keep, the argument is a directory.");
         }
 
-        DiskNames.Sync(path);
-        await RecordAsync(database);
-        session.Output.WriteResult(file, Output.ElementOf(new JsonObject { ["file"] = file }));
-        directory.Rotate(file, keptCount).ForEach(name => session.Note($"deleted {name}"));
-        return Finish();
+        var directory = new BackupDirectory(path, database);
+        var file = directory.FileFor(TimeProvider.System.GetUtcNow());
+        directory.DeleteDrafts(file).ForEach(name => session.Note($"deleted {name}"));
+        var result = await MakeAsync(maker => directory.AddAsync(maker, file, session.Token));
+        await RecordAsync(result);
+        session.Output.WriteResult(result.Path, Output.ElementOf(new JsonObject { ["file"] = result.Path }));
+        directory.Rotate(result.Path, keptCount).ForEach(name => session.Note($"deleted {name}"));
+        return Finish(result);
     }
 
-    private int Finish()
+    private async Task<BackupResult> MakeAsync(Func<BackupMaker, Task<BackupResult>> write)
     {
-        session.Note($"backup: {_counts["jobs"]} jobs, {_counts["routes"]} routes, {_counts["schedules"]} schedules");
-        return ExitStatus.Done;
+        var source = await BackupSource.ConnectAsync(session, database);
+        BackupResult? result = null;
+        await Progress.ShowAsync(session, "jobs", null, async report =>
+        {
+            var maker = new BackupMaker(source, TimeProvider.System)
+            {
+                Database = database,
+                Patience = session.Patience,
+                OnProgress = report,
+            };
+            result = await write(maker);
+        });
+        return result!;
     }
 
-    private async Task RecordAsync(string? database)
+    private int Finish(BackupResult result)
     {
-        if (database is not null)
+        session.Note($"backup: {result.JobCount} jobs, {result.RouteCount} routes, {result.ScheduleCount} schedules");
+        if (result.Gaps is null)
+        {
+            return ExitStatus.Done;
+        }
+
+        session.Note($"The backup is partial. It lacks {result.Gaps}. 'tm cluster health' shows the cause.");
+        session.Note(result.Path.Length > 0 ? $"It was written to {result.Path}. Keep your older backups." : null);
+        return ExitStatus.Refused;
+    }
+
+    private async Task RecordAsync(BackupResult result)
+    {
+        if (database is not null || result.Gaps is not null)
         {
             return;
         }
@@ -84,70 +90,4 @@ internal sealed class BackupRun(Session session, TimeMachineClient client)
             session.Note($"The backup is complete, but the cluster's metrics will not show it: {failure.Message}");
         }
     }
-
-    private async Task WriteAsync(Stream output, string? database)
-    {
-        var file = new BackupWriter(output);
-        await file.WriteAsync(new JsonObject
-        {
-            ["format"] = BackupWriter.Format,
-            ["begun_at"] = Now(),
-            ["db"] = database,
-        });
-        await Progress.ShowAsync(session, "jobs", null, report => WritePagesAsync(file, database, report));
-        if (database is not null && _counts.Values.Sum() == 0)
-        {
-            throw new InvalidDataException($"There is nothing in a database '{database}'.");
-        }
-
-        await file.EndAsync(new JsonObject
-        {
-            ["ended_at"] = Now(),
-            ["offset"] = _offset,
-            ["jobs"] = _counts["jobs"],
-            ["databases"] = _counts["databases"],
-            ["keys"] = _counts["keys"],
-            ["routes"] = _counts["routes"],
-            ["schedules"] = _counts["schedules"],
-        });
-    }
-
-    private async Task WritePagesAsync(BackupWriter file, string? database, Action<long> report)
-    {
-        string? cursor = null;
-        do
-        {
-            var path = "/backup" + RestPath.QueryOf(("db", database), ("cursor", cursor));
-            var response = await client.SendAsync(new(HttpMethod.Get, path) { ExtraTime = PageTime }, session.Token);
-            var page = response.Read(CliJson.Default.JsonObject);
-            cursor = (string?)page["cursor"];
-            page.Remove("cursor");
-            var (kind, count) = ((string)page["kind"]!, (long)page["count"]!);
-            _offset = Math.Max(_offset, (long)page["offset"]!);
-            CheckRestorable(kind);
-            _counts[kind] += count;
-            await file.WriteAsync(page);
-            report(kind == "jobs" ? count : 0);
-        }
-        while (cursor is not null);
-    }
-
-    /// <summary>A file that no restore accepts must not replace an older backup, or pass for a success.</summary>
-    private void CheckRestorable(string kind)
-    {
-        if (!_counts.ContainsKey(kind))
-        {
-            throw new InvalidDataException($"The cluster has '{kind}', which only a newer tm can back up.");
-        }
-
-        if (_offset > BackupPageLine.OffsetMax)
-        {
-            throw new InvalidDataException(
-                $"The cluster's offset {_offset} is above {BackupPageLine.OffsetMax}, so its backup could not be "
-                + "restored: new versions would pass 2^53. See docs/backup.md.");
-        }
-    }
-
-    private static string Now() =>
-        TimeProvider.System.GetUtcNow().ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
 }

@@ -75,14 +75,16 @@ internal static class BackupCommands
         return session.Command(
             "create",
             "Write the jobs, routes, keys and limits to a file\n\nThe file is replaced only when the new one is "
-                + "complete.\nIf routes have secrets or headers, also keep the output of 'tm node encryption-key'.",
+                + "complete.\nIf a vnode cannot be read, the rest is saved under a name that ends in .partial, and the "
+                + "command fails.\n"
+                + "If routes have secrets or headers, also keep the output of 'tm node encryption-key'.",
             [target, database, keep],
-            async () =>
+            () =>
             {
-                var run = new BackupRun(session, await session.PatientClientAsync());
+                var run = new BackupRun(session, session.Get(database));
                 return session.Get(keep) is > 0 and var count
-                    ? await run.RotateAsync(session.Get(target), session.Get(database), count)
-                    : await run.RunAsync(session.Get(target), session.Get(database));
+                    ? run.RotateAsync(session.Get(target), count)
+                    : run.RunAsync(session.Get(target));
             });
     }
 }

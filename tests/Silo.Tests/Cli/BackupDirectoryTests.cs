@@ -1,4 +1,4 @@
-using TimeMachine.Cli.Backups;
+using TimeMachine.Grains.Backups;
 
 namespace TimeMachine.Silo.Tests.Cli;
 
@@ -27,7 +27,7 @@ public sealed class BackupDirectoryTests : IDisposable
         var backups = new BackupDirectory(_directory.FullName, database: null);
         var next = backups.FileFor(new(2030, 1, 4, 1, 0, 0, TimeSpan.FromHours(1)));
 
-        string[] names = [.. backups.DeletePartialFiles(next), .. backups.Rotate(next, keptCount: 2)];
+        string[] names = [.. backups.DeleteDrafts(next), .. backups.Rotate(next, keptCount: 2)];
 
         Assert.Equivalent(deleted, names, strict: true);
         Assert.Equivalent(kept, _directory.GetFiles().Select(file => file.Name), strict: true);

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using TimeMachine.Cli.Backups;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Silo.Tests.Documents;
 using TimeMachine.Silo.Tests.Hosting;

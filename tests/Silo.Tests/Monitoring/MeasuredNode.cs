@@ -26,6 +26,7 @@ public sealed partial class MeasuredNode : IAsyncLifetime
         await using var node = new RunningNode(
             place,
             "--Webhooks:AllowLoopback=true",
+            $"--Backup:Directory={Path.Combine(place.Path, "backups")}",
             $"--Tls:AuthorityFile={tls.AuthorityFile}",
             $"--Tls:CertificateFile={tls.CertificateFile}",
             $"--Tls:KeyFile={tls.KeyFile}");
@@ -50,6 +51,7 @@ public sealed partial class MeasuredNode : IAsyncLifetime
         await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_route_workers{");
         await SendAsync(node, HttpMethod.Post, "/backup/record", "");
         await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_backup_age_seconds ");
+        await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_backup_problem{");
         (_, Text) = await node.Probe.GetAsync("/metrics");
         foreach (Match line in Sample().Matches(Text))
         {

@@ -53,6 +53,7 @@ public sealed record ClusterHealth
             .Concat(ContentProblems.Find(nodes, reports))
             .Concat(DelayProblems.Find(nodes, reports))
             .Concat(CertificateProblems.Find(nodes, reports))
+            .Concat(BackupProblems.Find(nodes, reports))
             .Concat(FindZoneProblem(plan, leaders))
             .Concat(TimeZoneProblems.Find(nodes, reports)));
 

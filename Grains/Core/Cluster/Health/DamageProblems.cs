@@ -18,9 +18,25 @@ internal static class DamageProblems
         {
             yield return new(
                 "replicas_damaged",
-                $"These replicas are damaged: {string.Join("; ", parts)}. An intact replica repairs them. If there is "
-                    + "none, recover the vnode and restore a backup: see docs/troubleshooting.md.");
+                $"These replicas are damaged: {string.Join("; ", parts)}. {RemedyFor(nodes, reports)}");
         }
+    }
+
+    private static string RemedyFor(List<KeeperNode> nodes, ClusterReports reports)
+    {
+        const string Repair = "the node that has the damage, and run 'tm node repair': see docs/repair.md.";
+        var intact = reports.All.SelectMany(
+            static report => report.Replicas.Select(static replica => replica.Group).Except(report.Damaged));
+        var lone = reports.All.SelectMany(static report => report.Damaged).Except(intact).ToList();
+        if (lone.Count == 0)
+        {
+            return "An intact replica repairs them.";
+        }
+
+        return nodes.Exists(node => reports.Of(node.Node) is null)
+            ? $"No running node has an intact replica of {NamesOf(lone)}. Start the other nodes. If that does not "
+                + $"help, stop {Repair}"
+            : $"No intact replica of {NamesOf(lone)} is left. Stop {Repair}";
     }
 
     private static string NamesOf(IReadOnlyList<GroupId> groups)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 
-namespace TimeMachine.Cli.Backups;
+namespace TimeMachine.Grains.Backups;
 
 /// <summary>The checked fields of a page. Format: docs/formats/backup.md.</summary>
 /// <param name="Kind">One of <see cref="Kinds"/>.</param>
@@ -9,7 +9,7 @@ namespace TimeMachine.Cli.Backups;
 /// <param name="Offset">The highest offset that the vnode or the routes had.</param>
 /// <param name="Due">When the unfinished jobs are due, in ms since 1970.</param>
 /// <param name="ActiveRoutes">The routes that were not paused.</param>
-internal sealed record BackupPageLine(
+public sealed record BackupPageLine(
     string Kind, long Count, long Offset, List<long> Due, List<(string Db, string Id)> ActiveRoutes)
 {
     /// <summary>The highest offset that a node restores.</summary>
@@ -25,7 +25,7 @@ internal sealed record BackupPageLine(
     public static IReadOnlyList<string> Kinds { get; } = ["jobs", "routes", "databases", "keys", "schedules"];
 
     /// <exception cref="InvalidDataException">A field is malformed, or contradicts another one.</exception>
-    public static BackupPageLine Read(BackupLine line)
+    internal static BackupPageLine Read(BackupLine line)
     {
         var page = new BackupPageLine(
             line.TextOf("kind"),

@@ -1,6 +1,7 @@
 using System.Text;
+using System.Text.Json;
 
-namespace TimeMachine.Cli.Backups;
+namespace TimeMachine.Grains.Backups;
 
 /// <summary>One line of a backup. Its members read a field, and throw <see cref="InvalidDataException"/> with the line
 /// and the field if it is missing or malformed.</summary>
@@ -80,8 +81,12 @@ internal sealed class BackupLine(string path, int number, string text)
             ? bytes
             : throw Refusal(field, "base64");
 
-    public List<long> NumbersOf(string field) =>
-        [.. ItemsOf(field).Select(item => AsNumber(item, long.MaxValue) ?? throw Refusal(field, "a list of times"))];
+    public bool FlagOf(string field) => Get(field).ValueKind is JsonValueKind.True or JsonValueKind.False
+        ? Get(field).GetBoolean()
+        : throw Refusal(field, "true or false");
+
+    public List<long> NumbersOf(string field, string items = "times", long max = long.MaxValue) =>
+        [.. ItemsOf(field).Select(item => AsNumber(item, max) ?? throw Refusal(field, $"a list of {items}"))];
 
     public List<(string Db, string Id)> RoutesOf(string field) =>
     [

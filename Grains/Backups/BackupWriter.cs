@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace TimeMachine.Cli.Backups;
+namespace TimeMachine.Grains.Backups;
 
 /// <summary>Writes a backup: a JSON object a line. The last one has the SHA-256 of all lines before it.</summary>
 internal sealed class BackupWriter(Stream output)

@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace TimeMachine.Cli.Backups;
+namespace TimeMachine.Grains.Backups;
 
 /// <summary>A backup that was checked as a whole. Its figures come from its pages, and the last line must agree.
 /// Format: docs/formats/backup.md.</summary>
-internal sealed class BackupFile
+public sealed class BackupFile
 {
     private static readonly string[] EndFields =
         ["ended_at", "offset", .. BackupPageLine.Kinds, "sha256", BackupWriter.EndChecksum];
@@ -25,6 +25,9 @@ internal sealed class BackupFile
     /// <summary>The only database in the backup; null if it has all.</summary>
     public string? Database { get; private set; }
 
+    /// <summary>The parts that a partial backup lacks; null if the backup is complete.</summary>
+    public BackupGaps? Gaps { get; private set; }
+
     /// <summary>The highest offset of all pages.</summary>
     public long Offset { get; private set; }
 
@@ -35,6 +38,9 @@ internal sealed class BackupFile
     /// <summary>When the unfinished jobs are due, in ms since 1970, ascending.</summary>
     public IReadOnlyList<long> Due => _due;
 
+    /// <summary>Whether the lists are filled that a restore needs. They grow with the number of jobs.</summary>
+    private bool IsIndexed { get; init; }
+
     /// <summary>Reads all of a file, and checks that it is complete and unchanged.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     public static async Task<BackupFile> CheckAsync(Stream content, string path)
@@ -44,11 +50,16 @@ internal sealed class BackupFile
             throw new InvalidDataException($"{path} is a pipe. Write the backup to a file first: it is read twice.");
         }
 
-        var file = new BackupFile(content, path);
-        await file.CheckLinesAsync();
+        var file = new BackupFile(content, path) { IsIndexed = true };
+        await file.CheckLinesAsync(CancellationToken.None);
         file._due.Sort();
         return file;
     }
+
+    /// <summary>Checks a file like <see cref="CheckAsync"/>, but holds only one line in memory.</summary>
+    /// <exception cref="InvalidDataException">The file is incomplete or was changed.</exception>
+    internal static Task VerifyAsync(Stream content, string path, CancellationToken token) =>
+        new BackupFile(content, path).CheckLinesAsync(token);
 
     /// <summary>Returns a database's routes that were not paused. Null selects all databases.</summary>
     public IReadOnlyList<(string Db, string Id)> ActiveRoutesOf(string? database) =>
@@ -58,12 +69,13 @@ internal sealed class BackupFile
     public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)
         .Where(line => _kindByLine.GetValueOrDefault(line.Number) == kind).Select(static line => line.TextOf("data"));
 
-    private async Task CheckLinesAsync()
+    private async Task CheckLinesAsync(CancellationToken token)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var (isEmpty, hasEnded) = (true, false);
         await foreach (var line in BackupLine.ReadAllAsync(_content, _path))
         {
+            token.ThrowIfCancellationRequested();
             if (hasEnded)
             {
                 throw line.Refusal("text follows the last line of the backup");
@@ -77,6 +89,10 @@ internal sealed class BackupFile
             else if (hasEnded)
             {
                 CheckEnd(line, Convert.ToHexStringLower(hash.GetCurrentHash()));
+            }
+            else if (line.Has(BackupGaps.VNodesField))
+            {
+                Gaps = Gaps is null ? BackupGaps.Read(line) : throw line.Refusal("the skipped parts are listed again");
             }
             else
             {
@@ -113,11 +129,14 @@ internal sealed class BackupFile
     private void Add(BackupLine line)
     {
         var page = BackupPageLine.Read(line);
-        _kindByLine.Add(line.Number, page.Kind);
         _counts[page.Kind] = _counts.GetValueOrDefault(page.Kind) + page.Count;
-        _due.AddRange(page.Due);
-        _activeRoutes.AddRange(page.ActiveRoutes);
         Offset = Math.Max(Offset, page.Offset);
+        if (IsIndexed)
+        {
+            _kindByLine.Add(line.Number, page.Kind);
+            _due.AddRange(page.Due);
+            _activeRoutes.AddRange(page.ActiveRoutes);
+        }
     }
 
     private void CheckEnd(BackupLine line, string sha256)

@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace TimeMachine.Grains.Backups;
+
+/// <summary>What the name of a file says that belongs to a series of backups.</summary>
+/// <param name="Text">The name.</param>
+/// <param name="Series">The name of the series.</param>
+/// <param name="Number">The position in a numbered series, from 1; otherwise 0.</param>
+/// <param name="Time">When the backup began, by the clock of its writer.</param>
+/// <param name="State">How far the backup has come.</param>
+internal sealed partial record BackupName(
+    string Text, string Series, int Number, DateTimeOffset Time, BackupState State)
+{
+    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
+
+    /// <summary>Orders the files of a series from old to new.</summary>
+    public (int Number, DateTimeOffset Time) Position => (Number, Time);
+
+    public static string TextOf(string series, int? number, DateTimeOffset time)
+    {
+        var prefix = number is null ? series : FormattableString.Invariant($"{series}-{number:000000}");
+        return $"{prefix}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.backup";
+    }
+
+    /// <summary>Returns null for the name of any other file.</summary>
+    public static BackupName? Parse(string text, bool isNumbered)
+    {
+        var parts = (isNumbered ? Numbered() : Dated()).Match(text).Groups;
+        var timeText = parts["time"].Value;
+        if (!DateTimeOffset.TryParseExact(
+            timeText, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+        {
+            return null;
+        }
+
+        var number = isNumbered ? int.Parse(parts["number"].Value, CultureInfo.InvariantCulture) : 0;
+        var state = parts["suffix"].Value switch
+        {
+            "" => BackupState.Complete,
+            BackupMaker.PartialSuffix => BackupState.Partial,
+            _ => BackupState.Draft,
+        };
+        return new BackupName(text, parts["series"].Value, number, time, state);
+    }
+
+    /// <summary>The drafts of earlier releases end in <c>.partial</c>.</summary>
+    private const string End =
+        @"-(?<time>[0-9]{8}T[0-9]{6}Z)\.backup(?<suffix>\.partial|\.\w{8}\.\w{3}\.(tmp|partial))?\z";
+
+    [GeneratedRegex("^(?<series>.+)" + End)]
+    private static partial Regex Dated();
+
+    [GeneratedRegex("^(?<series>.+)-(?<number>[0-9]{6,9})" + End)]
+    private static partial Regex Numbered();
+}
+
+internal enum BackupState
+{
+    /// <summary>The file is being written, or its writer was killed.</summary>
+    Draft,
+    Partial,
+    Complete,
+}

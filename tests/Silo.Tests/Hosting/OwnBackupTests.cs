@@ -1,0 +1,115 @@
+using System.Text.Json.Nodes;
+using TimeMachine.Silo.Tests.Cli;
+
+namespace TimeMachine.Silo.Tests.Hosting;
+
+/// <summary>A real node that backs itself up.</summary>
+[Extended]
+public sealed class OwnBackupTests : IDisposable
+{
+    private const int EarlyJobCount = 20;
+    private const string Complete = "\ntimemachine_backup_age_seconds ";
+    private readonly NodePlace _place = new();
+    private readonly TmShell _tm;
+
+    public OwnBackupTests() => _tm = new TmShell(new Uri(_place.Url));
+
+    private string Backups => Path.Combine(_place.Path, "backups");
+
+    public void Dispose()
+    {
+        _tm.Dispose();
+        _place.Dispose();
+    }
+
+    [Fact]
+    public async Task A_node_writes_the_same_pages_as_tm()
+    {
+        var jobCount = await FillAsync(recyclesLog: false);
+
+        await using var node = Start($"--Backup:Directory={Backups}");
+        await node.Probe.WaitForAsync("/metrics", static () => false, Complete);
+        await _tm.OutputAsync("backup create ~/by-tm");
+
+        var file = Assert.Single(Directory.GetFiles(Backups, "*.backup"));
+        Assert.Equal(PagesOf(Path.Combine(_tm.Directory, "by-tm")), PagesOf(file));
+        Assert.Equal(jobCount, await CountJobsAsync(file));
+    }
+
+    [Fact]
+    public async Task Beside_damage_the_node_and_tm_save_the_other_vnodes_and_report_a_failure()
+    {
+        var jobCount = await FillAsync(recyclesLog: true);
+        var last = Path.Combine(_tm.Directory, "last");
+        await File.WriteAllTextAsync(last, "good", TestContext.Current.CancellationToken);
+        DamageFirstVNode();
+
+        await using var node = Start($"--Backup:Directory={Backups}");
+        await node.Probe.WaitForAsync("/metrics", static () => false, "backup_problem{reason=\"partial\"} 1");
+        await node.Probe.WaitForAsync("/cluster/health", static () => false, "is partial: it lacks the jobs and");
+        var run = await _tm.RunAsync("backup create ~/last");
+
+        Assert.Equal(1, run.Status);
+        Assert.Contains("It lacks the jobs and schedules of vnode 0 (of 4).", run.Errors, StringComparison.Ordinal);
+        Assert.Equal("good".Length, new FileInfo(last).Length);
+        Assert.InRange(await CountJobsAsync("~/last.partial"), 1, jobCount - 1);
+        Assert.InRange(await CountJobsAsync(Directory.GetFiles(Backups, "*.backup.partial")[0]), 1, jobCount - 1);
+        Assert.DoesNotContain(Complete, (await node.Probe.GetAsync("/metrics")).Text, StringComparison.Ordinal);
+    }
+
+    /// <summary>The offsets rise with a new leader's first entry.</summary>
+    private static List<string> PagesOf(string file) =>
+    [
+        .. File.ReadLines(file).Skip(1).SkipLast(1).Select(static line => JsonNode.Parse(line)!.AsObject())
+            .Select(static page => string.Join(' ', page.Select(
+                static field => field.Key == "offset" ? field.Key : field.Key + field.Value!.ToJsonString()))),
+    ];
+
+    private RunningNode Start(params string[] more) =>
+        new(_place, ["--Node:Replicas=1", "--Checkpoints:AgeSecondsMax=1", "--Log:RetainSeconds=1", .. more]);
+
+    /// <summary>Stores jobs, and returns their number. A log that is not recycled could rebuild their rows.</summary>
+    private async Task<int> FillAsync(bool recyclesLog)
+    {
+        await using var node = Start("--Log:RetainMib=0");
+        await node.WaitForNewestLevelAsync();
+        await _tm.OutputAsync("route set shop work --pull");
+        var jobCount = 0;
+        while (jobCount < EarlyJobCount)
+        {
+            await _tm.OutputAsync($"job create shop early --id {jobCount++} --route work --in 1d");
+        }
+
+        var meta = $"\"{new string('x', 100_000)}\"";
+        var log = Path.Combine(_place.Path, _place.Name, "raft");
+        while (recyclesLog && Directory.GetFiles(log, "*.log").Any(HasEarlyJob))
+        {
+            // A log that is full until the next checkpoint refuses the job.
+            var put = await _tm.RunAsync($"job create shop filler --route work --in 1d --meta {meta}");
+            Assert.True(put.Status == 0 || put.Errors.Contains("E019", StringComparison.Ordinal), $"{put}");
+            jobCount += put.Status == 0 ? 1 : 0;
+        }
+
+        return jobCount;
+    }
+
+    private static bool HasEarlyJob(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var bytes = new MemoryStream();
+        file.CopyTo(bytes);
+        return bytes.GetBuffer().AsSpan().IndexOf("early"u8) >= 0;
+    }
+
+    private void DamageFirstVNode()
+    {
+        var store = Assert.Single(Directory.GetDirectories(Path.Combine(_place.DataDirectory, "store"), "1-*"));
+        foreach (var path in Directory.GetFiles(store, "*.data.z", SearchOption.AllDirectories))
+        {
+            File.WriteAllBytes(path, Array.ConvertAll(File.ReadAllBytes(path), static one => (byte)(one ^ 0x10)));
+        }
+    }
+
+    private async Task<int> CountJobsAsync(string file) =>
+        (int)JsonNode.Parse(await _tm.OutputAsync($"backup restore '{file}' --dry-run -o json"))!["jobs"]!;
+}
