@@ -40,8 +40,8 @@ internal static class ProjectArrows
                     "TimeMachine.Core", "TimeMachine.Storage",
                 ],
                 ["Microsoft.Extensions.TimeProvider.Testing", "Microsoft.Orleans.Clustering.AdoNet"]),
-            // It packs the files of the node, and uses none of its code.
-            ["TimeMachine.Local"] = (["TimeMachine.Client", "TimeMachine.Silo"], []),
+            // It packs the files of the node, and uses none of its code. It brings the console along.
+            ["TimeMachine.Local"] = (["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo"], []),
             // It packs the files of tm, and uses none of its code.
             ["TimeMachine.Aspire.Hosting"] = (["TimeMachine.Cli"], ["Aspire.Hosting"]),
             ["TimeMachine.Cli"] = (

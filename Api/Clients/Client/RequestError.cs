@@ -11,10 +11,10 @@ public sealed record RequestError
     internal const string Finished = "E006";
     internal const string TooManyKeys = "E009";
     internal const string RouteNotFound = "E010";
+    internal const string OutcomeUnknown = "E017";
+    internal const string Forbidden = "E025";
     private const string RouteBeingDeleted = "E011";
-    private const string OutcomeUnknown = "E017";
     private const string Unauthorized = "E024";
-    private const string Forbidden = "E025";
 
     /// <summary>The reason, for people.</summary>
     public required string Message { get; init; }
@@ -42,6 +42,10 @@ public sealed record RequestError
     public bool LacksToken { get; init; }
 
     internal Exception? Cause { get; init; }
+
+    /// <summary>The node's whole response, with the details that this version does not know; null without one.
+    /// </summary>
+    internal string? ProblemJson { get; init; }
 
     /// <summary>Whether a node itself has refused a worker's request. A worker repeats it after any other error.
     /// </summary>

@@ -18,11 +18,13 @@ import { Empty, Failure, Note } from "./parts/basics";
 import { NoDatabase, useDatabases } from "./parts/Databases";
 import { Dialogs } from "./parts/Dialog";
 import { Footer, Header, sections } from "./parts/Header";
+import { MappedStart } from "./parts/MappedStart";
 import { TokenFacts } from "./parts/TokenFacts";
 import { Warnings } from "./parts/Warnings";
 import { accountClaims, hasAccount } from "./state/account";
-import { address, type Params } from "./state/address";
+import { address, link, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
+import { isMapped } from "./state/mapping";
 import { caller, hasScope, may } from "./state/session";
 import { useStore } from "./state/store";
 import { setTitle } from "./state/title";
@@ -38,7 +40,9 @@ const pages = new Map<string, ComponentType<PageProps>>(Object.entries({
   collections: CollectionsPage, lanes: LanesPage, workers: WorkersPage,
 }));
 
-export const App = () => (useStore(caller) ? <Console /> : <SignIn />);
+const Start = isMapped ? MappedStart : SignIn;
+
+export const App = () => (useStore(caller) ? <Console /> : <Start />);
 
 function Console() {
   const { page, params } = useStore(address);
@@ -78,10 +82,16 @@ function Page({ page, params, listError }: { page: string; params: Params; listE
   if (!Content) return <Empty>There is no such page.</Empty>;
   if (!isOfCluster && !db) return <NoDatabase error={listError} />;
   if (isOfCluster ? !hasScope("cluster:read") : !may("read", db)) {
-    return <MissingScope scope={isOfCluster ? "cluster:read" : `read:${db}`} />;
+    return isMapped ? <OutOfReach /> : <MissingScope scope={isOfCluster ? "cluster:read" : `read:${db}`} />;
   }
   return <Content db={db} params={params} />;
 }
+
+const OutOfReach = () => (
+  <Note tone="warn">
+    This console shows only the application's database. <a href={link("now", { db: null })}>Open it</a>
+  </Note>
+);
 
 const MissingScope = ({ scope }: { scope: string }) => (
   <>

@@ -4,11 +4,11 @@ import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 import { patienceMs, root } from "./cluster.mjs";
 
-export function startBrowser() {
+export function startBrowser(args = []) {
   const onPath = process.env.PATH.split(delimiter).map((directory) => join(directory, "chromium")).find(existsSync);
   const executablePath = process.env.CHROMIUM ?? onPath;
   assert.ok(executablePath, "Install Chromium, or name its program in the variable CHROMIUM.");
-  return chromium.launch({ executablePath });
+  return chromium.launch({ executablePath, args });
 }
 
 /**

@@ -104,8 +104,8 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     /// <summary>A node that has not failed yet is tried even after the time limit. Otherwise one node that hangs could
     /// use up the time of every call.</summary>
     private bool MayTry(int node, TimeSpan at) => _notBefore[node] == TimeSpan.Zero
-        ? _failureCount == 0 || connection.RetryFor > TimeSpan.Zero
-        : _notBefore[node] <= at && at < connection.RetryFor;
+        ? _failureCount == 0 || connection.RetryFor > TimeSpan.Zero || request.TriesEachNodeOnce
+        : _notBefore[node] <= at && at < connection.RetryFor && !request.TriesEachNodeOnce;
 
     private void NoteHealth(int node, RequestError? error, TimeSpan cost)
     {

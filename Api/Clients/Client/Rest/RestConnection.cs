@@ -63,7 +63,7 @@ internal sealed class RestConnection : IDisposable
     public static (RestResponse? Response, RequestError? Error) ResultOf(RestResponse got, TimeSpan? retryAfter) =>
         got.Status is >= 200 and < 300
             ? (got, null)
-            : (null, RequestError.Of(got.Status, ProblemOf(got.Body), got.Url) with { RetryAfter = retryAfter });
+            : (null, ErrorOf(got) with { RetryAfter = retryAfter });
 
     private Task<(RestResponse? Response, RequestError? Error)> TryWithTokenAsync(
         TokenCache tokens, string url, RestRequest request, string? key, CancellationToken stop) =>
@@ -96,8 +96,12 @@ internal sealed class RestConnection : IDisposable
             }
 
             var body = await ReadAsync(request, response, either.Token).ConfigureAwait(false);
-            return ResultOf(
-                new((int)response.StatusCode, body, url) { IsOfChange = request.IsChange }, RetryAfterOf(response));
+            var got = new RestResponse((int)response.StatusCode, body, url)
+            {
+                IsOfChange = request.IsChange,
+                Date = request.KeepsDate ? response.Headers.Date : null,
+            };
+            return ResultOf(got, RetryAfterOf(response));
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -187,7 +191,7 @@ internal sealed class RestConnection : IDisposable
         }
 
         var trace = request.Trace;
-        Add("Accept", "application/json");
+        Add("Accept", request.Accept);
         Add("Authorization", accessToken is null ? null : $"Bearer {accessToken}");
         Add("Idempotency-Key", key);
         Add("If-Match", request.Options?.IfVersion is { } version ? $"\"{version}\"" : null);
@@ -220,6 +224,12 @@ internal sealed class RestConnection : IDisposable
 
     private static RequestError NoResponse(string url, string reason, Exception cause) =>
         new() { Message = $"{url} did not respond: {reason.TrimEnd('.')}.", MayHaveTakenEffect = true, Cause = cause };
+
+    private static RequestError ErrorOf(RestResponse response)
+    {
+        var error = RequestError.Of(response.Status, ProblemOf(response.Body), response.Url);
+        return error.Code is null ? error : error with { ProblemJson = response.Body };
+    }
 
     private static Problem? ProblemOf(string body)
     {

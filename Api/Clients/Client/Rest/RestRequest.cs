@@ -44,6 +44,16 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>Whether the body of the response gets the usual time limit anew, once its headers have come.</summary>
     internal bool HasLargeResponse { get; init; }
 
+    /// <summary>Whether each node gets one try, whatever <see cref="TimeMachineOptions.RetryFor"/> is. A person who
+    /// waits for the response should see an outage at once.</summary>
+    internal bool TriesEachNodeOnce { get; init; }
+
+    /// <summary>Whether the response has its <see cref="RestResponse.Date"/>. Other calls need not parse it.</summary>
+    internal bool KeepsDate { get; init; }
+
+    /// <summary>The media type that the response should have.</summary>
+    internal string Accept { get; init; } = "application/json";
+
     internal KeyUse KeyUse { get; init; }
 
     internal bool IsChange => Method != HttpMethod.Get;

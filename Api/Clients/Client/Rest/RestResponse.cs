@@ -11,6 +11,9 @@ public sealed record RestResponse(int Status, string Body, string Url)
     /// <summary>Whether the request was a change.</summary>
     internal bool IsOfChange { get; init; }
 
+    /// <summary>The node's time, from the header <c>Date</c>.</summary>
+    internal DateTimeOffset? Date { get; init; }
+
     /// <summary>Deserializes the body.</summary>
     /// <exception cref="TimeMachineException">The body has another form, so the address is probably not a node's.
     /// </exception>

@@ -1,12 +1,14 @@
 import createClient from "openapi-fetch";
 import { accessToken, hasAccount, mayRenew } from "../state/account";
 import { followClock } from "../state/clock";
-import { apiKey, refuseKey } from "../state/session";
+import { folderUrl, isMapped } from "../state/mapping";
+import { apiKey, endSession, refuseKey } from "../state/session";
 import { noteWarning } from "../state/warnings";
+import { lockoutOf, protectNames } from "./mapped";
 import type { Problem, paths } from "./types";
 
-/** The REST interface is one level above the console, whatever prefix a proxy adds. */
-export const baseUrl = new URL("..", location.href).href.replace(/\/$/, "");
+/** The REST interface is one level above a node's console, and below a mapped one, whatever prefix a proxy adds. */
+export const baseUrl = new URL(isMapped ? "api" : "..", folderUrl).href.replace(/\/$/, "");
 
 /** A request fails if its response is not complete after this time. A node takes up to a minute for a change. */
 const readWaitMs = 40_000;
@@ -22,7 +24,7 @@ export class ApiError extends Error {
 export const isPermanent = (error: unknown) =>
   error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
 
-export const rest = createClient<paths>({ baseUrl, fetch: send });
+export const rest = createClient<paths>({ baseUrl, fetch: isMapped ? sendToApplication : sendToNode });
 
 rest.use({
   async onResponse({ request, response, schemaPath }) {
@@ -62,7 +64,17 @@ export const ifMatch = (version: number) => ({ "If-Match": `"${version}"` });
 /** Returns 24 random bytes in base64. Browsers offer randomUUID only with HTTPS. */
 export const randomText = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
 
-async function send(request: Request): Promise<Response> {
+async function sendToApplication(request: Request): Promise<Response> {
+  const { method, headers, signal } = request;
+  const url = baseUrl + request.url.slice(baseUrl.length).replace(/^[^?]*/, protectNames);
+  const body = method === "GET" ? null : await request.arrayBuffer();
+
+  // With this header, ASP.NET Core responds with status 401 or 403 instead of a redirect to its sign-in.
+  headers.set("X-Requested-With", "XMLHttpRequest");
+  return sendPatiently(new Request(url, { method, headers, body, signal, redirect: "manual" }));
+}
+
+async function sendToNode(request: Request): Promise<Response> {
   let key = hasAccount() ? await accessToken() : apiKey();
   let response = await sendWith(key, request);
 
@@ -84,20 +96,29 @@ async function sendWith(key: string, request: Request): Promise<Response> {
   if (/%(2F|5C|25)/.test(path)) request.headers.set("Time-Machine-Path", path);
   // Without this header, a job whose lane names no limits would reset those of the whole lane.
   if (request.method !== "GET" && path.startsWith("/job/")) request.headers.set("Time-Machine-Keep-Limits", "true");
+  return sendPatiently(request);
+}
+
+async function sendPatiently(request: Request): Promise<Response> {
   const patience = new AbortController();
   const timer = setTimeout(() => patience.abort(), request.method === "GET" ? readWaitMs : changeWaitMs);
   try {
     const response = await fetch(request.clone(), { signal: AbortSignal.any([request.signal, patience.signal]) });
-    followClock(response.headers.get("Date"));
-    if (response.headers.get("Content-Type")?.startsWith("text/event-stream")) return response;
+    const isStream = response.headers.get("Content-Type")?.startsWith("text/event-stream");
+
+    // An application passes the node's time on only with a complete, successful response.
+    if (!isMapped || (response.ok && !isStream)) followClock(response.headers.get("Date"));
+    if (isStream) return response;
 
     // The body is read here, so that the time limit also covers it.
     const body = await response.arrayBuffer();
+    const lockout = isMapped && lockoutOf(response, body);
+    if (lockout) throw endSession(new ApiError(lockout, 401));
     return new Response(body.byteLength > 0 ? body : null, response);
   } catch (error) {
-    if (request.signal.aborted) throw error;
+    if (request.signal.aborted || error instanceof ApiError) throw error;
     const doubt = request.method === "GET" ? "" : " The change may or may not have been made.";
-    throw new ApiError(`The node does not respond.${doubt}`, 0);
+    throw new ApiError(`The ${isMapped ? "application" : "node"} does not respond.${doubt}`, 0);
   } finally {
     clearTimeout(timer);
   }

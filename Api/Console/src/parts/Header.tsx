@@ -7,6 +7,7 @@ import { hasAccount } from "../state/account";
 import { go, link } from "../state/address";
 import { browserZone, showsUtc } from "../state/clock";
 import { isPaused } from "../state/live";
+import { folderUrl, isMapped } from "../state/mapping";
 import { apiKey, caller, hasScope, may, signOut } from "../state/session";
 import { useStore } from "../state/store";
 import { Badge } from "./basics";
@@ -40,9 +41,9 @@ export function Header({ section, db, databases }: { section?: string; db?: stri
   return (
     <header class="top">
       <a class="brand" href={link("now")} aria-label="Time Machine DB">
-        <img src="icon.svg" alt="" width={24} height={24} /><span>Time Machine DB</span>
+        <img src={`${folderUrl}icon.svg`} alt="" width={24} height={24} /><span>Time Machine DB</span>
       </a>
-      <DatabaseChoice section={section} db={db} names={databases} />
+      {!isMapped && <DatabaseChoice section={section} db={db} names={databases} />}
       <form role="search" onSubmit={find}>
         <Search />
         <input ref={search} type="search" aria-label="Find jobs and schedules"
@@ -83,10 +84,16 @@ function Navigation({ section }: { section?: string }) {
 export const Footer = () => (
   <footer>
     <span class="shortcuts"><kbd>/</kbd> starts a search. <kbd>g</kbd> <kbd>j</kbd> opens the jobs.</span>
+    {isMapped ? <span>User: {caller.value!.name}</span> : <NodeLinks />}
+  </footer>
+);
+
+const NodeLinks = () => (
+  <>
     <a href={`${baseUrl}/swagger`} target="_blank">REST interface</a>
     <span title={caller.value!.scopes.join(" ")}>{hasAccount() ? "Account" : "Key"}: {caller.value!.name}</span>
     <button onClick={signOut}>{apiKey() || hasAccount() ? "Sign out" : "Use a key"}</button>
-  </footer>
+  </>
 );
 
 function listenToKeys(search: HTMLInputElement): () => void {

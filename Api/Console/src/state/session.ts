@@ -38,6 +38,13 @@ export function refuseKey(refused: string) {
   }
 }
 
+/** Removes the data from a mapped console whose user the application has refused. Returns the reason. */
+export function endSession(reason: Error): Error {
+  signInError.set(reason);
+  caller.set(null);
+  return reason;
+}
+
 export function signOut() {
   signInError.set(undefined);
   refusedClaims.set(undefined);

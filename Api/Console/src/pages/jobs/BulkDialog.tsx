@@ -6,6 +6,7 @@ import { Code, Facts, Failure, Note } from "../../parts/basics";
 import { Check, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { type Live, useLive } from "../../state/live";
+import { isMapped } from "../../state/mapping";
 import { curl } from "../../text/curl";
 import { bodyOf, type Filter, filterLabels, filterNames, filterOfBody, statesOf, textOf } from "../../text/filter";
 import { count, plural } from "../../text/numbers";
@@ -84,10 +85,12 @@ export function BulkDialog({ db, action, filter }: { db: string; action: Action;
           </>
         )}
       {doubt && <Doubt db={db} id={doubt.id} />}
-      <details>
-        <summary>The dry run with curl</summary>
-        <Code label="the command" text={curl("POST", ["operation", db], { body: JSON.stringify(dryRunBody) })} />
-      </details>
+      {!isMapped && (
+        <details>
+          <summary>The dry run with curl</summary>
+          <Code label="the command" text={curl("POST", ["operation", db], { body: JSON.stringify(dryRunBody) })} />
+        </details>
+      )}
     </Dialog>
   );
 }

@@ -8,6 +8,7 @@ import { open } from "../../parts/Dialog";
 import { typeLink } from "../../parts/JobName";
 import { link, routeLink, scheduleLink, workerLink } from "../../state/address";
 import { useLive } from "../../state/live";
+import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { useTitle } from "../../state/title";
 import { curl } from "../../text/curl";
@@ -94,7 +95,7 @@ function Story({ job, meta, progress }: Found) {
         <Details job={job} progress={progress} />
         <Card title="Timeline"><Timeline job={job} templates={templates} /></Card>
       </div>
-      <Commands job={job} meta={meta} />
+      {!isMapped && <Commands job={job} meta={meta} />}
     </>
   );
 }

@@ -7,6 +7,7 @@ import { open } from "../../parts/Dialog";
 import { Menu } from "../../parts/Menu";
 import { go, linkHere } from "../../state/address";
 import { useLive } from "../../state/live";
+import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { curl } from "../../text/curl";
 import { type Filter, filterOf, queryOf, statesOf } from "../../text/filter";
@@ -68,7 +69,7 @@ export function JobsPage({ db, params }: PageProps) {
           ? <Matches db={db} filter={filter} counts={counts.value} isEdited={isEdited} />
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>
           : !hasFailed && <span class="muted">Counting…</span>}
-        footer={({ command }) => (
+        footer={({ command }) => !isMapped && (
           <>
             <details><summary>This search with curl</summary><Code label="the command" text={command} /></details>
             <p class="muted">

@@ -6,6 +6,7 @@ import { open } from "../../parts/Dialog";
 import { MentionedJob } from "../../parts/JobName";
 import { type Column, Table } from "../../parts/Table";
 import { useLive } from "../../state/live";
+import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { GiveUpDialog } from "./GiveUpDialog";
@@ -83,7 +84,7 @@ function Remedy({ db, lane: { collection, blocker, waiting_count } }: { db: stri
   if (!blocker) return <>The next job is about to begin.</>;
   if (blocker.state === "claimed") return <>Wait for the attempt to end. To prevent another one, cancel the job.</>;
   if (blocker.state !== "retrying") return <>The job has not started. Open it to see why, and to run or cancel it.</>;
-  if (!may("write", db)) return <>A key with the scope write can give the job up.</>;
+  if (!may("write", db)) return isMapped ? null : <>A key with the scope write can give the job up.</>;
   return (
     <button aria-label={`Give up ${blocker.id}`}
       onClick={() => open(<GiveUpDialog db={db} job={{ collection, id: blocker.id }} />)}>Give up</button>

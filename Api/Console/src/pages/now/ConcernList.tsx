@@ -1,5 +1,7 @@
 import { useState } from "preact/hooks";
 import { Excerpt } from "../../parts/basics";
+import { link } from "../../state/address";
+import { isMapped } from "../../state/mapping";
 import { count } from "../../text/numbers";
 import type { Concern } from "./concerns";
 
@@ -26,9 +28,10 @@ export function ConcernList({ concerns }: { concerns: Concern[] }) {
 function Box({ concern, isFolded }: { concern: Concern; isFolded: boolean }) {
   const { tone, title, detail, cause, href, jobHref, deadHref, parts = [] } = concern;
   const shown = isFolded ? parts.slice(0, partCountMax) : parts;
+  const hasPage = !isMapped || href !== link("cluster");
   return (
     <li class={tone}>
-      <a href={href}>{title}</a> <span>{detail} {cause?.detail}</span>{" "}
+      {hasPage ? <a href={href}>{title}</a> : <strong>{title}</strong>} <span>{detail} {cause?.detail}</span>{" "}
       {jobHref && <a href={jobHref}>Show a failed job</a>} {deadHref && <a href={deadHref}>Show the dead jobs</a>}
       {cause?.message && <Excerpt text={[cause.errorType, cause.message].filter(Boolean).join(": ")} />}
       {shown.map((part) => <div><a href={part.href}>{part.title}</a> {part.detail}</div>)}

@@ -3,6 +3,7 @@ import type {
   Cluster, ClusterHealth, ClusterNode, Database, Job, LaneSummary, Route, Schedule, States,
 } from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
+import { isMapped } from "../../state/mapping";
 import { jobText, scheduleNaming, typeOf } from "../../text/names";
 import { bytes, count, plural } from "../../text/numbers";
 import { absolute, duration, lateMs } from "../../text/times";
@@ -171,7 +172,7 @@ export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
   href: link("jobs"),
 }));
 
-/** Without the right to read the cluster, only its outages are shown. */
+/** Without the right to read the cluster, only its outages are shown. A mapped console shows all problems. */
 export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null): Concern[] {
   const planned = cluster?.nodes.filter((node) => node.planned) ?? [];
 
@@ -179,7 +180,7 @@ export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null)
   const hidden = ["nodes_down", "storage_full", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
   return [
     ...health.problems.flatMap(({ code, status, message }) => when(
-      status === "red" || (cluster && !hidden.includes(code)),
+      status === "red" || (cluster ? !hidden.includes(code) : isMapped && code !== "too_few_nodes"),
       { tone: status === "red" ? "bad" : "warn", title: message, href: link("cluster") })),
     ...planned.flatMap(nodeConcerns),
   ];

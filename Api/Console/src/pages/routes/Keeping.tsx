@@ -5,6 +5,7 @@ import { readRoute } from "../../api/reads";
 import { announce } from "../../parts/Announcements";
 import { Failure, Message } from "../../parts/basics";
 import { refresh, useLive } from "../../state/live";
+import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import type { Outcome } from "../../text/reasons";
 
@@ -53,7 +54,7 @@ export function KeepHint({ db, route: id, setting }: RouteName & { setting: keyo
     <div class="hint">
       <span>{off}</span>
       {may("admin", db) ? <button type="button" disabled={change === "waiting"} onClick={turnOn}>{verb}</button>
-        : <span>A key with the scope admin can turn on <code>{setting}</code>.</span>}
+        : !isMapped && <span>A key with the scope admin can turn on <code>{setting}</code>.</span>}
       {change instanceof Error && <Failure error={change} />}
     </div>
   );

@@ -1,0 +1,6 @@
+// An application can serve the console under its own path. It then signs the user in, and keeps the API key.
+
+export const isMapped = document.getElementById("console")!.hasAttribute("data-mapped");
+
+/** The address of the console's files. That of a mapped page may lack the last slash. */
+export const folderUrl = new URL(".", import.meta.url).href;

@@ -1,0 +1,34 @@
+// The application of Api/Console/test/mapped.test.mjs. Its sign-in needs no password, and a user's name is the role.
+using System.Collections.Concurrent;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.DataProtection;
+using TimeMachine.Client;
+using TimeMachine.ConsoleApplication;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddDataProtection().PersistKeysToFileSystem(new DirectoryInfo("cookie-keys"));
+builder.Services.AddAuthentication().AddCookie(cookie =>
+{
+    cookie.LoginPath = "/sign-in";
+    cookie.AccessDeniedPath = "/denied";
+});
+builder.Services.AddAuthorizationBuilder()
+    .AddPolicy("Staff", policy => policy.RequireRole("operator", "viewer"))
+    .AddPolicy("Operators", policy => policy.RequireRole("operator"));
+
+var tried = new ConcurrentDictionary<string, bool>();
+builder.Services.AddTimeMachine().UseLocalNode("jobs")
+    .AddJobType((Invoice job) => tried.TryAdd(job.Id, value: true)
+        ? JobOutcome.Never.Because("The mail server has refused the invoice.")
+        : JobOutcome.Done);
+
+var app = builder.Build();
+app.MapTimeMachineConsole("/admin/jobs", "Staff", new() { WritePolicy = "Operators" });
+app.MapGet("/sign-in", () => "Please sign in.");
+app.MapGet("/denied", () => "Access denied.");
+app.MapPost("/sign-in", (string user, HttpContext http) => http.SignInAsync(
+    new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, user), new(ClaimTypes.Role, user)], "test"))));
+app.MapPost("/invoices", (string id, IJobScheduler jobs) =>
+    jobs.ScheduleAsync(new Invoice(id), after: TimeSpan.Zero, id: id));
+await app.RunAsync();
