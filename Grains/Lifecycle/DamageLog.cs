@@ -36,6 +36,8 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
         LogLost(loss.Replica.Value, loss.Group.Value, loss.Reason, repair);
     }
 
+    public void OnIdentityDerived() => LogIdentityDerived();
+
     public void OnReplaced(GroupId group) => LogReplaced(group.Value);
 
     public void OnKept(GroupId group, ReplicaId replica) => LogKept(group.Value, replica.Value);
@@ -94,6 +96,10 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
     [LoggerMessage(LogLevel.Warning, "The log is damaged in {Count} places, but no record there is still needed. The "
         + "node writes its log again. Check the disk, and replace it if this recurs. See docs/stored-data.md.")]
     private partial void LogHarmlessDamage(int count);
+
+    [LoggerMessage(LogLevel.Warning, "The file 'identity' is damaged or missing. The node writes it again from its log "
+        + "and its job stores. Check the disk. See docs/stored-data.md.")]
+    private partial void LogIdentityDerived();
 
     [LoggerMessage(LogLevel.Warning, "The {Pass} has skipped {Part}, and is repeated later: {Reason}. Check the disk "
         + "and its free space. See docs/stored-data.md.")]

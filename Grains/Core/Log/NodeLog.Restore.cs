@@ -27,6 +27,16 @@ public sealed partial class NodeLog
 
     private void RestoreSegments(in RestorePoint point)
     {
+        // A file with a bad sector is allocated again before its next use, like a truncated one.
+        var whole = new HashSet<int>();
+        foreach (var image in point.Images)
+        {
+            if (image.Bytes.Length >= _options.SegmentBytes && image.BadSectors.Count == 0)
+            {
+                whole.Add(image.Slot);
+            }
+        }
+
         var used = new HashSet<int>();
         foreach (var found in point.Plan.Segments)
         {
@@ -35,14 +45,14 @@ public sealed partial class NodeLog
             {
                 EndOffset = found.Epoch == _tail.Epoch ? _tail.Offset : found.Limit,
                 WrittenAt = point.Now,
-                IsWhole = found.IsWhole,
+                IsWhole = whole.Contains(found.Slot),
             });
             _slots.AddFound(found.Slot, isInUse: true);
         }
 
         foreach (var image in point.Images)
         {
-            if (image.Bytes.Length >= _options.SegmentBytes && !used.Contains(image.Slot))
+            if (whole.Contains(image.Slot) && !used.Contains(image.Slot))
             {
                 _slots.AddFound(image.Slot, isInUse: false);
             }

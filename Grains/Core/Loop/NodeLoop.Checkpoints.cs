@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Replication;
 
@@ -127,6 +128,8 @@ public sealed partial class NodeLoop
             _observer.OnIndexFull(Core.IsIndexFull);
         }
 
+        var isOnlyCopy = Core.Engine.Groups.All(static raft => raft.Configuration.IsOnlyVoter(raft.Self));
+        _rows.Configure(Core.Engine.Level, isOnlyCopy);
         RevertAgain();
         NoteLogAgain();
         DeleteReplaced();

@@ -18,11 +18,25 @@ public sealed partial class NodeLoop
         else if (!raft.LacksRows)
         {
             NoteLoss(group, raft.Self, ReplicaRepair.FromSnapshot, reason ?? DamageOf(group));
+            RememberDamage(group, raft.Self);
             Core.LoseRows(group, Now, _output);
             _outgoing.End(group);
             CloseLostRows(group);
         }
     }
+
+    /// <summary>A start reads few rows, so it would otherwise take the store for intact.</summary>
+    private void RememberDamage(GroupId group, ReplicaId replica) => _background.Run(BackgroundLane.Snapshots, () =>
+    {
+        try
+        {
+            _rows.NoteDamage(group, replica);
+        }
+        catch (Exception failure) when (failure is System.IO.IOException or UnauthorizedAccessException)
+        {
+            _background.Post(() => NoteDiskError(group, failure));
+        }
+    });
 
     private void BeginRepair(NodeCore core, RecoveredGroup group, bool isStoreEmpty, string reason)
     {

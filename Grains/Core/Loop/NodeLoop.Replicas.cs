@@ -80,6 +80,7 @@ public sealed partial class NodeLoop
         if (isAlone)
         {
             _stopped.Add(group, raft.Self);
+            RememberDamage(group, raft.Self);
             Core.Stop(group, Now, _output);
             _toApply.Remove(group);
             DropIncoming(group);

@@ -36,7 +36,9 @@ public sealed partial class NodeLoop
             throw new VersionTooOldException(log.Level, _options.Node.Engine.LevelMax);
         }
 
-        if (IsLost(recovered))
+        var isLost = IsLost(recovered);
+        StartChecks.CheckReadable(images.All, recovered, isLost, _options);
+        if (isLost)
         {
             recovered = BeginWithoutLog(recovered);
         }
@@ -48,7 +50,7 @@ public sealed partial class NodeLoop
         }
 
         _observer.OnRecovered(recovered);
-        _isLogDamaged = recovered.DamageCount > 0;
+        _isLogDamaged = recovered.DamageCount > 0 || images.All.Any(static image => image.BadSectors.Count > 0);
         var dead = recovered.DeadReplicas.Select(replica => replica.Replica);
         var engine = new MultiRaft(_options.Node.Engine, _options.Self, recovered.Log, dead, _options.Seed);
         var core = new NodeCore(_options.Node, engine, Identity.Tag, _options.Seed);
@@ -62,6 +64,8 @@ public sealed partial class NodeLoop
         {
             return core;
         }
+
+        _rows.Configure(engine.Level, recovered.Groups.All(IsKnownAlone));
 
         // Nothing is given up before all stores are open, so an error here leaves every replica as it is.
         var groups = StopThoseWithoutRows(recovered.Groups);

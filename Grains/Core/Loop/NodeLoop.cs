@@ -48,7 +48,7 @@ public sealed partial class NodeLoop : IDisposable
         var isOpen = false;
         try
         {
-            Identity = StartChecks.ReadIdentity(_disk, options);
+            Identity = StartChecks.ReadIdentity(ports, options);
             Core = Recover();
             _attempts = new AttemptStarts(Core, _clock, _outlets);
             Passes = new DiskPasses(this, ports, options.Node, _isLogDamaged);

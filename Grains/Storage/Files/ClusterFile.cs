@@ -12,7 +12,7 @@ public static class ClusterFile
     /// <exception cref="InvalidDataException">The file has a newer format.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static byte[]? Read(IFileSystem files, string directory) =>
-        CheckedFile.Read(files, Path.Combine(directory, Name));
+        CheckedFile.ReadReplaceable(files, Path.Combine(directory, Name));
 
     /// <summary>Replaces the content atomically and durably.</summary>
     /// <exception cref="StorageFullException">The disk has no room; the previous content remains.</exception>

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Storage.Files;
@@ -24,7 +25,15 @@ public static class IdentityFile
 
         Span<byte> bytes = stackalloc byte[BytesMax];
         using var file = files.Open(path, FileOpening.Read);
-        return NodeIdentity.Decode(bytes[..file.Read(0, bytes)]);
+        try
+        {
+            return NodeIdentity.Decode(bytes[..file.Read(0, bytes)]);
+        }
+        catch (IOException error) when (BadSector.IsCauseOf(error))
+        {
+            // The caller treats the file as damaged, which deletes nothing.
+            return null;
+        }
     }
 
     /// <summary>Writes the identity atomically and durably.</summary>

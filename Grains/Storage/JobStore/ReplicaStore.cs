@@ -99,6 +99,22 @@ public sealed class ReplicaStore : IReplicaStore
         return index;
     }
 
+    /// <summary>Reads all pages and all rows.</summary>
+    /// <exception cref="StoreDamagedException">A file is damaged or missing.</exception>
+    internal void Verify()
+    {
+        for (ScrubPlace? place = default(ScrubPlace); place is { } from;)
+        {
+            place = Rows.Files.Scrub(from, int.MaxValue).Next;
+        }
+
+        using var snapshot = Rows.Snapshot();
+        while (snapshot.TryRead(out _))
+        {
+            // Reading a row verifies its checksum.
+        }
+    }
+
     IRowSnapshot IReplicaStore.Snapshot() => Rows.Snapshot();
 
     public void Dispose() => Rows.Dispose();

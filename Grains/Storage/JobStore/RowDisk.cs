@@ -15,6 +15,9 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     /// <summary>The suffix of the latest replacement that was damaged before it was complete.</summary>
     private const string LaterAside = ".damaged-again";
 
+    /// <summary>The feature level from which each file's checksums have a seed of their own.</summary>
+    private static readonly FeatureLevel SeedLevel = new(6);
+
     /// <summary>Whether this disk has ever held replicas.</summary>
     public bool Exists => files.DirectoryExists(directory);
 
@@ -37,7 +40,37 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     public IReplicaStore Open(GroupId group, ReplicaId replica)
     {
         files.CreateDirectory(directory);
-        return ReplicaStore.Open(files, PathOf(group, replica), options, shared);
+        var store = ReplicaStore.Open(files, PathOf(group, replica), options, shared);
+        try
+        {
+            if (files.FileExists(DamagePathOf(group, replica)))
+            {
+                store.Verify();
+                files.DeleteFile(DamagePathOf(group, replica));
+            }
+
+            return store;
+        }
+        catch (Exception)
+        {
+            store.Dispose();
+            throw;
+        }
+    }
+
+    public void NoteDamage(GroupId group, ReplicaId replica)
+    {
+        if (files.DirectoryExists(PathOf(group, replica)))
+        {
+            files.Open(DamagePathOf(group, replica), FileOpening.Create).Dispose();
+            files.SyncDirectory(PathOf(group, replica));
+        }
+    }
+
+    public void Configure(FeatureLevel level, bool isOnlyCopy)
+    {
+        shared?.WritesSeeds = level >= SeedLevel;
+        shared?.IsOnlyCopy = isOnlyCopy;
     }
 
     public void Delete(GroupId group, ReplicaId replica) => ReplicaStore.Delete(files, PathOf(group, replica));
@@ -94,6 +127,9 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
 
         return found;
     }
+
+    private string DamagePathOf(GroupId group, ReplicaId replica) =>
+        Path.Combine(PathOf(group, replica), StorePaths.DamageName);
 
     private string PathOf(GroupId group, ReplicaId replica) =>
         Path.Combine(directory, $"{group.Value}-{replica.Value:x16}");

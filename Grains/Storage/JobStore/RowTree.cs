@@ -91,7 +91,7 @@ public sealed class RowTree : IRowStore, IDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         shared ??= StoreResources.Default;
-        var treeFiles = new TreeFiles(files, directory);
+        var treeFiles = new TreeFiles(files, directory) { Shared = shared };
         var log = new TreeLog();
         treeFiles.Load();
         try

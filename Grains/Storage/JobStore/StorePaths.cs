@@ -9,6 +9,9 @@ namespace TimeMachine.Storage.JobStore;
 /// <remarks>Format: docs/formats/job-store.md.</remarks>
 internal sealed class StorePaths
 {
+    /// <summary>The name of the empty file that marks a store as damaged.</summary>
+    public const string DamageName = "damaged";
+
     private const string CurrentName = "current";
     private const string RowsPrefix = "rows-";
     private readonly IFileSystem _files;
@@ -27,18 +30,25 @@ internal sealed class StorePaths
     private string Name => _generation.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Finds the current generation; the first one if the replica is new.</summary>
-    /// <exception cref="StoreDamagedException">The file that names it is damaged.</exception>
+    /// <exception cref="StoreDamagedException">The file that names it is damaged, and there are several.
+    /// </exception>
     public static StorePaths Open(IFileSystem files, string directory)
     {
         ArgumentNullException.ThrowIfNull(files);
         files.CreateDirectory(directory);
         files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(directory))!);
-        return Find(files, directory);
+        var paths = Find(files, directory);
+        if (files.FileExists(Path.Combine(directory, CurrentName)) && ReadCurrent(files, directory) is null)
+        {
+            paths.MakeCurrent();
+        }
+
+        return paths;
     }
 
     /// <summary>Like <see cref="Open"/>, but changes nothing.</summary>
     public static StorePaths Find(IFileSystem files, string directory) =>
-        new(files, directory, ReadCurrent(files, directory));
+        new(files, directory, ReadCurrent(files, directory) ?? OnlyGenerationOf(files, directory));
 
     public StorePaths Next() => new(_files, _directory, _generation + 1);
 
@@ -54,7 +64,7 @@ internal sealed class StorePaths
 
         foreach (var file in _files.Files(_directory))
         {
-            if (Path.GetFileName(file) != CurrentName)
+            if (Path.GetFileName(file) is not (CurrentName or DamageName))
             {
                 _files.DeleteFile(file);
             }
@@ -71,7 +81,8 @@ internal sealed class StorePaths
         CheckedFile.Replace(_files, Path.Combine(_directory, CurrentName), writer.Written);
     }
 
-    private static uint ReadCurrent(IFileSystem files, string directory)
+    /// <returns>Null if the file is damaged.</returns>
+    private static uint? ReadCurrent(IFileSystem files, string directory)
     {
         var path = Path.Combine(directory, CurrentName);
         if (!files.FileExists(path))
@@ -79,8 +90,16 @@ internal sealed class StorePaths
             return 1;
         }
 
-        var reader = new ByteReader(CheckedFile.Read(files, path));
+        var reader = new ByteReader(CheckedFile.ReadReplaceable(files, path));
         var generation = reader.U32();
-        return reader.AtEnd ? generation : throw new StoreDamagedException($"'{path}' names no generation");
+        return reader.AtEnd ? generation : null;
     }
+
+    /// <summary>The current generation is never deleted, so an only one is the current one.</summary>
+    private static uint OnlyGenerationOf(IFileSystem files, string directory) =>
+        files.Directories(directory) is [var only]
+        && Path.GetFileName(only).Split(RowsPrefix) is ["", var number]
+        && uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var generation)
+            ? generation
+            : throw new StoreDamagedException($"'{Path.Combine(directory, CurrentName)}' names no generation");
 }

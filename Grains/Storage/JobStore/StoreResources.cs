@@ -15,6 +15,13 @@ public sealed class StoreResources(StoreLimits limits) : IDisposable
     /// <summary>Serves the stores that are opened outside a node, as by a migration.</summary>
     public static StoreResources Default { get; } = new(new StoreLimits());
 
+    /// <summary>Whether new files get checksums with seeds of their own, which older versions cannot read.</summary>
+    public bool WritesSeeds { get; set; }
+
+    /// <summary>Whether no other node has these rows. An unreadable sector then counts as damage, which stops its
+    /// vnode. Otherwise it ends the process, and the other nodes take over.</summary>
+    public bool IsOnlyCopy { get; set; }
+
     public StoreLimits Limits => limits;
 
     public BlockCache Blocks { get; } = new(limits.CacheBytesMax - limits.FoundBytesMax);
@@ -29,7 +36,7 @@ public sealed class StoreResources(StoreLimits limits) : IDisposable
     /// <summary>Runs a long compaction later, on another thread. If it is null, checkpoints run them.</summary>
     public Action<Action>? RunLongMerge { get; init; }
 
-    /// <summary>Called with the path of an index that is missing or damaged, before it is built.</summary>
+    /// <summary>Called with the path of a file that is missing or damaged, before it is built again.</summary>
     public Action<string>? OnBuildingIndex { get; init; }
 
     /// <summary>How often lookups, scans and snapshots have read the disk. Merges are not counted.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Storage.Files;
 using ZoneTree.AbstractFileStream;
 
@@ -25,6 +26,11 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     private volatile long[] _committed = [];
 
     public IFileSystem Disk => files;
+
+    /// <inheritdoc cref="PageFile.Shared"/>
+    public StoreResources? Shared { get; init; }
+
+    public string ManifestPath => _manifest;
 
     public bool HasManifest { get; private set; }
 
@@ -60,20 +66,38 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
             throw CheckedFile.OtherFormat(directory);
         }
 
-        return CheckedFile.Read(files, _manifest)
-            ?? throw new StoreDamagedException($"'{_manifest}' is missing or damaged");
+        var catalogue = Shared is { IsOnlyCopy: true }
+            ? CheckedFile.ReadReplaceable(files, _manifest, SeedOf(_manifest))
+            : CheckedFile.Read(files, _manifest, SeedOf(_manifest));
+        return catalogue ?? throw new StoreDamagedException($"'{_manifest}' is missing or damaged");
     }
 
-    /// <summary>Verifies the manifest of an open tree, and the file that names its generation.</summary>
-    /// <exception cref="StoreDamagedException">One of them is damaged.</exception>
-    public void VerifyManifest()
+    /// <summary>Returns whether the manifest of an open tree is intact, or not yet written.</summary>
+    /// <exception cref="StoreDamagedException">The tree's files are missing, or their generation is unknown.
+    /// </exception>
+    public bool IsManifestIntact()
     {
         StorePaths.Find(files, Path.GetDirectoryName(directory)!);
-        if (HasManifest && ReadManifest() is null)
+        if (HasManifest && files.Files(directory).Count == 0)
         {
             throw new StoreDamagedException($"'{directory}' is missing or empty");
         }
+
+        return !HasManifest || CheckedFile.ReadReplaceable(files, _manifest, SeedOf(_manifest)) is not null;
     }
+
+    /// <summary>Returns the seed of a file's checksums. It depends on the group, the generation and the file's name,
+    /// which all stay the same if the store is copied or set aside.</summary>
+    public uint SeedOf(string path)
+    {
+        var group = Path.GetFileName(Path.GetDirectoryName(directory))?.Split('-')[0];
+        var name = $"{group}/{Path.GetFileName(directory)}/{Path.GetFileName(path)}";
+        return Crc32C.Of(System.Text.Encoding.UTF8.GetBytes(name));
+    }
+
+    /// <summary>Adds the checksums of the segment's file at <paramref name="path"/> to an open file.</summary>
+    public PageFile PagesOf(IStorageFile file, string path, Action<PageFile>? closed = null) =>
+        new(file, closed) { Seed = SeedOf(path), Shared = Shared };
 
     /// <summary>Returns whether a segment that is older than those in the manifest still has a file.</summary>
     public bool HasReplacedSegments()
@@ -90,7 +114,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
 
         // If the replacement fails, either manifest may be on the disk.
         _committed = [.. _committed.Union(segments)];
-        CheckedFile.Replace(files, _manifest, ReadAllBytes(CatalogueName));
+        CheckedFile.Replace(files, _manifest, ReadAllBytes(CatalogueName), NewSeedOf(_manifest));
         HasManifest = true;
         OnCommitted(segments);
     }
@@ -118,7 +142,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     /// <summary>Opens one of a segment's files. The segment is not deleted until the file is closed.</summary>
     public PageFile OpenPages(long segment, string category, FileOpening opening)
     {
-        var file = new PageFile(files.Open(PathOf(segment, category), opening), file => _open.TryRemove(file, out _));
+        var path = PathOf(segment, category);
+        var file = PagesOf(files.Open(path, opening), path, file => _open.TryRemove(file, out _));
         _open[file] = segment;
         return file;
     }
@@ -135,7 +160,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         var path = PathOf(segment, SegmentIndex.Category);
         try
         {
-            write(new PageFile(files.Open(path + CheckedFile.Unfinished, FileOpening.Create)));
+            write(PagesOf(files.Open(path + CheckedFile.Unfinished, FileOpening.Create), path));
             files.Rename(path + CheckedFile.Unfinished, path);
         }
         catch (StorageFullException)
@@ -146,10 +171,11 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
     }
 
     /// <summary>Returns the content of a segment's filter file; null if it is missing or damaged.</summary>
-    public byte[]? ReadFilter(long segment) => CheckedFile.Read(files, FilterPath(segment));
+    public byte[]? ReadFilter(long segment) =>
+        CheckedFile.ReadReplaceable(files, FilterPath(segment), SeedOf(FilterPath(segment)));
 
     public void WriteFilter(long segment, ReadOnlySpan<byte> content) =>
-        CheckedFile.Write(files, FilterPath(segment), content);
+        CheckedFile.Write(files, FilterPath(segment), content, NewSeedOf(FilterPath(segment)));
 
     public IFileStream CreateFileStream(
         string path,
@@ -229,6 +255,8 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         long.TryParse(Path.GetFileName(path).Split('.')[0], CultureInfo.InvariantCulture, out var id) ? id : null;
 
     public string PathOf(long segment, string category) => Path.Combine(directory, $"{segment}{category}.z");
+
+    private uint NewSeedOf(string path) => Shared is { WritesSeeds: true } ? SeedOf(path) : 0;
 
     private string FilterPath(long segment) => Path.Combine(directory, $"{segment}.keys");
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using TimeMachine.Core.Log;
+using TimeMachine.Core.Loop;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.RaftLog;
@@ -182,7 +183,7 @@ public sealed class LogDirectory : IDisposable
         var unsyncedBytes = 0;
         for (var offset = 0L; offset < _segmentBytes; offset += ZeroBytes)
         {
-            var found = bytes.AsSpan(0, file.Read(offset, bytes));
+            var found = ReadToWipe(file, offset, bytes);
             if (found.ContainsAnyExcept((byte)0))
             {
                 found.Clear();
@@ -208,6 +209,20 @@ public sealed class LogDirectory : IDisposable
         }
 
         _open.Clear();
+    }
+
+    /// <summary>A bad sector counts as not zero, because writing it makes the device replace it.</summary>
+    private Span<byte> ReadToWipe(IStorageFile file, long offset, byte[] bytes)
+    {
+        try
+        {
+            return bytes.AsSpan(0, file.Read(offset, bytes));
+        }
+        catch (IOException error) when (BadSector.IsCauseOf(error))
+        {
+            bytes[0] = byte.MaxValue;
+            return bytes.AsSpan(0, (int)Math.Min(bytes.Length, _segmentBytes - offset));
+        }
     }
 
     private void OpenSlots()

@@ -33,13 +33,14 @@ public sealed class SegmentImages : ILogImages
         _all.Clear();
     }
 
-    /// <exception cref="IOException">A part of the slot cannot be read. Recovery would take zeros in its place for a
-    /// torn tail or for damage, and drop intact entries.</exception>
+    /// <summary>Adds a slot, with zeros in place of bad sectors. Recovery takes these for a torn tail or for damage, so
+    /// the caller must check <see cref="SegmentImage.BadSectors"/> before it gives anything up.</summary>
+    /// <exception cref="IOException">The slot cannot be read for another reason.</exception>
     internal void Add(int slot, IStorageFile file)
     {
         if (file.TryMap() is not { } mapped)
         {
-            Add(slot, file, static (file, into) => file.Read(0, into));
+            AddReadable(slot, file);
             return;
         }
 
@@ -47,48 +48,39 @@ public sealed class SegmentImages : ILogImages
         _all.Add(new SegmentImage(slot, mapped.Memory));
     }
 
-    /// <summary>Adds a slot with zeros in place of unreadable sectors. Only for reports that change nothing.</summary>
-    internal void AddReadable(int slot, IStorageFile file) => Add(slot, file, ReadReadable);
-
-    private void Add(int slot, IStorageFile file, Func<IStorageFile, Span<byte>, int> read)
+    /// <summary>Like <see cref="Add"/>, but copies the file, which another process may be writing.</summary>
+    internal void AddReadable(int slot, IStorageFile file)
     {
         var buffer = new NativeBytes(checked((int)file.Length));
         _buffers.Add(buffer);
-        _all.Add(new SegmentImage(slot, buffer.Memory[..read(file, buffer.GetSpan())]));
+        var badSectors = new List<(int, int)>();
+        var length = Read(file, 0, buffer.GetSpan(), badSectors);
+        _all.Add(new SegmentImage(slot, buffer.Memory[..length]) { BadSectors = badSectors });
     }
 
-    private static int ReadReadable(IStorageFile file, Span<byte> into)
+    /// <summary>After an error, reads the range again in smaller steps.</summary>
+    private static int Read(IStorageFile file, int offset, Span<byte> into, List<(int, int)> badSectors)
     {
         try
         {
-            return file.Read(0, into);
+            return file.Read(offset, into);
         }
-        catch (IOException)
+        catch (IOException error) when (BadSector.IsCauseOf(error))
         {
-            ReadAround(file, 0, into, StretchBytes);
-            return into.Length;
-        }
-    }
+            into.Clear();
+            if (into.Length <= SectorBytes)
+            {
+                badSectors.Add((offset, into.Length));
+                return into.Length;
+            }
 
-    /// <summary>Reads a file in steps. Unreadable parts become zeros.</summary>
-    private static void ReadAround(IStorageFile file, long offset, Span<byte> into, int stepBytes)
-    {
-        for (var at = 0; at < into.Length; at += stepBytes)
-        {
-            var part = into[at..Math.Min(at + stepBytes, into.Length)];
-            part.Clear();
-            try
+            var stepBytes = into.Length > StretchBytes ? StretchBytes : SectorBytes;
+            for (var at = 0; at < into.Length; at += stepBytes)
             {
-                file.Read(offset + at, part);
+                Read(file, offset + at, into[at..Math.Min(at + stepBytes, into.Length)], badSectors);
             }
-            catch (IOException) when (stepBytes > SectorBytes)
-            {
-                ReadAround(file, offset + at, part, SectorBytes);
-            }
-            catch (IOException)
-            {
-                part.Clear();
-            }
+
+            return into.Length;
         }
     }
 

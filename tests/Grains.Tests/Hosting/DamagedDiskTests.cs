@@ -61,7 +61,6 @@ public sealed class DamagedDiskTests : IDisposable
 
     [Theory]
     [InlineData("*.z", false)]
-    [InlineData("current", false)]
     [InlineData("current", true)]
     public void At_level_5_a_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files, bool areLost)
     {

@@ -191,7 +191,7 @@ public sealed class NodeMachineTests : IDisposable
     }
 
     [Fact]
-    public void A_disk_that_holds_data_and_no_identity_is_left_as_it_is()
+    public void A_disk_that_has_neither_its_identity_nor_its_log_is_left_as_it_is()
     {
         _cluster.Start(1, forms: true);
         _cluster.RunUntil(() => _cluster.AreAllLed() && _cluster[1].Loop.Identity.IsFormed);
@@ -199,6 +199,7 @@ public sealed class NodeMachineTests : IDisposable
         var identity = Path.Combine(_cluster.DataOf(1), "identity");
         var bytes = File.ReadAllBytes(identity);
 
+        Directory.Move(_cluster.LogOf(1), _cluster.LogOf(1) + "-away");
         bytes[6] ^= 1;
         File.WriteAllBytes(identity, bytes);
         Assert.Throws<InvalidDataException>(() => _cluster.Start(1, forms: true));
@@ -210,6 +211,7 @@ public sealed class NodeMachineTests : IDisposable
             Directory.GetDirectories(Path.Combine(_cluster.DataOf(1), "store")).Length);
         bytes[6] ^= 1;
         File.WriteAllBytes(identity, bytes);
+        Directory.Move(_cluster.LogOf(1) + "-away", _cluster.LogOf(1));
         _cluster.Start(1, forms: true);
         _cluster.RunUntil(_cluster.AreAllLed);
     }

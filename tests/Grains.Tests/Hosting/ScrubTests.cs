@@ -31,8 +31,6 @@ public sealed class ScrubTests : IDisposable
     [Theory]
     [InlineData("*.data.z")]
     [InlineData("*.head.z")]
-    [InlineData("*.index.z")]
-    [InlineData("manifest")]
     public void A_flipped_bit_that_no_request_reads_is_found(string files)
     {
         _cluster.Scrub = new ScrubOptions { PeriodMs = 300, StepBytes = 8_192 };

@@ -40,7 +40,7 @@ public sealed class StoreFilesTests : IDisposable
         .Any(path => _disk.Content(path).IndexOf(ValueOf(1).AsSpan(0, 16)) >= 0);
 
     [Fact]
-    public void A_scrub_finds_a_flipped_bit_in_any_page()
+    public void A_scrub_finds_a_flipped_bit_in_any_page_and_repairs_a_derived_file()
     {
         Assert.InRange(Scrub(), _tree.Files.Bytes * 99 / 100, _tree.Files.Bytes);
         foreach (var path in _disk.Files(Directory).Where(static path => Path.GetExtension(path) != ".keys"))
@@ -49,9 +49,15 @@ public sealed class StoreFilesTests : IDisposable
             {
                 _disk.Flip(path, at, 3);
 
-                Assert.Contains(path, Assert.Throws<StoreDamagedException>(() => Scrub()).Message);
                 Assert.Contains(path, Assert.Single(StoreInspector.Verify(_disk, "/store", out _)));
+                if (Path.GetFileName(path).Split('.') is ["manifest"] or [_, "index", _])
+                {
+                    Scrub();
+                    Assert.Empty(StoreInspector.Verify(_disk, "/store", out _));
+                    continue;
+                }
 
+                Assert.Contains(path, Assert.Throws<StoreDamagedException>(() => Scrub()).Message);
                 _disk.Flip(path, at, 3);
             }
         }

@@ -20,18 +20,16 @@ public sealed class UnreadableSectorTests
     [InlineData(0)]
     [InlineData(100_000)]
     [InlineData(SegmentBytes - 1)]
-    public void Recovery_gets_the_error_and_only_a_report_reads_around_the_sector(int offset)
+    public void Recovery_gets_the_other_sectors_and_the_place_of_the_bad_one(int offset)
     {
         using var directory = ASlotOfOnes();
         _disk.BreakSector(Slot, offset);
-        using var file = _disk.Open($"{LogPath}/{Slot}", FileOpening.Read);
-        using var images = new SegmentImages();
 
-        Assert.Throws<IOException>(directory.ReadImages);
-        images.AddReadable(0, file);
+        using var images = directory.ReadImages();
 
         var image = Assert.Single(images.All).Bytes;
         var sector = offset / SectorBytes * SectorBytes;
+        Assert.Equal([(sector, SectorBytes)], images.All[0].BadSectors);
         Assert.Equal(SegmentBytes, image.Length);
         Assert.Equal(-1, image.Span.Slice(sector, SectorBytes).IndexOfAnyExcept((byte)0));
         Assert.Equal(-1, image.Span[..sector].IndexOfAnyExcept((byte)1));
@@ -49,16 +47,17 @@ public sealed class UnreadableSectorTests
     }
 
     [Fact]
-    public void An_identity_in_the_sector_is_not_called_damaged()
+    public void An_identity_in_the_sector_is_not_called_missing()
     {
         IdentityFile.Write(_disk, "/data/node", new(5, IsFormed: true));
         _disk.BreakSector("identity", 0);
 
-        Assert.Throws<IOException>(() => IdentityFile.Read(_disk, "/data/node", out _));
+        Assert.Null(IdentityFile.Read(_disk, "/data/node", out var exists));
+        Assert.True(exists);
     }
 
     [Fact]
-    public void Rows_whose_generation_is_in_the_sector_are_not_called_damaged()
+    public void Rows_whose_generation_is_in_the_sector_open_if_there_is_only_one()
     {
         using (ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions()))
         {
@@ -71,7 +70,9 @@ public sealed class UnreadableSectorTests
 
         _disk.BreakSector("current", 0);
 
-        Assert.Throws<IOException>(() => ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions()));
+        using var store = ReplicaStore.Open(_disk, "/data/store/1-5", new JobStoreOptions());
+
+        Assert.Equal(0, store.Rows.SegmentCount);
     }
 
     private LogDirectory ASlotOfOnes()

@@ -58,7 +58,7 @@ internal sealed class Scrubber(NodeLoop loop, LoopPorts ports, ScrubOptions opti
     private int Verify(LogLocation rest, int size, out bool isDamaged)
     {
         var bytes = new byte[size];
-        isDamaged = size > 0 && !Ports.Scrub!.TryReadLog(rest with { Length = size }, bytes);
+        isDamaged = size > 0 && !TryReadLog(rest with { Length = size }, bytes);
         var at = 0;
         while (at < size && !isDamaged)
         {
@@ -73,6 +73,19 @@ internal sealed class Scrubber(NodeLoop loop, LoopPorts ports, ScrubOptions opti
         }
 
         return at;
+    }
+
+    /// <summary>A bad sector counts as damage here, because a renewal gives nothing up.</summary>
+    private bool TryReadLog(LogLocation part, byte[] into)
+    {
+        try
+        {
+            return Ports.Scrub!.TryReadLog(part, into);
+        }
+        catch (System.IO.IOException error) when (BadSector.IsCauseOf(error))
+        {
+            return false;
+        }
     }
 
     /// <summary>A renewal repairs the log from memory. If it needs a damaged entry, it reports that like any read.

@@ -31,6 +31,11 @@ public interface INodeObserver
     {
     }
 
+    /// <summary>Called when the identity is damaged or missing, and was derived from the log and the stores.</summary>
+    public void OnIdentityDerived()
+    {
+    }
+
     /// <summary>Called after a replica was opened or created, with its entries in the log on disk.</summary>
     public void OnOpened(NodeCore core, GroupId group, IReadOnlyList<LogEntry> entries)
     {

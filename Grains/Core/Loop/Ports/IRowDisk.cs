@@ -17,6 +17,17 @@ public interface IRowDisk
     /// <exception cref="DiskFullException">There is no room to open them.</exception>
     public IReplicaStore Open(GroupId group, ReplicaId replica);
 
+    /// <summary>Records durably that a replica's rows were found damaged. <see cref="Open"/> then reads all of them,
+    /// until they are intact or replaced. Called in the background.</summary>
+    public void NoteDamage(GroupId group, ReplicaId replica)
+    {
+    }
+
+    /// <summary>Sets the cluster's feature level, and whether this node is the only voter of all its groups.</summary>
+    public void Configure(FeatureLevel level, bool isOnlyCopy)
+    {
+    }
+
     /// <summary>Deletes a replica's rows. Its store must be closed.</summary>
     public void Delete(GroupId group, ReplicaId replica);
 

@@ -87,7 +87,7 @@ internal sealed class BlockFile : IDisposable
         {
             var sourceBytes = (int)(PositionOf(block + 1) - PositionOf(block));
             var targetBytes = Math.Min(BlockBytes, target.Length);
-            DataCompression.DecompressInto(_method, source[..sourceBytes], target[..targetBytes]);
+            Decompress(source[..sourceBytes], target[..targetBytes]);
             source = source[sourceBytes..];
             target = target[targetBytes..];
         }
@@ -96,6 +96,19 @@ internal sealed class BlockFile : IDisposable
     }
 
     public void Dispose() => _file.Dispose();
+
+    private void Decompress(Memory<byte> source, Memory<byte> target)
+    {
+        try
+        {
+            DataCompression.DecompressInto(_method, source, target);
+        }
+        catch (Exception error) when (error is InvalidDataException or ArgumentException)
+        {
+            // In a file without a seed of its own, a page of another file has a valid checksum.
+            throw new StoreDamagedException($"a block of '{_file.Path}' is not what was written", error);
+        }
+    }
 
     private void ReadTable(long tableAt, PooledBytes buffer)
     {
@@ -134,5 +147,5 @@ internal sealed class BlockFile : IDisposable
     private ByteReader ReadRaw(long position, int length, PooledBytes into) =>
         _file.Read(position, into.Resize(length)) == length ? new ByteReader(into.Span) : throw LostEnd();
 
-    private StoreDamagedException LostEnd() => new($"'{_file.Path}' has lost its end");
+    private StoreDamagedException LostEnd() => new($"the end of '{_file.Path}' is lost or damaged");
 }

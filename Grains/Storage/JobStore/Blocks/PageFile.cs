@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Loop;
 using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.JobStore;
@@ -18,11 +19,25 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
     public const int ContentBytes = PageBytes - CrcBytes;
 
     private const int CrcBytes = 4;
+    /// <summary>So many pages at the end of a file may be garbage that was appended to it.</summary>
+    private const int GarbagePagesMax = 256;
+
+    private const int ReadTriesMax = 3;
+
     private long? _finalBytes;
+
+    /// <summary>The seed with which a page has verified. All pages of a file have the same one.</summary>
+    private uint? _foundSeed;
+
+    /// <summary>The file's own seed, which makes a page of another file fail its checksum.</summary>
+    public uint Seed { get; init; }
+
+    /// <summary>The state of the node; null outside a node.</summary>
+    public StoreResources? Shared { get; init; }
 
     public string Path => file.Path;
 
-    public long Length => ContentOf(file.Length);
+    public long Length => ContentOf(_finalBytes ?? file.Length);
 
     /// <exception cref="StoreDamagedException">A page's checksum does not match.</exception>
     public int Read(long offset, Span<byte> into)
@@ -38,7 +53,7 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
         var pages = (int)(((offset + wanted - 1) / ContentBytes) - firstPage + 1);
         using var pooled = new PooledBytes();
         var buffer = pooled.Resize((int)Math.Min(pages * PageBytes, fileBytes - (firstPage * PageBytes)));
-        var read = file.Read(firstPage * PageBytes, buffer);
+        var read = ReadRaw(firstPage * PageBytes, buffer);
         for (var (page, done) = (0, 0); done < wanted; page++)
         {
             var from = page * PageBytes;
@@ -99,8 +114,27 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
         Write(lastPage * ContentBytes, rest.AsSpan(0, kept));
     }
 
-    /// <summary>Declares that the file no longer changes, which saves each read a system call.</summary>
-    public void FixLength() => _finalBytes = file.Length;
+    /// <summary>Declares that the file no longer changes, which saves each read a system call. Bytes that follow the
+    /// last valid page are left out, so the caller must check that the content is complete.</summary>
+    public void FixLength()
+    {
+        var fileBytes = file.Length;
+        var lastPage = (fileBytes - 1) / PageBytes;
+        using var buffer = new PooledBytes();
+        for (var page = lastPage; page >= 0 && page >= lastPage - GarbagePagesMax && _finalBytes is null; page--)
+        {
+            var bytes = buffer.Resize(PageBytes)[..ReadRaw(page * PageBytes, buffer.Span)];
+            var validBytes = IsValid(page, bytes) ? bytes.Length : FindEnd(page, bytes);
+            _finalBytes = validBytes > 0 ? (page * PageBytes) + validBytes : null;
+        }
+
+        _finalBytes ??= fileBytes;
+    }
+
+    /// <summary>Lists the seeds that a page's checksum may have. Files from before feature level 6 have only the
+    /// page's number.</summary>
+    public uint[] SeedsOf(long page) =>
+        _foundSeed is { } seed ? [SeedOf(page, seed)] : [SeedOf(page, Seed), SeedOf(page, 0)];
 
     public void Sync() => file.Sync();
 
@@ -113,17 +147,60 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
     private static long ContentOf(long bytes) =>
         (bytes / PageBytes * ContentBytes) + Math.Max(0, (bytes % PageBytes) - CrcBytes);
 
-    private static uint CrcOf(long page, ReadOnlySpan<byte> content) => Crc32C.Of(content, unchecked((uint)page));
+    private static uint SeedOf(long page, uint fileSeed) => unchecked((uint)page) ^ fileSeed;
 
-    private ReadOnlySpan<byte> Checked(long page, ReadOnlySpan<byte> bytes)
+    private int ReadRaw(long offset, Span<byte> into)
     {
-        if (bytes.Length <= CrcBytes
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[^CrcBytes..]) != CrcOf(page, bytes[..^CrcBytes]))
+        for (var tries = 1; ; tries++)
         {
-            throw new StoreDamagedException($"page {page} of '{Path}' is not what was written");
+            try
+            {
+                return file.Read(offset, into);
+            }
+            catch (IOException error) when (BadSector.IsCauseOf(error) && Shared is { IsOnlyCopy: true })
+            {
+                if (tries == ReadTriesMax)
+                {
+                    throw new StoreDamagedException($"page {offset / PageBytes} of '{Path}' cannot be read", error);
+                }
+            }
+        }
+    }
+
+    private ReadOnlySpan<byte> Checked(long page, ReadOnlySpan<byte> bytes) => IsValid(page, bytes)
+        ? bytes[..^CrcBytes]
+        : throw new StoreDamagedException($"page {page} of '{Path}' is not what was written");
+
+    private bool IsValid(long page, ReadOnlySpan<byte> bytes) => _foundSeed is { } seed
+        ? HasSeed(page, bytes, seed)
+        : TryFindSeed(page, bytes, Seed) || TryFindSeed(page, bytes, 0);
+
+    private bool TryFindSeed(long page, ReadOnlySpan<byte> bytes, uint seed)
+    {
+        var isFound = HasSeed(page, bytes, seed);
+        if (isFound)
+        {
+            _foundSeed = seed;
         }
 
-        return bytes[..^CrcBytes];
+        return isFound;
+    }
+
+    private static bool HasSeed(long page, ReadOnlySpan<byte> bytes, uint seed) => bytes.Length > CrcBytes
+        && BinaryPrimitives.ReadUInt32LittleEndian(bytes[^CrcBytes..])
+            == Crc32C.Of(bytes[..^CrcBytes], SeedOf(page, seed));
+
+    private int FindEnd(long page, ReadOnlySpan<byte> bytes)
+    {
+        foreach (var seed in SeedsOf(page))
+        {
+            if (CheckedFile.FindEnd(bytes, seed) is > 0 and var end)
+            {
+                return end;
+            }
+        }
+
+        return 0;
     }
 
     private void RequireProgress(int length)
@@ -146,7 +223,9 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
 
         bytes.CopyTo(whole[within..]);
         var length = Math.Max(held, within + bytes.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(whole[length..], CrcOf(page, whole[..length]));
+        _foundSeed ??= Shared is { WritesSeeds: true } ? Seed : 0;
+        var crc = Crc32C.Of(whole[..length], SeedOf(page, _foundSeed.Value));
+        BinaryPrimitives.WriteUInt32LittleEndian(whole[length..], crc);
         return length + CrcBytes;
     }
 

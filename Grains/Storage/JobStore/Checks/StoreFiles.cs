@@ -10,9 +10,10 @@ internal sealed class StoreFiles(TreeFiles treeFiles, DiskLevels levels, RowTree
 
     public ScrubStep Scrub(ScrubPlace from, int bytesMax)
     {
-        if (from == default)
+        if (from == default && !treeFiles.IsManifestIntact())
         {
-            treeFiles.VerifyManifest();
+            treeFiles.Shared?.OnBuildingIndex?.Invoke(treeFiles.ManifestPath);
+            levels.Turns.Run(levels.CommitAgain, interrupts: false);
         }
 
         // A merge must not delete the files during the step.
@@ -53,8 +54,7 @@ internal sealed class StoreFiles(TreeFiles treeFiles, DiskLevels levels, RowTree
         {
             var id = segment.Rows.SegmentId;
             var firstPage = id == from.Segment ? from.Offset : 0;
-            var paths = SegmentCheck.PathsOf(treeFiles, id, hasIndex: segment.UnsavedIndexBytes == 0);
-            var pageCount = SegmentCheck.Run(treeFiles.Disk, paths, firstPage, pagesLeft);
+            var pageCount = SegmentCheck.Run(treeFiles, id, firstPage, pagesLeft, segment.Index.Rebuild);
             var readPages = Math.Clamp(pageCount - firstPage, 0, pagesLeft);
             bytes += segment.Bytes * readPages / pageCount;
             pagesLeft -= readPages;

@@ -37,7 +37,7 @@ public static class StoreInspector
             var tree = new TreeFiles(files, StorePaths.Find(files, store).Rows);
             foreach (var segment in SegmentsOf(tree.ReadManifest()))
             {
-                SegmentCheck.Run(files, SegmentCheck.PathsOf(tree, segment, hasIndex: true), 0, int.MaxValue);
+                SegmentCheck.Run(tree, segment, 0, int.MaxValue);
             }
 
             return null;

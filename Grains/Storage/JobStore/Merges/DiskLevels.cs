@@ -137,6 +137,15 @@ internal sealed class DiskLevels
     /// <inheritdoc cref="Flush" path="/exception"/>
     public void DeleteReplaced() => Retry(IsCommitted ? _files.DeleteUnused : Commit);
 
+    /// <summary>Replaces a damaged manifest from memory, unless the next checkpoint will replace it anyway.</summary>
+    public void CommitAgain()
+    {
+        if (IsCommitted && !Turns.IsClosed)
+        {
+            Retry(Commit);
+        }
+    }
+
     /// <summary>Runs one ZoneTree merge, which replaces a range of segments with one new segment.</summary>
     private void Run(
         Func<Thread?> start, Range range, long memtableRows, PurgeFilter floors, Action<Segment>? place = null)

@@ -7,6 +7,7 @@ namespace TimeMachine.Storage.JobStore;
 internal sealed class Segment(ResidentIndexes resident)
 {
     public const string DataCategory = ".data";
+    public const string HeadCategory = ".head";
     private int _userCount = 1;
 
     /// <summary>ZoneTree's view of the rows. Only merges may use it.</summary>

@@ -15,9 +15,13 @@ internal sealed class SegmentIndex : IDisposable
     /// <summary>A block of the index serves many more lookups than a block of rows.</summary>
     private const byte Credit = 4;
 
-    private readonly CachedFile _file;
+    private readonly Lock _replacing = new();
     private readonly byte[] _root;
     private readonly int[] _entries;
+    private volatile CachedFile _file;
+
+    /// <summary>Damaged files that other threads may still be reading; null once the index is closed.</summary>
+    private List<CachedFile>? _replaced = [];
 
     private SegmentIndex(CachedFile file, byte[] root)
     {
@@ -34,6 +38,9 @@ internal sealed class SegmentIndex : IDisposable
 
         _entries = [.. entries];
     }
+
+    /// <summary>Writes the index again from its rows, and opens it.</summary>
+    public Func<SegmentIndex>? Build { get; set; }
 
     public int LeafCount => _entries.Length;
 
@@ -92,10 +99,54 @@ internal sealed class SegmentIndex : IDisposable
         entry.Bytes();
         var offset = entry.VarI64();
         var length = entry.VarInt();
-        return _file.TryRead(offset, length, into.Resize(length), access);
+        var file = _file;
+        try
+        {
+            return file.TryRead(offset, length, into.Resize(length), access);
+        }
+        catch (StoreDamagedException) when (Build is not null)
+        {
+            Replace(file);
+            return _file.TryRead(offset, length, into.Span, access);
+        }
     }
 
-    public void Dispose() => _file.Dispose();
+    /// <summary>Replaces the file, which a scrub has found damaged.</summary>
+    /// <exception cref="StoreDamagedException">The rows are damaged too.</exception>
+    public void Rebuild() => Replace(_file);
+
+    public void Dispose()
+    {
+        lock (_replacing)
+        {
+            _replaced?.ForEach(static file => file.Dispose());
+            _replaced = null;
+            _file.Dispose();
+        }
+    }
+
+    private void Replace(CachedFile damaged)
+    {
+        lock (_replacing)
+        {
+            ObjectDisposedException.ThrowIf(_replaced is null, this);
+            if (damaged != _file)
+            {
+                return;
+            }
+
+            // Running cursors hold positions in the leaves, so the new file must have the same layout.
+            var built = Build!();
+            if (!built._root.AsSpan().SequenceEqual(_root))
+            {
+                built.Dispose();
+                throw new StoreDamagedException("an index was built again with other settings, and needs a restart");
+            }
+
+            _replaced.Add(damaged);
+            _file = built._file;
+        }
+    }
 
     private ByteReader EntryOf(int leaf) => new(_root.AsSpan(_entries[leaf]));
 }

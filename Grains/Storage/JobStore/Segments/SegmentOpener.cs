@@ -7,6 +7,8 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Opens the segments of a tree. A filter or an index that is missing or damaged is built again.</summary>
 internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, StoreResources shared)
 {
+    private const int HeadEntryBytes = 32;
+
     /// <summary>Saves the filter of a segment that a merge has just written, and opens the segment.</summary>
     public Segment OpenNew(DiskRows rows, KeyFilter keys, long bytes)
     {
@@ -24,10 +26,11 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
             {
                 Rows = rows,
                 Data = new CachedFile(data, shared, credit: 1),
-                Keys = keys ?? ReadFilter(rows) ?? BuildFilter(rows, data.Length),
+                Keys = keys ?? ReadFilter(rows, data.Length) ?? BuildFilter(rows, data.Length),
                 Index = TryReadIndex(rows, data) ?? BuildIndex(rows, data, unsaved),
                 UnsavedIndexBytes = unsaved.Capacity,
             };
+            segment.Index.Build = () => BuildIndex(rows, data, unsaved: []);
             shared.Indexes.Add(segment);
             return segment;
         }
@@ -42,11 +45,10 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
         }
     }
 
-    private KeyFilter? ReadFilter(DiskRows rows)
+    private KeyFilter? ReadFilter(DiskRows rows, long bytes)
     {
         var reader = new ByteReader(files.ReadFilter(rows.SegmentId));
-        var isOfRows = reader.I64() == rows.SegmentId && reader.I64() == rows.Length;
-        reader.I64();
+        var isOfRows = reader.I64() == rows.SegmentId && reader.I64() == rows.Length && reader.I64() == bytes;
         var keys = KeyFilter.Read(ref reader);
         return isOfRows && reader.AtEnd ? keys : null;
     }
@@ -116,12 +118,19 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
         }
     }
 
+    /// <summary>Reads the files itself, because only a merge may use ZoneTree's view of them.</summary>
     private void WriteIndex(PageFile file, DiskRows rows, BlockFile data)
     {
         using var index = new IndexWriter(file, data.BlockBytes, options.SparseStep);
-        for (var row = rows.GetSeekableIterator(); row.Next();)
+        using var head = new MergeDevice(files, rows.SegmentId, Segment.HeadCategory);
+        using var keys = new MergeDevice(files, rows.SegmentId, Segment.DataCategory);
+        for (var row = 0L; row < rows.Length; row++)
         {
-            index.Add(row.CurrentKey.Span, row.CurrentValue.Length);
+            // Each length is an i32 with four bytes of padding.
+            var entry = new ByteReader(head.GetBytes(row * HeadEntryBytes, HeadEntryBytes).Span);
+            var keyBytes = (int)entry.I64();
+            var keyOffset = entry.I64();
+            index.Add(keys.GetBytes(keyOffset, keyBytes).Span, valueBytes: (int)entry.I64());
         }
 
         index.Finish(rows.SegmentId);
