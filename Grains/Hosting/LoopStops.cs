@@ -47,4 +47,11 @@ internal static class LoopStops
             static loop => loop.Core.Trigger is { ClaimCount: 0, HasOpenHere: false },
             until: isFinished => isFinished || isOver());
     }
+
+    /// <summary>Waits, for a limited time, until no job needs the log of a node that has the only copy.</summary>
+    public static Task CoverLogAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
+    {
+        var isOver = host.StartTimeLimit(limit, token);
+        return host.AskLoopAsync(PlannedStop.TryCoverLog, until: isCovered => isCovered || isOver());
+    }
 }

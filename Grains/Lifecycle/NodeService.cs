@@ -21,6 +21,7 @@ internal sealed partial class NodeService(
 {
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CoverMax = TimeSpan.FromSeconds(2);
     private readonly CancellationTokenSource _stopping = new();
     private Task _run = Task.CompletedTask;
 
@@ -125,6 +126,7 @@ internal sealed partial class NodeService(
 
         // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
         await host.FinishClaimsAsync(FinishMax, cancellationToken);
+        await host.CoverLogAsync(CoverMax, cancellationToken);
         await plans.NoteDiskAsync(host, CancellationToken.None);
         var finalBatch = (await host.ReadStateAsync()).Mark.Batch;
         await Task.Run(() => history.Save(finalBatch), CancellationToken.None);

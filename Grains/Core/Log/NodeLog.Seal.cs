@@ -31,6 +31,10 @@ public sealed partial class NodeLog
             _isMarkerWanted = true;
             _rollCall.Request(now, _ordered.Count);
         }
+        else
+        {
+            _rollCall.OnSealed(_open.PaddedBytes);
+        }
 
         _open.HasNews = hasNews;
         return SealOpen(now);
@@ -73,31 +77,6 @@ public sealed partial class NodeLog
         if (_lastSealedAt < now)
         {
             _lastSealedAt = now;
-        }
-    }
-
-    // A roll call is optional, so it never takes the room that recycling or accepted work may need.
-    private void AddRollCall(MonoMs now)
-    {
-        if (Level < RollCall.Level || _victim is not null || !_rollCall.TryTake(now) || IsAtReserve)
-        {
-            return;
-        }
-
-        Span<byte> payload = stackalloc byte[RollCall.PayloadBytes];
-        foreach (var log in _ordered.FindAll(static log => !log.IsDamaged))
-        {
-            RollCall.Write(log, payload);
-            var header = NewRecord(log, LogRecordKind.HardState) with
-            {
-                Term = log.Term,
-                Index = log.Commit,
-                Origin = LogRecordOrigin.Rewrite,
-            };
-            if (TryAdd(header, payload, OrdinarySlotsReserved) == LogAppendStatus.Appended)
-            {
-                log.NextSequence++;
-            }
         }
     }
 

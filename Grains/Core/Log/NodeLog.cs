@@ -21,7 +21,6 @@ public sealed partial class NodeLog
     private readonly SlotTable _slots = new();
     private readonly Queue<LogBatch> _inFlight = [];
     private readonly BatchPool _pool = new();
-    private readonly RollCall _rollCall = new();
     private LogBatch _open = new();
     private LogSegment? _current;
     private LogPosition _tail;

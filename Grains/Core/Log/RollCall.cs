@@ -16,7 +16,18 @@ internal sealed class RollCall
     /// <summary>The delay grows with the number of groups, so roll calls write less than 1 KiB a second.</summary>
     private const int DelayMsPerGroup = 250;
 
+    /// <summary>The size of a page of the disk. One damaged page should not reach all of the final roll calls.
+    /// </summary>
+    private const int PageBytes = 4_096;
+
     private MonoMs _dueAt = MonoMs.Never;
+
+    /// <summary>The number of batches at the end of the log that have only a roll call, and the size of one.</summary>
+    private int _finalCount;
+    private int _finalBytes;
+
+    /// <summary>Whether the log ends with roll calls of which the first and the last are a page apart.</summary>
+    public bool IsSpread => (_finalCount - 2) * _finalBytes >= PageBytes;
 
     public static void Write(GroupLog log, Span<byte> payload)
     {
@@ -40,8 +51,18 @@ internal sealed class RollCall
     }
 
     /// <summary>Asks for a roll call after a batch that is not one itself.</summary>
-    public void Request(MonoMs now, int groupCount) =>
+    public void Request(MonoMs now, int groupCount)
+    {
         _dueAt = MonoMs.Min(_dueAt, now + (groupCount * DelayMsPerGroup));
+        _finalCount = 0;
+    }
+
+    /// <summary>Counts a batch that has only a roll call.</summary>
+    public void OnSealed(int batchBytes)
+    {
+        _finalCount++;
+        _finalBytes = batchBytes;
+    }
 
     /// <summary>Returns whether the requested roll call is due, and ends the request if it is.</summary>
     public bool TryTake(MonoMs now)

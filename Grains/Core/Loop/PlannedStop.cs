@@ -31,5 +31,20 @@ public static class PlannedStop
         }
     }
 
+    /// <summary>Checkpoints the groups that have no other copy, and then closes the log. Damage to the log of the
+    /// stopped node then costs no job. Call it after each turn, for a limited time.</summary>
+    /// <returns>Whether that is complete.</returns>
+    public static bool TryCoverLog(NodeLoop loop)
+    {
+        var alone = loop.Core.Engine.Groups.Where(static raft => raft.Configuration.IsOnlyVoter(raft.Self)).ToList();
+        var behind = alone.FindAll(raft => loop.CheckpointOf(raft.Group) < raft.Log.LastIndex);
+        foreach (var raft in behind.Where(raft => loop.CheckpointOf(raft.Group) < raft.AppliedIndex))
+        {
+            loop.Core.HastenCheckpoint(raft.Group, raft.AppliedIndex);
+        }
+
+        return alone.Count == 0 || (behind.Count == 0 && loop.Core.Engine.Log.TryClose());
+    }
+
     private static bool MayHandOver(RaftCore raft) => raft.Role == RaftRole.Leader && raft.Configuration.VoterCount > 1;
 }

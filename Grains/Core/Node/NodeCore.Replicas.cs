@@ -67,6 +67,9 @@ public sealed partial class NodeCore
         Engine.LoseRows(group);
     }
 
+    /// <inheritdoc cref="CheckpointPolicy.Hasten"/>
+    public void HastenCheckpoint(GroupId group, LogIndex applied) => Checkpoints.Hasten(group, applied);
+
     /// <inheritdoc cref="CheckpointPolicy.OnBegun"/>
     public void OnCheckpointBegun(GroupId group, long takenBytes, long freshBytes) =>
         Checkpoints.OnBegun(group, takenBytes, freshBytes);

@@ -86,12 +86,12 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         return !HasManifest || CheckedFile.ReadReplaceable(files, _manifest, SeedOf(_manifest)) is not null;
     }
 
-    /// <summary>Returns the seed of a file's checksums. It depends on the group, the generation and the file's name,
-    /// which all stay the same if the store is copied or set aside.</summary>
+    /// <summary>Returns the seed of a file's checksums. It depends on the group and on the file's name, which both
+    /// stay the same if the store is copied or set aside.</summary>
     public uint SeedOf(string path)
     {
         var group = Path.GetFileName(Path.GetDirectoryName(directory))?.Split('-')[0];
-        var name = $"{group}/{Path.GetFileName(directory)}/{Path.GetFileName(path)}";
+        var name = $"{group}/{Path.GetFileName(path)}";
         return Crc32C.Of(System.Text.Encoding.UTF8.GetBytes(name));
     }
 

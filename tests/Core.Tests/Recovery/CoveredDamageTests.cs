@@ -55,6 +55,32 @@ public sealed class CoveredDamageTests
     }
 
     [Fact]
+    public void After_a_planned_stop_no_page_of_the_log_is_needed()
+    {
+        var cluster = AClusterAtRest(nodeCount: 1);
+        Assert.True(cluster.Create("last").IsOk);
+        var createdAt = cluster.Now;
+        cluster.RunUntil(() => PlannedStop.TryCoverLog(cluster[1]));
+        Assert.True(cluster.Now - createdAt < 250, "the stop has waited for the usual checkpoint");
+        var before = StateOf(cluster[1]);
+        var usedBytes = UsedBytes(cluster, 0);
+        var mark = cluster[1].Mark;
+        var disk = cluster.Kill(1);
+
+        for (var offset = 0; offset < usedBytes; offset += LogFormat.BlockBytes)
+        {
+            var damaged = disk.Clone();
+            Strike(damaged.Log.Bytes(0), offset, Fault.GarbagePage);
+            Assert.True(Recover(damaged).NextBatch > mark.Batch, $"the damage at {offset} looks like an older copy");
+
+            cluster.Start(1, damaged);
+
+            Assert.True(before.SequenceEqual(StateOf(cluster[1])), $"the damage at {offset} has changed a replica");
+            cluster.Kill(1);
+        }
+    }
+
+    [Fact]
     public void A_node_serves_all_jobs_through_further_restarts_after_covered_damage()
     {
         var cluster = AClusterAtRest(nodeCount: 1);

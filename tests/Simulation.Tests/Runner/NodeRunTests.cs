@@ -44,7 +44,7 @@ public sealed class NodeRunTests
 
     [Theory, Extended]
     [InlineData(13, "jobs lost as a recovery announced")]
-    [InlineData(65, "plans repaired")]
+    [InlineData(65, "covered log records damaged")]
     public void Some_ordinary_seeds_survive_a_disaster(ulong seed, string figure)
     {
         var result = SeedRunner.RunOne(seed, new NodeSetup());

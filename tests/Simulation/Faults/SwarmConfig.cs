@@ -74,8 +74,11 @@ public sealed record SwarmConfig
     /// <summary>Whether the SQL database is emptied, or restored from an older dump.</summary>
     public bool LosesSql { get; init; }
 
+    /// <summary>Whether the run has a single node, whose log is damaged.</summary>
+    public bool DamagesOnlyCopy { get; init; }
+
     /// <summary>Whether the run loses a majority, the SQL database, or both.</summary>
-    public bool HasDisaster => LosesMajority || LosesSql;
+    public bool HasDisaster => LosesMajority || LosesSql || DamagesOnlyCopy;
 
     /// <summary>Whether the run has the product's timing and one fault at a time, and checks when jobs arrive.
     /// </summary>

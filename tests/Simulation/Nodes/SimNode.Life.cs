@@ -90,7 +90,7 @@ public sealed partial class SimNode
             + $"damage {recovered.DamageCount}, slot {recovered.TailSlot} at {recovered.TailOffset}");
         _run.World.Count(NodeCounters.TornTails, recovered.IsTailCut ? 1 : 0);
         _run.World.Count(NodeCounters.Recoveries, recovered.Groups.Count > 0 ? 1 : 0);
-        if (recovered.IsFramingLost && damaged > 0 && _run.Swarm.NodeCount > 1)
+        if (recovered.IsFramingLost && damaged > 0)
         {
             // The harm is rare: a group must have all of its records in the gap, and get its old id again.
             _run.World.Violate("log-with-gap", $"node {Id} continues a log that lost records that it needs");

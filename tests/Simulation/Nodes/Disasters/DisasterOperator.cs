@@ -10,11 +10,13 @@ internal sealed class DisasterOperator : IEventTarget, IChecker
     private static readonly Counter Finished = Counter.Total("disasters survived");
     private readonly DisasterCluster _cluster;
     private readonly MajorityLoss _majority;
+    private readonly LoneDamage? _lone;
     private readonly IEnumerator<Wait> _waits;
 
     public DisasterOperator(DisasterCluster cluster)
     {
         (_cluster, _majority) = (cluster, new MajorityLoss(cluster));
+        _lone = cluster.Run.Swarm.DamagesOnlyCopy ? new LoneDamage(cluster) : null;
         _waits = Steps().SelectMany(static step => step).GetEnumerator();
         _waits.MoveNext();
         cluster.World.Schedule(PollUs, this, 0);
@@ -26,6 +28,7 @@ internal sealed class DisasterOperator : IEventTarget, IChecker
     {
         var world = _cluster.World;
         _majority.Check();
+        _lone?.Check();
         while (!world.IsStopped && _waits.Current.IsOver())
         {
             if (!_waits.MoveNext())
@@ -67,7 +70,11 @@ internal sealed class DisasterOperator : IEventTarget, IChecker
     {
         var (swarm, sql) = (_cluster.Run.Swarm, new SqlLoss(_cluster));
         yield return [_cluster.Pause(10_000, 60_000), _cluster.Written(), _cluster.Healthy()];
-        if (swarm.LosesMajority)
+        if (_lone is not null)
+        {
+            yield return _lone.Strike();
+        }
+        else if (swarm.LosesMajority)
         {
             yield return _majority.Lose();
             yield return _majority.Recover();
@@ -83,7 +90,7 @@ internal sealed class DisasterOperator : IEventTarget, IChecker
         }
 
         yield return Outages();
-        yield return SnapshotBesideCheckpoint();
+        yield return _lone is null ? SnapshotBesideCheckpoint() : [];
         yield return [_cluster.Written(), _cluster.Agreed(), _cluster.Healthy()];
         _cluster.Sql.CheckComplete();
         _cluster.Ledger.IsReading = true;

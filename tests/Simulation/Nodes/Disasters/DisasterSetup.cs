@@ -4,9 +4,9 @@ using TimeMachine.Simulation.Runner;
 
 namespace TimeMachine.Simulation.Nodes;
 
-/// <summary>Builds a cluster that loses a majority of its disks, its SQL database, or both. Each node has its own copy
-/// of the plan. The only client is a <see cref="JobLedger"/>, because the usual checkers allow no job to be lost.
-/// </summary>
+/// <summary>Builds a cluster that loses a majority of its disks, its SQL database, or both, or a single node whose log
+/// is damaged. Each node has its own copy of the plan. The only client is a <see cref="JobLedger"/>, because the usual
+/// checkers allow no job to be lost.</summary>
 public sealed class DisasterSetup : ISimulationSetup
 {
     /// <summary>One ordinary seed in this many has a disaster.</summary>
@@ -15,24 +15,32 @@ public sealed class DisasterSetup : ISimulationSetup
     private const int FaultKindCount = 5;
     private const int SpareCount = 2;
 
+    private static readonly FaultKind[] LoneFaults =
+        [FaultKind.SlowSync, FaultKind.Freeze, FaultKind.ProcessKill, FaultKind.PowerLoss];
+
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn)
     {
         ArgumentNullException.ThrowIfNull(drawn);
         var draws = new Draws(drawn.RoutineSeed, 3);
-        var losesMajority = draws.Chance(2, 3);
-        var losesSql = !losesMajority || draws.Chance(1, 3);
-        var initialCount = !losesSql && draws.Chance(1, 3) ? 5 : 3;
+        var isAlone = new Draws(drawn.RoutineSeed, 6).Chance(1, 4);
+        var losesMajority = !isAlone && draws.Chance(2, 3);
+        var losesSql = !isAlone && (!losesMajority || draws.Chance(1, 3));
+        var clusterCount = !losesSql && draws.Chance(1, 3) ? 5 : 3;
+        var initialCount = isAlone ? 1 : clusterCount;
         var heartbeatMs = Math.Max(drawn.HeartbeatMs, 200);
+        var faults = isAlone ? LoneFaults : RoutineSwarms.Passing;
         return drawn with
         {
             LosesMajority = losesMajority,
             LosesSql = losesSql,
+            DamagesOnlyCopy = isAlone,
+            ReplicaCount = isAlone ? 1 : drawn.ReplicaCount,
             InitialNodeCount = initialCount,
             NodeCount = initialCount + (losesSql ? SpareCount : 0),
             HeartbeatMs = heartbeatMs,
             ElectionMinMs = drawn.ElectionMinMs / drawn.HeartbeatMs * heartbeatMs,
-            Faults = [.. RoutineSwarms.Passing.OrderBy(_ => draws.Next()).Take(FaultKindCount).Order()],
+            Faults = [.. faults.OrderBy(_ => draws.Next()).Take(FaultKindCount).Order()],
             Intensity = 1,
             HerdSize = 0,
 

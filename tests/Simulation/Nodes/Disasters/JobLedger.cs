@@ -37,6 +37,9 @@ internal sealed class JobLedger : ISimProcess
     /// <summary>Whether the client reads its jobs, and creates no more.</summary>
     public bool IsReading { get; set; }
 
+    /// <summary>Whether the client creates no jobs for now.</summary>
+    public bool IsPaused { get; set; }
+
     public bool HasReadAll => _unread.Count + _open.Count == 0;
 
     private World World => _run.World;
@@ -80,7 +83,7 @@ internal sealed class JobLedger : ISimProcess
             var put = new PutRoute { Route = route, RequestId = id };
             _router.Submit(_host, GroupId.System, new SystemCall(put), _sequence);
         }
-        else if (!IsReading)
+        else if (!IsReading && !IsPaused)
         {
             var key = JobKey.Of(WorkPlan.Database, "ledger", $"job-{_sequence}");
             var group = GroupId.Of(ShardMap.VNodeOf(key, _run.Swarm.VNodeCount));
