@@ -24,6 +24,9 @@ internal sealed partial class GroupRecovery(GroupId group)
     /// <summary>The last entry according to a roll call after the latest gap.</summary>
     private (LogIndex Index, Term Term) _statedEnd;
 
+    /// <summary>The intact entries before a lost segment. Only a repair may use them.</summary>
+    private List<LogEntry> _detached = [];
+
     /// <summary>The replica of the latest record.</summary>
     public ReplicaId Replica { get; private set; }
 
@@ -40,6 +43,7 @@ internal sealed partial class GroupRecovery(GroupId group)
     /// belong to a tail that was cut.</summary>
     public void LoseSegment()
     {
+        _detached = _entries.ListIntact(Facts.BaseIndex).ConvertAll(_entries.Read);
         Reset();
         _isSequenceVoid = true;
         MarkSuspect();
@@ -91,10 +95,9 @@ internal sealed partial class GroupRecovery(GroupId group)
 
         if (_isDamaged)
         {
-            var readable = _entries.ListIntact(Facts.BaseIndex);
             return new RecoveredGroup(group, Replica, GroupCondition.Damaged)
             {
-                Readable = new RecoveredEntries(readable.Count, at => _entries.Read(readable[at])),
+                Readable = ListReadable(),
                 LastIndex = _isEndUnknown ? null : _entries.Last,
             };
         }
@@ -148,6 +151,19 @@ internal sealed partial class GroupRecovery(GroupId group)
         return log;
     }
 
+    /// <summary>The last entries before a lost segment may belong to a tail that was cut. If they seem to join the
+    /// later entries without a gap, only an equal term proves that they do.</summary>
+    private RecoveredEntries ListReadable()
+    {
+        var later = _entries.ListIntact(Facts.BaseIndex);
+        var join = later.Count > 0 ? (Index: later[0] - 1, _entries[later[0]].Term) : _statedEnd;
+        var earlier = _detached.FindAll(entry => entry.Index > Facts.BaseIndex
+            && (join == default || entry.Index < join.Index || (entry.Index, entry.Term) == join));
+        return new RecoveredEntries(
+            earlier.Count + later.Count,
+            at => at < earlier.Count ? earlier[at] : _entries.Read(later[at - earlier.Count]));
+    }
+
     // A repair needs these entries. A missing one gets no location, so recycling passes over it.
     private void KeepReadable(GroupLog log)
     {
@@ -173,6 +189,7 @@ internal sealed partial class GroupRecovery(GroupId group)
     private void Begin(in RecordHeader header)
     {
         Reset();
+        _detached = [];
         _gapCount = 0;
         _isDamaged = false;
         _isSuspect = false;
@@ -198,9 +215,15 @@ internal sealed partial class GroupRecovery(GroupId group)
     {
         var isFirst = Replica == ReplicaId.None;
         var isComparable = !isFirst && !_isSequenceVoid;
-        if ((!isFirst && header.Replica != Replica) || (isComparable && header.Sequence <= _lastSequence))
+        if (!isFirst && header.Replica != Replica)
         {
             _entries.Clear();
+            _detached = [];
+            BeginGap();
+            MarkDamaged();
+        }
+        else if (isComparable && header.Sequence <= _lastSequence)
+        {
             BeginGap();
             MarkDamaged();
         }

@@ -62,6 +62,13 @@ internal sealed class RecordWalk
         var batchAt = stretch.Offset;
         while (batchAt < stretch.EndOffset)
         {
+            // An intact header in a hole belongs to a misdirected batch, whose records are valid but out of order.
+            if (BatchHeader.TryRead(bytes[batchAt..], out _))
+            {
+                IsComplete = false;
+                return;
+            }
+
             var count = 0;
             var at = batchAt + LogFormat.BatchHeaderBytes;
             while (TryAdd(bytes, at, stretch.Segment.Epoch, out var paddedBytes))
