@@ -18,8 +18,10 @@ NEEDS = {
     "container": [*PODMAN, "skopeo"],
     "dockerfile": PODMAN,
     "compose": [*PODMAN, *POSTGRES, "docker-compose", "/usr/lib/podman/aardvark-dns"],
+    "single_compose": [*PODMAN, "openssl", "docker-compose", "/usr/lib/podman/aardvark-dns"],
     "systemd": ["systemd-nspawn", "ip"],
     "kubernetes": KUBERNETES,
+    "single_chart": KUBERNETES,
     "rendered": KUBERNETES,
     "upgrade": KUBERNETES,
 }

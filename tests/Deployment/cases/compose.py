@@ -4,18 +4,17 @@ import hashlib
 import os
 
 import images
-from commands import ROOT, run, start, step, wait_for
+from commands import ROOT, run, step
 from engines import podman
 from jobs import Jobs
 
 jobs = Jobs("http://127.0.0.1:8001", "the-key-of-the-test")
 os.environ.update(
-    DOCKER_HOST="unix:///run/podman.sock", COMPOSE_FILE=str(ROOT / "deploy/container/compose.yaml"),
+    COMPOSE_FILE=str(ROOT / "deploy/container/compose.yaml"),
     TIME_MACHINE_PASSWORD="test", TIME_MACHINE_KEY_SHA256=hashlib.sha256(jobs.key.encode()).hexdigest())
 run("podman tag", podman.set_up(), images.full_name("time-machine"))
 images.add_postgres()
-start("podman system service --time 0", os.environ["DOCKER_HOST"])
-wait_for("podman", lambda: os.path.exists("/run/podman.sock"))
+podman.serve_docker()
 
 
 def check_each_node():

@@ -10,11 +10,6 @@ from commands import manual, refusal_of, run, shell, step, wait_for
 from engines import kubernetes
 from jobs import Jobs
 
-
-def volume_of(claim):
-    return Path("/var/lib", kubernetes.get(f"pvc {claim}")["spec"]["volumeName"])
-
-
 kubernetes.set_up()
 with step("the manual leads to three pods and a delivered job"):
     chart.follow_manual("Secrets and PostgreSQL")
@@ -39,10 +34,10 @@ with jobs.load("a rolling upgrade to the manual's values for sign-in"):
     assert len(on_call.members()) == 3
 
 with jobs.load("a volume deleted"):
-    old_volume = volume_of("data-tm-1")
+    old_volume = kubernetes.volume_of("data-tm-1")
     chart.follow_manual("Replace a volume")
     chart.check_complete()
-    assert volume_of("data-tm-1") != old_volume
+    assert kubernetes.volume_of("data-tm-1") != old_volume
 
 with jobs.load("3 to 5 to 3 replicas"):
     chart.upgrade("replicas=5")
@@ -67,7 +62,7 @@ before_backup = set(jobs.waiting)
 with jobs.load("the CronJob writes and rotates backups"):
     chart.follow_manual("Backups")
     chart.upgrade("backup.schedule=* * * * *,backup.keep=1")
-    backups = volume_of("tm-backups")
+    backups = kubernetes.volume_of("tm-backups")
     first = min(wait_for("a backup", lambda: list(backups.glob("*.backup"))))
     wait_for("the rotation", lambda: not first.exists())
     wait_for("the metric", lambda: "\ntimemachine_backup_age_seconds " in jobs.send("GET", "/metrics"))

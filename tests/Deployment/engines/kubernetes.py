@@ -57,6 +57,10 @@ def get(line):
     return json.loads(run(f"kubectl get {line} --output json"))
 
 
+def volume_of(claim):
+    return Path("/var/lib", get(f"pvc {claim}")["spec"]["volumeName"])
+
+
 def _start_control_plane(network):
     token = secrets.token_hex(16)
     Path("tokens.csv").write_text(f"{token},admin,admin,system:masters\n")

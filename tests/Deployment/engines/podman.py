@@ -1,8 +1,9 @@
 import json
+import os
 import resource
 from pathlib import Path
 
-from commands import built, run
+from commands import built, run, start, wait_for
 from images import VERSION
 
 
@@ -19,6 +20,18 @@ def set_up():
         """)
     run("podman load --input", built(f"{VERSION}.tar"))
     return f"time-machine:{VERSION}"
+
+
+def serve_docker():
+    """Lets Docker Compose use podman."""
+    os.environ["DOCKER_HOST"] = "unix:///run/podman.sock"
+    start("podman system service --time 0", os.environ["DOCKER_HOST"])
+    wait_for("podman", lambda: os.path.exists("/run/podman.sock"))
+
+
+def run_health_checks():
+    """Podman leaves their timers to systemd, which the box lacks."""
+    start("bash -c", "while sleep 3; do podman ps --quiet | xargs -r -n 1 podman healthcheck run; done")
 
 
 def inspect(name, kind="container"):

@@ -10,9 +10,9 @@
     {{- fail "singleNode needs a later version than 0.4.0." }}
   {{- end }}
 {{- end }}
-{{- /* 'helm template' finds nothing here. Then Kubernetes refuses the change, because it alters the selector. */}}
+{{- /* 'helm template' finds nothing here. Then Kubernetes refuses the change, because it alters serviceName. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "time-machine.name" .) }}
-  {{- if ne ($.Values.singleNode | default false) (hasKey .spec.selector.matchLabels "time-machine/single-node") }}
+  {{- if ne ($.Values.singleNode | default false) (eq .spec.serviceName .metadata.name) }}
     {{- fail "An installed release cannot change singleNode. Install another release, and restore a backup into it." }}
   {{- end }}
 {{- end }}

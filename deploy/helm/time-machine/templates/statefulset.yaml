@@ -11,21 +11,16 @@ metadata:
   {{- end }}
 spec:
   replicas: {{ include "time-machine.replicas" . }}
-  serviceName: {{ $name }}-nodes
+  {{- /* Kubernetes lets no tool change this field, so a single node cannot become a cluster, or the reverse. */}}
+  serviceName: {{ $name }}{{ if not .Values.singleNode }}-nodes{{ end }}
   # No node is ready before a majority runs, so pods that start in order would wait for ever.
   podManagementPolicy: Parallel
   minReadySeconds: 5
   selector:
     matchLabels: {{- include "time-machine.nodeLabels" . | nindent 6 }}
-      {{- if .Values.singleNode }}
-      time-machine/single-node: "true"
-      {{- end }}
   template:
     metadata:
       labels: {{- include "time-machine.nodeLabels" . | nindent 8 }}
-        {{- if .Values.singleNode }}
-        time-machine/single-node: "true"
-        {{- end }}
       annotations:
         {{- /* The cluster autoscaler would otherwise never move a pod that has an emptyDir. */}}
         {{- $defaults := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
