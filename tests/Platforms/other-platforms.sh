@@ -2,7 +2,7 @@
 # Runs the README's first application on another platform: Windows under Wine, musl, or Linux arm64 under QEMU.
 # The self-contained application runs a job, stores many, is killed, and must keep them all.
 # Usage: other-platforms.sh wine|musl|arm64 PACKAGES
-#   PACKAGES          a directory with one version of the packages TimeMachine.Local and TimeMachine.Client
+#   PACKAGES          a directory with one version of the package TimeMachine.Local, and of ours that it needs
 #   THOUSANDS         how many thousands of jobs are stored (20)
 #   WAIT_SECONDS_MAX  the limit of each wait (600)
 # It needs Debian 12 on x64, and installs missing programs. All ports are free ones on loopback.
