@@ -18,7 +18,8 @@ def settings_of(image):
 
 
 released = podman.set_up()
-shell(f"mkdir base; podman export $(podman create {released}) | tar -xC base; rm -r base/{app,data,backups}")
+shell(f"mkdir base; podman export $(podman create {released}) | tar -xC base; rm -r base/app base/data")
+shell("rmdir base/backups")
 import_directory("base", "base", "ENV ASPNETCORE_HTTP_PORTS=8080")
 shell("mkdir -p sdk/{tmp,root,empty,etc}; ln -s usr/{bin,lib,lib64} sdk; grep ^root: /etc/passwd > sdk/etc/passwd")
 import_directory(
