@@ -11,6 +11,7 @@ internal sealed partial class EncryptionLoop(RouteSeal seal, TimeProvider time, 
     : IBackgroundLoop
 {
     private static readonly TimeSpan EncryptEvery = TimeSpan.FromMilliseconds(500);
+    private bool _hasReportedLoss;
 
     public async Task RunAsync(NodeHost host, CancellationToken stopping)
     {
@@ -43,10 +44,22 @@ internal sealed partial class EncryptionLoop(RouteSeal seal, TimeProvider time, 
         {
             LogEncrypted(count);
         }
+
+        if (stale.Unreadable.Count > 0 && !_hasReportedLoss)
+        {
+            _hasReportedLoss = true;
+            LogUnreadable(string.Join(", ", stale.Unreadable));
+        }
     }
 
     [LoggerMessage(LogLevel.Warning, "Credentials were not encrypted with the new key. The node tries again.")]
     private partial void LogNotEncrypted(Exception error);
+
+    [LoggerMessage(
+        LogLevel.Error,
+        "The encryption key is damaged or was replaced, so the jobs of routes with credentials wait. Add the saved key "
+        + "to the key file as a new line and restart, or store the credentials again. The first such routes: {Routes}")]
+    private partial void LogUnreadable(string routes);
 
     [LoggerMessage(LogLevel.Information, "The credentials of {Count} routes are now encrypted with the first key")]
     private partial void LogEncrypted(int count);

@@ -17,6 +17,9 @@ internal sealed class StaleRoutes(RouteSeal seal)
     /// <summary>The revision at which a whole pass found nothing to encrypt; null if it found a route.</summary>
     public CommandNumber? CleanRevision { get; private set; }
 
+    /// <summary>The routes of the last page whose credentials no key decrypts.</summary>
+    public List<RouteKey> Unreadable { get; } = [];
+
     /// <summary>Returns commands that re-encrypt the stale routes of the next page. A command is refused if its route
     /// has changed in the meantime.</summary>
     public List<PatchRoute> Next(RouteTable routes)
@@ -30,17 +33,21 @@ internal sealed class StaleRoutes(RouteSeal seal)
         var page = routes.ListFrom(_from, RoutesPerTurn + 1);
         _from = page.Count > RoutesPerTurn ? page[RoutesPerTurn].Key : default;
         var commands = new List<PatchRoute>();
-        foreach (var route in page.Take(RoutesPerTurn))
+        Unreadable.Clear();
+        foreach (var route in page.Take(RoutesPerTurn).Where(route => !route.IsDeleting && seal.IsStale(route)))
         {
-            if (!route.IsDeleting && seal.IsStale(route) && seal.Open(route) is { } open)
+            if (seal.Open(route) is not { } open)
             {
-                commands.Add(new PatchRoute
-                {
-                    Route = seal.Seal(open),
-                    Fields = RouteFields.Headers | RouteFields.Secrets | RouteFields.ClientCertificate,
-                    IfMatch = route.Revision,
-                });
+                Unreadable.Add(route.Key);
+                continue;
             }
+
+            commands.Add(new PatchRoute
+            {
+                Route = seal.Seal(open),
+                Fields = RouteFields.Headers | RouteFields.Secrets | RouteFields.ClientCertificate,
+                IfMatch = route.Revision,
+            });
         }
 
         if (commands.Count > 0)

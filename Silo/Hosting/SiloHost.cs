@@ -40,6 +40,7 @@ internal static class SiloHost
 
         AddLogging(builder.Logging, settings.Console);
         PortHandover.AddTo(builder.Services);
+        LocalSocket.AddTo(builder.Services, settings);
         builder.Services.AddHostedService<CertificateWatch>();
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<MetricsEndpoint>();

@@ -10,6 +10,10 @@ namespace TimeMachine.Silo.Sql;
 internal sealed partial class ClusterCopyKeeper : BackgroundService
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
+
+    /// <summary>Until the first copy is written, the SQL database has the only plan.</summary>
+    private static readonly TimeSpan EveryAtFirst = TimeSpan.FromMilliseconds(50);
+
     private readonly string _directory;
     private readonly string _identity;
     private readonly SqlState _state;
@@ -54,10 +58,14 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Every, _time);
+        using var timer = new PeriodicTimer(EveryAtFirst, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             Save();
+            if (_state.IsOpen && timer.Period != Every)
+            {
+                timer.Period = Every;
+            }
         }
     }
 

@@ -15,6 +15,8 @@ internal sealed class SqlDatabase
     private const int SqliteBusy = 5;
     private const int SqliteLocked = 6;
     private const int SqliteReadOnly = 8;
+    private const int SqliteInputOutput = 10;
+    private const int SqliteFull = 13;
     private const int SqliteCannotOpen = 14;
     private const int SqliteNoDatabase = 26;
 
@@ -114,6 +116,10 @@ internal sealed class SqlDatabase
     /// <summary>Returns whether the connection string causes an error: a wrong user, password, database, schema or
     /// file, missing permissions, or a missing option that the server requires, such as a password or TLS.</summary>
     public static bool IsMisconfigured(Exception error) => Causes(error).Any(IsRefusal);
+
+    /// <summary>Returns whether an error of SQLite would also occur with a new file, as on a full disk.</summary>
+    public static bool IsOfDisk(Exception error) =>
+        error is SqliteException { SqliteErrorCode: SqliteInputOutput or SqliteFull or SqliteCannotOpen };
 
     /// <summary>Returns whether a statement failed because a table or column does not exist.</summary>
     public static bool IsSchemaMissing(DbException error) => error

@@ -8,6 +8,9 @@ namespace TimeMachine.Silo.Sql;
 /// <summary>Compares the SQL database with the knowledge of a running node, and writes back what it has lost.</summary>
 internal sealed partial class SqlRepairLoop : BackgroundService
 {
+    /// <summary>After so many failed checks in a row, a local node gives up its file, and writes a new one.</summary>
+    private const int LocalFailuresMax = 3;
+
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromMilliseconds(500);
 
@@ -20,8 +23,10 @@ internal sealed partial class SqlRepairLoop : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private (long At, string Warning)? _lastRepair;
+    private LocalSqlFile? _localFile;
     private volatile bool _isUsable = true;
     private int _repairCount;
+    private int _failureCount;
 
     public SqlRepairLoop(
         SqlCluster cluster, NodeKnowledge node, IMeterFactory meters, TimeProvider time, ILogger<SqlRepairLoop> logger)
@@ -47,7 +52,12 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         services.AddSingleton(provider =>
             ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(provider, settings.Node.DataDirectory, secret));
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeKnowledge>(provider, secret));
-        services.AddHostedService<SqlRepairLoop>();
+        services.AddHostedService(provider =>
+        {
+            var loop = ActivatorUtilities.CreateInstance<SqlRepairLoop>(provider);
+            loop._localFile = LocalSqlFile.Of(settings, sql, loop._logger, loop._time);
+            return loop;
+        });
         services.AddHostedService(static provider => provider.GetRequiredService<ClusterCopyKeeper>());
     }
 
@@ -74,7 +84,32 @@ internal sealed partial class SqlRepairLoop : BackgroundService
 
                 // Only the message: the exception's data may hold the connection string.
                 NoteUnusable(reason, $" ({error.GetBaseException().Message})");
+                if (SqlDatabase.IsOfDisk(error))
+                {
+                    continue;
+                }
             }
+
+            ReplaceUnusableFile();
+        }
+    }
+
+    private void ReplaceUnusableFile()
+    {
+        _failureCount = _isUsable ? 0 : _failureCount + 1;
+        if (_localFile is null || _failureCount < LocalFailuresMax)
+        {
+            return;
+        }
+
+        _failureCount = 0;
+        try
+        {
+            _localFile.SetAside(_state.Warning);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogUnusable(_logger, error.Message);
         }
     }
 

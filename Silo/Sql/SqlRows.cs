@@ -7,10 +7,11 @@ namespace TimeMachine.Silo.Sql;
 /// <summary>Reads and writes a cluster's rows directly, with statements that both kinds of database accept.</summary>
 internal sealed class SqlRows(DbConnection connection, DbTransaction? transaction, string cluster)
 {
+    public const string PlanBytes = "PayloadBinary";
+
     /// <summary>The key under which Orleans stores the state of the plan's grain.</summary>
     private const string PlanKey = "'timemachine', 'plan', 0, 0, ''";
     private const string PlanColumns = "ServiceId, GrainTypeString, GrainIdN0, GrainIdN1, GrainIdExtensionString";
-    private const string PlanBytes = "PayloadBinary";
 
     private const string ReadSecrets = "SELECT Name, Value FROM TimeMachineSecrets WHERE Cluster = @cluster";
 

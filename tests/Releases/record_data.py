@@ -1,6 +1,7 @@
 """Records what a released commit stores, into tests/Releases/COMMIT/data.
 
 usage: python3 tests/Releases/record_data.py COMMIT [CHECKOUT]
+       python3 tests/Releases/record_data.py --local COMMIT CHECKOUT
 
 It builds the commit, or uses a CHECKOUT of it that is built. Three nodes get routes and jobs in every state, once with
 SQLite and once with PostgreSQL, whose programs must be on the PATH. Each archive holds the nodes' directories, the SQL
@@ -8,6 +9,7 @@ database, and expected.json with the responses of that release. Ports from TIME_
 
 The nodes differ on purpose: node1 makes checkpoints, node2 has everything in its log, and node3 lags. From feature
 level 5, node4 is forgotten. If the commit has TimeMachine.Local, a third archive holds the directory of a local node.
+With --local, it records only that archive, as tests/Releases/COMMIT-local.tar.gz.
 """
 
 import base64
@@ -573,7 +575,17 @@ def main(commit: str, built: str = "") -> None:
         pack(postgres, target / "postgresql.tar.gz")
 
 
+def record_only_local(commit: str, checkout: Path) -> None:
+    with tempfile.TemporaryDirectory() as scratch:
+        local, recorder = (Path(tempfile.mkdtemp(dir=scratch)) for _ in range(2))
+        record_local(checkout, checkout / "artifacts/bin/TimeMachine.Cli/release", recorder, local)
+        pack(local, HERE / f"{commit}-local.tar.gz")
+
+
 if __name__ == "__main__":
-    if len(sys.argv) not in (2, 3):
+    if len(sys.argv) == 4 and sys.argv[1] == "--local":
+        record_only_local(sys.argv[2], Path(sys.argv[3]).resolve())
+    elif len(sys.argv) in (2, 3):
+        main(*sys.argv[1:])
+    else:
         sys.exit(__doc__)
-    main(*sys.argv[1:])

@@ -255,6 +255,8 @@ internal sealed class Session(Terminal terminal) : IDisposable
             throw new IOException($"The local node in '{directory}' cannot be used. {error.Message}", error);
         }
 
+        visit.Warnings.ToList().ForEach(Note);
+        _network = new Network(visit.Access.CreateHandler());
         _localNode = new Profile([visit.Access.Url], visit.Access.Key);
         return await run();
     }

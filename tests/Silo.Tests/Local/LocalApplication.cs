@@ -31,7 +31,8 @@ internal sealed class LocalApplication : IAsyncDisposable
     {
         _directory = directory;
         var builder = Host.CreateEmptyApplicationBuilder(new() { ContentRootPath = Path.GetDirectoryName(directory) });
-        builder.Configuration.AddCommandLine([.. settings.Prepend("RetryFor=00:05:00").Select(FullNameOf)]);
+        string[] defaults = ["RetryFor=00:05:00", "LocalNode:Node:AllowUnsafeDisk=true"];
+        builder.Configuration.AddCommandLine([.. defaults.Concat(settings).Select(FullNameOf)]);
         builder.Logging.AddProvider(Log).SetMinimumLevel(LogLevel.Debug);
         builder.Services.AddSingleton<TimeProvider>(Time);
         builder.Services.AddHealthChecks();

@@ -76,17 +76,17 @@ public sealed class LocalNodeTests : IDisposable
             new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
         var port = new Uri(application.Url).Port;
 
-        // The node cannot start without its key.
-        var key = await File.ReadAllTextAsync($"{Data}/key", Token);
-        await File.WriteAllTextAsync($"{Data}/key", "", Token);
+        // The node cannot start while its encryption key is a link to a missing file.
+        File.Move($"{Data}/encryption.key", $"{Data}/saved");
+        File.CreateSymbolicLink($"{Data}/encryption.key", $"{Data}/secret");
         application.KillNode();
-        await application.Log.SeenAsync("is damaged. Delete this file");
+        await application.Log.SeenAsync("Could not find file");
         var down = await application.WaitForHealthAsync(HealthStatus.Unhealthy);
         using var squatter = await ListenAsync(port);
-        await File.WriteAllTextAsync($"{Data}/key", key, Token);
+        File.Move($"{Data}/saved", $"{Data}/secret");
 
         Assert.NotNull(await application.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
-        Assert.Contains("is damaged", down.Description);
+        Assert.Contains("encryption.key", down.Description);
         Assert.Contains("The node has ended with status 137.", application.Log.All);
         Assert.NotEqual(port, new Uri(application.Url).Port);
         await application.WaitForHealthAsync(HealthStatus.Healthy);
@@ -143,7 +143,9 @@ public sealed class LocalNodeTests : IDisposable
         // An older application would not have this setting.
         var settings = await File.ReadAllLinesAsync($"{Data}/settings", Token);
         var others = Array.FindAll(settings, static line => !line.Contains("FeatureLevel", StringComparison.Ordinal));
-        await File.WriteAllTextAsync($"{Data}/settings", Assert.Single(others), Token);
+        Assert.Equal(settings.Length - 1, others.Length);
+        await File.WriteAllTextAsync($"{Data}/settings", string.Join('\n', others), Token);
+        File.Delete($"{Data}/settings.copy");
         await _tm.OutputAsync($"route set default hook --webhook-url {recipient.Url} --local '{Data}'");
         await _tm.OutputAsync($"job create default orders --id 1 --route hook --in 0s --local '{Data}'");
         var job = await _tm.OutputAsync($"job get default orders 1 -o json --local '{Data}'");

@@ -23,6 +23,8 @@ public sealed class LocalRefusalTests : IDisposable
     [InlineData("LocalNode:Listen:Address=0.0.0.0", "LocalNode:Listen:Address cannot be set")]
     [InlineData("LocalNode:api:allowanonymous=true", "cannot be set")]
     [InlineData("LocalNode:Node:DataDirectory=elsewhere", "cannot be set")]
+    [InlineData("LocalNode:backup:directory=jobs/backups", "must not be inside the node's directory")]
+    [InlineData("LocalNode:Backup:Directory=jobs/", "must not be inside the node's directory")]
     [InlineData("LocalNode:Node:MemoryLimitMib=100", "needs at least 512 MiB")]
     [InlineData("LocalNode:Webhooks:AllowLoopbak=true", "AllowLoopbak")]
     public async Task A_wrong_setting_fails_the_start(string setting, string cause)

@@ -1,5 +1,3 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using TimeMachine.Cli.Local;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
@@ -12,14 +10,9 @@ namespace TimeMachine.Silo.Tests.Releases;
 [Extended]
 public sealed class LocalDirectoryTests : IDisposable
 {
-    private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Releases");
     private readonly TmShell _tm = new();
 
-    public static TheoryData<string> Releases =>
-    [
-        .. Directory.GetDirectories(Folder).Select(static path => Path.GetFileName(path))
-            .Where(static release => File.Exists(ArchiveOf(release))).Order(StringComparer.Ordinal),
-    ];
+    public static TheoryData<string> Releases => [.. UnpackedDirectory.Archives];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -29,7 +22,7 @@ public sealed class LocalDirectoryTests : IDisposable
     [MemberData(nameof(Releases))]
     public async Task An_application_keeps_the_jobs_schedules_and_keys_of_a_release(string release)
     {
-        var directory = Unpack(release);
+        var directory = UnpackedDirectory.Create(release, _tm.Directory);
         var key = await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token);
         await using var application = new LocalApplication(directory, "LocalNode:Webhooks:AllowLoopback=true");
 
@@ -47,14 +40,12 @@ public sealed class LocalDirectoryTests : IDisposable
     [MemberData(nameof(Releases))]
     public async Task Tm_opens_the_directory_of_a_release_with_its_settings(string release)
     {
-        var directory = Unpack(release);
+        var directory = UnpackedDirectory.Create(release, _tm.Directory);
 
         var database = await _tm.OutputAsync($"database get default --local '{directory}' -o json");
 
         Assert.Contains("777777", database, StringComparison.Ordinal);
     }
-
-    private static string ArchiveOf(string release) => Path.Combine(Folder, release, "data", "local.tar.gz");
 
     private static async Task<string?> ReceiveCredentialAsync(TimeMachineClient client)
     {
@@ -69,13 +60,5 @@ public sealed class LocalDirectoryTests : IDisposable
         var job = new JobSpec { Route = "hook", Meta = "1", Delay = TimeSpan.Zero };
         await client.Jobs("hooks").CreateAsync(job, cancellationToken: Token);
         return await header.Task.WaitAsync(TimeSpan.FromMinutes(5), Token);
-    }
-
-    private string Unpack(string release)
-    {
-        var directory = Directory.CreateDirectory(Path.Combine(_tm.Directory, "jobs")).FullName;
-        using var tar = new GZipStream(File.OpenRead(ArchiveOf(release)), CompressionMode.Decompress);
-        TarFile.ExtractToDirectory(tar, directory, overwriteFiles: false);
-        return directory;
     }
 }

@@ -25,6 +25,18 @@ internal sealed class DirectoryChoice(string argument, Assembly? caller, IServic
 
     private string Root => _environment?.ContentRootPath ?? Environment.CurrentDirectory;
 
+    /// <summary>Returns the full path for one that may begin at the content root.</summary>
+    public string Resolve(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Root));
+
+    /// <summary>Lists the directories that the program would use with another content root, or without the setting.
+    /// </summary>
+    public IEnumerable<string> ListOtherPlaces()
+    {
+        string[] roots = [AppContext.BaseDirectory, Root, Environment.CurrentDirectory];
+        return roots.SelectMany(root => new[] { Path.Combine(root, Given), Path.Combine(root, argument) })
+            .Select(Resolve).Distinct().Where(place => place != FullPath);
+    }
+
     /// <summary>Returns whether the host is a test's, and the test has had no say in the directory.</summary>
     public bool IsInheritedByTest()
     {
@@ -49,8 +61,6 @@ internal sealed class DirectoryChoice(string argument, Assembly? caller, IServic
 
         bool IsFromTestCode() => !purpose.IsOfFactory || (caller is not null && HostPurpose.IsTestCode(caller));
     }
-
-    private string Resolve(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Root));
 
     private bool IsInside(string folder) =>
         FullPath.StartsWith(Resolve(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal);

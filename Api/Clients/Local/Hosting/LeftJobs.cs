@@ -65,7 +65,9 @@ internal sealed partial class LeftJobs(LocalDirectory directory, ILogger log)
         await using (visit.ConfigureAwait(false))
         {
             await visit.OpenAsync(directory, stop).ConfigureAwait(false);
-            using var client = new TimeMachineClient(new() { Urls = { visit.Access.Url }, ApiKey = visit.Access.Key });
+            using var handler = visit.Access.CreateHandler();
+            using var client = new TimeMachineClient(
+                new() { Urls = { visit.Access.Url }, ApiKey = visit.Access.Key, Handler = handler });
             foreach (var database in await ListDatabasesAsync(client, stop).ConfigureAwait(false))
             {
                 var jobs = await client.CountAsync(filter: null, database, stop).ConfigureAwait(false);

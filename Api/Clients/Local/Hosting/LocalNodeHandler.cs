@@ -1,8 +1,8 @@
 namespace TimeMachine.Local;
 
-/// <summary>Sends the client's requests to the local node, whose port may change at each of its starts.</summary>
-internal sealed class LocalNodeHandler(Func<NodeStatus> start)
-    : DelegatingHandler(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false })
+/// <summary>Sends the client's requests to the local node, whichever instance runs it at the moment.
+/// </summary>
+internal sealed class LocalNodeHandler(Func<NodeStatus> start) : DelegatingHandler(CreateConnections(start))
 {
     /// <summary>The address in the client's settings and in its errors. Nothing connects to it.</summary>
     public const string Url = "http://local-node";
@@ -27,6 +27,14 @@ internal sealed class LocalNodeHandler(Func<NodeStatus> start)
 
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
+
+    private static SocketsHttpHandler CreateConnections(Func<NodeStatus> start) => new()
+    {
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ConnectCallback = (_, token) => start().Access?.Connect!(token) ?? throw new IOException(start().Problem),
+    };
 
     private static async Task<NodeAccess> WaitAsync(NodeStatus status, CancellationToken token)
     {

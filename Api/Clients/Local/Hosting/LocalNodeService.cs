@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,6 +23,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly ILogger _log;
     private readonly TestDirectory? _temporary;
     private readonly LocalDirectory _directory;
+    private readonly DiskWarning _disk;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
     private volatile Task? _supervision;
@@ -34,9 +36,13 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("TimeMachine.LocalNode") ?? NullLogger.Instance;
         _temporary = choice.IsInheritedByTest() ? new TestDirectory(_log) : null;
         _directory = new LocalDirectory(_temporary?.FullPath ?? choice.FullPath);
-        var settings = ReadSettings(services.GetService<IConfiguration>());
+        _disk = new DiskWarning(_directory.FullPath, services);
+        var settings = ChosenSettings.Read(services.GetService<IConfiguration>(), choice, _temporary is not null);
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
-        _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
+        _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested)
+        {
+            NewStore = new NewStoreNotice(_temporary is null ? choice.ListOtherPlaces() : [], _log),
+        };
         Handler = new LocalNodeHandler(Start);
     }
 
@@ -56,7 +62,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         return _supervisor.Status;
     }
 
-    public LocalNodeHealth CreateHealthCheck() => new(Start(), _directory);
+    public IHealthCheck CreateHealthCheck() => _disk.AddTo(new LocalNodeHealth(Start(), _directory));
 
     public void WarnAboutTokens() => LogTokensUnused(_directory.FullPath);
 
@@ -116,19 +122,6 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         Handler.Dispose();
     }
 
-    private static Dictionary<string, string> ReadSettings(IConfiguration? configuration)
-    {
-        var given = configuration?.GetSection(Section).AsEnumerable(makePathsRelative: true) ?? [];
-        var settings = given.Where(static setting => setting.Value is not null)
-            .Where(static setting => !setting.Key.Equals(DirectoryChoice.Setting, StringComparison.OrdinalIgnoreCase))
-            .ToDictionary(static setting => setting.Key, static setting => setting.Value!);
-        return settings.Keys.FirstOrDefault(LocalSettings.IsFixed) is { } name
-            ? throw new InvalidOperationException(
-                $"{Section}:{name} cannot be set. A local node listens only on loopback, requires its own key, and "
-                + "keeps all data in its directory. For anything else, install a cluster.")
-            : settings;
-    }
-
     private void BeginSupervision()
     {
         lock (_gate)
@@ -156,6 +149,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         try
         {
             WarnAboutMemory();
+            _disk.Log(_log);
             using var temporary = _temporary?.Open();
             await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
         }

@@ -8,13 +8,13 @@ namespace TimeMachine.Local;
 internal sealed partial class NodeSupervisor(
     LocalDirectory directory, IReadOnlyDictionary<string, string> settings, ILogger log, Func<bool> isStopping)
 {
-    /// <summary>A start can fail because another program was quicker to take a port, or because the node of a killed
-    /// application has not ended yet.</summary>
+    /// <summary>A start can fail because another program was quicker to take a port.</summary>
     private const int FirstTriesMax = 3;
 
     private const string Reserved = "tm has reserved the directory. The node starts again when tm has ended.";
 
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ObstaclePause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SignalPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestartPauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RestartPauseMax = TimeSpan.FromSeconds(30);
@@ -24,8 +24,12 @@ internal sealed partial class NodeSupervisor(
 
     private int _failureCount;
     private bool _hasDirectory;
+    private bool _isStoreNew;
+    private string? _lastObstacle;
 
     public NodeStatus Status { get; } = new();
+
+    public required NewStoreNotice NewStore { get; init; }
 
     private ProcessFile Process => field ??= new(directory, TimeProvider.System, LogProcessFileUnused);
 
@@ -94,12 +98,12 @@ internal sealed partial class NodeSupervisor(
                 return held;
             }
 
-            Share(directory.ReadPublished());
+            await ShareAsync(directory.ReadPublished(), stop).ConfigureAwait(false);
             await Task.Delay(LockPause, stop).ConfigureAwait(false);
         }
     }
 
-    private void Share(NodeAccess? published)
+    private async Task ShareAsync(NodeAccess? published, CancellationToken stop)
     {
         if (published is null && directory.IsReserved)
         {
@@ -111,9 +115,29 @@ internal sealed partial class NodeSupervisor(
         }
         else if (published.Url != Status.Access?.Url || published.Key != Status.Access.Key)
         {
+            await ConnectAsync(published, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ConnectAsync(NodeAccess published, CancellationToken stop)
+    {
+        var obstacle = await published.FindObstacleAsync(stop).ConfigureAwait(false);
+        var isNews = obstacle != _lastObstacle;
+        _lastObstacle = obstacle;
+        if (obstacle is null)
+        {
             LogShared(directory.FullPath, published.Url, directory.KeyFile);
             SetUp(published);
+            return;
         }
+
+        if (isNews)
+        {
+            LogWarning(obstacle);
+        }
+
+        Status.SetPaused(obstacle);
+        await Task.Delay(ObstaclePause, stop).ConfigureAwait(false);
     }
 
     private void SetUp(NodeAccess access)
@@ -125,7 +149,14 @@ internal sealed partial class NodeSupervisor(
     private async Task RunNodeAsync(CancellationToken stop)
     {
         Status.SetDown("The node is starting.");
+        if (!_isStoreNew && !directory.IsUsed)
+        {
+            _isStoreNew = true;
+            NewStore.Log(directory);
+        }
+
         var run = new NodeRun(directory, NodePurpose.Alone, settings, Forward);
+        run.Warnings.ForEach(LogWarning);
         await using (run.ConfigureAwait(false))
         {
             var age = Stopwatch.StartNew();
@@ -161,21 +192,28 @@ internal sealed partial class NodeSupervisor(
 
     private async Task ServeAsync(NodeRun run, CancellationToken stop)
     {
-        TryWrite(() => directory.WriteSettings(settings));
-        TryWrite(() => directory.Publish(run.Access.Url));
+        _isStoreNew = false;
+        TryWrite(() => new SavedSettings(directory).Write(settings));
+        var isPublished = TryWrite(() => directory.Publish(run.Access.Url));
         LogRunning(directory.FullPath, run.Access.Url, directory.KeyFile);
         SetUp(run.Access);
 
-        await WaitForEndAsync(run, stop).ConfigureAwait(false);
+        await WaitForEndAsync(run, isPublished, stop).ConfigureAwait(false);
         TryWrite(directory.Withdraw);
     }
 
     /// <summary>Returns when the node has ended or is to be stopped. A signal stops it, unless the application has got
     /// one too: its workers then still need the node.</summary>
-    private async Task WaitForEndAsync(NodeRun run, CancellationToken stop)
+    private async Task WaitForEndAsync(NodeRun run, bool isPublished, CancellationToken stop)
     {
         while (run.IsWanted && !stop.IsCancellationRequested)
         {
+            if (isPublished && directory.HasLost(run.Access))
+            {
+                LogFilesLost(directory.FullPath);
+                return;
+            }
+
             var hasSignal = run.TakeSignal();
             await run.Process.WaitForEndAsync(SignalPause, stop).ConfigureAwait(false);
             if (hasSignal && isStopping())
@@ -190,15 +228,17 @@ internal sealed partial class NodeSupervisor(
     }
 
     /// <summary>On a full disk, the node still sends its jobs.</summary>
-    private void TryWrite(Action write)
+    private bool TryWrite(Action write)
     {
         try
         {
             write();
+            return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             LogAddressUnwritten(error.Message);
+            return false;
         }
     }
 
@@ -217,36 +257,4 @@ internal sealed partial class NodeSupervisor(
         var level = line.Level < LogLevel.Warning ? LogLevel.Debug : line.Level;
         LogLine(level, line.Message, line.Exception is null ? "" : Environment.NewLine + line.Exception);
     }
-
-    [LoggerMessage(
-        LogLevel.Information,
-        "The local node runs in {Directory}. Its console is at {Url}/console: sign in with the content of {KeyFile}")]
-    private partial void LogRunning(string directory, string url, string keyFile);
-
-    [LoggerMessage(
-        LogLevel.Information,
-        "Another instance runs the local node in {Directory}, and this one shares it. Its console is at "
-        + "{Url}/console: sign in with the content of {KeyFile}")]
-    private partial void LogShared(string directory, string url, string keyFile);
-
-    [LoggerMessage(LogLevel.Debug, "The local node has got a signal, but runs until the application has stopped.")]
-    private partial void LogSignalIgnored();
-
-    [LoggerMessage(
-        LogLevel.Warning, "tm has reserved {Directory}. The local node stops, and starts again when tm has ended.")]
-    private partial void LogReserved(string directory);
-
-    [LoggerMessage(LogLevel.Error, "{Failure}")]
-    private partial void LogFailed(string failure);
-
-    [LoggerMessage(LogLevel.Warning, "tm and other instances may not find the local node: {Reason}")]
-    private partial void LogAddressUnwritten(string reason);
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The local node cannot watch this process, so its jobs wait for their leases after a kill: {Reason}")]
-    private partial void LogProcessFileUnused(string reason);
-
-    [LoggerMessage("Local node: {Text}{Details}")]
-    private partial void LogLine(LogLevel level, string text, string details);
 }

@@ -47,7 +47,7 @@ internal sealed class DirectoryReservation : IDisposable
     /// </summary>
     /// <exception cref="IOException">The saved settings are damaged.</exception>
     public Dictionary<string, string> ReadSettings() =>
-        LocalSettings.Combine(_directory, _directory.ReadSettings());
+        LocalSettings.Combine(_directory, new SavedSettings(_directory).Read());
 
     /// <summary>Lets the application start its node. All files of the directory must be closed.</summary>
     /// <exception cref="IOException">A file of root could not be given to the application's user.</exception>

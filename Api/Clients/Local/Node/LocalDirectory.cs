@@ -1,5 +1,4 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Local;
 
@@ -10,9 +9,7 @@ namespace TimeMachine.Local;
 internal sealed class LocalDirectory(string path)
 {
     private const string LockName = "lock";
-    private const string KeyHeader = "Authorization: Bearer ";
     private const int FreeMibMin = 64;
-    private const int KeyBytes = 32;
 
     /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
     private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
@@ -29,9 +26,10 @@ internal sealed class LocalDirectory(string path)
     /// <summary>Whether a <see cref="DirectoryReservation"/> has the directory or waits for it.</summary>
     public bool IsReserved => IsLocked(ReservationFile);
 
-    private string AddressFile => PathOf("address");
+    /// <summary>Whether a process has the lock, which may be this one.</summary>
+    public bool HasHolder => IsLocked(PathOf(LockName));
 
-    private string SettingsFile => PathOf("settings");
+    private string AddressFile => PathOf("address");
 
     private string LastAddressFile => PathOf("address.last");
 
@@ -86,38 +84,27 @@ internal sealed class LocalDirectory(string path)
         }
     }
 
-    /// <summary>Writes the files that are missing, and returns the API key. It needs the lock.</summary>
-    public string Prepare()
+    /// <summary>Returns null if the file does not exist.</summary>
+    public static string? ReadText(string file)
+    {
+        try
+        {
+            // On Windows, a reader must not keep the holder of the lock from replacing the file.
+            using var reader = new StreamReader(
+                new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            return reader.ReadToEnd();
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes the files that are missing or damaged, and returns the API key. It needs the lock.</summary>
+    public string Prepare(Action<string> warn)
     {
         NodeFolder.EnsureFile(PathOf(".gitignore"), "*\n");
-        NodeFolder.EnsureEncryptionKey(path);
-        var key = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
-        NodeFolder.EnsureFile(KeyFile, $"{KeyHeader}{key}\n");
-        return ReadKey();
-    }
-
-    /// <summary>Returns the application's settings with which the node has last run.</summary>
-    public Dictionary<string, string> ReadSettings()
-    {
-        var lines = ListNames().Contains(Path.GetFileName(SettingsFile)) ? File.ReadAllLines(SettingsFile) : [];
-        var settings = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var line in lines)
-        {
-            if (line.Split('=') is not [var name, var value] || LocalSettings.IsFixed(Uri.UnescapeDataString(name)))
-            {
-                throw new IOException($"'{SettingsFile}' is damaged. The application writes it again at its start.");
-            }
-
-            settings[Uri.UnescapeDataString(name)] = Uri.UnescapeDataString(value);
-        }
-
-        return settings;
-    }
-
-    public void WriteSettings(IReadOnlyDictionary<string, string> settings)
-    {
-        var lines = settings.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}");
-        NodeFolder.WriteFile(SettingsFile, string.Join('\n', lines));
+        return new KeyFiles(this).Prepare(warn);
     }
 
     /// <summary>Returns a sentence if the disk is nearly full, or else an empty text. SQLite reports a full disk only
@@ -145,13 +132,42 @@ internal sealed class LocalDirectory(string path)
     {
         if (File.Exists(AddressFile))
         {
-            File.Move(AddressFile, LastAddressFile, overwrite: true);
+            HeldFiles.Retry(() => File.Move(AddressFile, LastAddressFile, overwrite: true));
         }
     }
 
     /// <summary>Returns the node of the process that has the lock; null if it has published none.</summary>
-    public NodeAccess? ReadPublished() =>
-        ReadPort(AddressFile) is { } port ? new NodeAccess(UrlOf(port), ReadKey()) : null;
+    public NodeAccess? ReadPublished()
+    {
+        if (ReadPublishedPort() is not { } port || new KeyFiles(this).ReadApiKey() is not { } key)
+        {
+            return null;
+        }
+
+        var connector = new NodeConnector(this);
+        return new NodeAccess(UrlOf(port), key) { Connect = token => connector.ConnectToSharedAsync(key, token) };
+    }
+
+    /// <summary>Returns whether other processes can no longer find a published node, because the lock, the address or
+    /// the key was deleted or changed.</summary>
+    public bool HasLost(NodeAccess node)
+    {
+        try
+        {
+            var isFound = File.Exists(PathOf(LockName))
+                && ReadPublished() is { } published && published.Url == node.Url && published.Key == node.Key;
+
+            // A new node would not find the jobs of a directory that was moved or deleted.
+            return !isFound && IsUsed;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The error proves nothing about the files. The process may be short of descriptors.
+            return false;
+        }
+    }
+
+    public int? ReadPublishedPort() => ReadPort(AddressFile);
 
     public int? ReadLastPort() => ReadPort(LastAddressFile);
 
@@ -179,19 +195,11 @@ internal sealed class LocalDirectory(string path)
         }
     }
 
-    private static int? ReadPort(string file)
-    {
-        try
-        {
-            return Uri.TryCreate(File.ReadAllText(file).Trim(), UriKind.Absolute, out var url) && url.Port > 0
-                ? url.Port
-                : null;
-        }
-        catch (FileNotFoundException)
-        {
-            return null;
-        }
-    }
+    private static int? ReadPort(string file) =>
+        ReadText(file)?.Trim() is { } text && Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url.Port > 0 && text == UrlOf(url.Port)
+            ? url.Port
+            : null;
 
     private static void RefuseCluster(List<string> names)
     {
@@ -199,14 +207,6 @@ internal sealed class LocalDirectory(string path)
         {
             throw new IOException("It belongs to a cluster of several nodes. Name another directory.");
         }
-    }
-
-    private string ReadKey()
-    {
-        var key = File.ReadAllText(KeyFile).Trim().Split(' ')[^1];
-        return key.Length >= 16 && key.All(static character => character is > ' ' and <= '~')
-            ? key
-            : throw new IOException($"'{KeyFile}' is damaged. Delete this file, and the node gets a new API key.");
     }
 
     private List<string> ListNames()

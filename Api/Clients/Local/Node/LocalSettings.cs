@@ -9,6 +9,7 @@ namespace TimeMachine.Local;
 internal static class LocalSettings
 {
     public const string RestPort = "Listen:RestPort";
+    public const string KeyHash = "Api:Keys:0:Sha256";
     public const string MemoryLimit = "Node:MemoryLimitMib";
     private const int MemoryMibMin = 512;
     private const int MemoryMibMax = 2_048;
@@ -69,11 +70,13 @@ internal static class LocalSettings
         return settings;
     }
 
+    public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
+
     /// <summary>Adds a key that has all scopes.</summary>
     public static void AddKey(Dictionary<string, string> settings, string name, string key)
     {
         settings["Api:Keys:0:Name"] = name;
-        settings["Api:Keys:0:Sha256"] = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
+        settings[KeyHash] = HashOf(key);
         foreach (var (index, scope) in Scopes.Index())
         {
             settings[$"Api:Keys:0:Scopes:{index}"] = scope;

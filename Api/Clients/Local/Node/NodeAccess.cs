@@ -9,11 +9,7 @@ internal sealed class NodeAccess(string url, string key)
     // A new node is ready before it has its feature level. Until then, it refuses counts, searches and schedules.
     private static readonly string[] ProbedPaths = ["/readyz", "/count/default"];
 
-    private static readonly HttpClient Http = new(
-        new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ActivityHeadersPropagator = null })
-    {
-        Timeout = TimeSpan.FromSeconds(10),
-    };
+    private static readonly TimeSpan ResponseMax = TimeSpan.FromSeconds(10);
 
     public string Url => url;
 
@@ -21,6 +17,35 @@ internal sealed class NodeAccess(string url, string key)
 
     /// <summary>Returns the name by which the node knows this process; null for none.</summary>
     public Func<string?> NameProcess { get; set; } = static () => null;
+
+    /// <summary>Opens a connection to the node; null to connect to <see cref="Url"/>.</summary>
+    public Func<CancellationToken, ValueTask<Stream>>? Connect { get; init; }
+
+    /// <summary>Creates a handler that sends each request to the node, whatever its address is.</summary>
+    public SocketsHttpHandler CreateHandler() => new()
+    {
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ActivityHeadersPropagator = null,
+        ConnectCallback = Connect is { } connect ? (_, token) => connect(token) : null,
+    };
+
+    /// <summary>Opens a connection, and sends nothing.</summary>
+    /// <returns>Null if that succeeds, or else the reason.</returns>
+    public async Task<string?> FindObstacleAsync(CancellationToken token)
+    {
+        try
+        {
+            var connection = await Connect!(token).ConfigureAwait(false);
+            await connection.DisposeAsync().ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception error) when (error is IOException or SocketException)
+        {
+            return $"Another instance has the directory, but its node cannot be reached. {error.Message}";
+        }
+    }
 
     /// <summary>Returns null if the node serves every kind of request, or else its response.</summary>
     public async Task<string?> FindProblemAsync(CancellationToken token)
@@ -40,11 +65,12 @@ internal sealed class NodeAccess(string url, string key)
     /// <summary>Returns the body of the response, or why there is none.</summary>
     public async Task<(bool IsSuccess, string Text)> GetAsync(string path, CancellationToken token)
     {
+        using var http = new HttpClient(CreateHandler()) { Timeout = ResponseMax };
         using var request = new HttpRequestMessage(HttpMethod.Get, url + path);
         request.Headers.Authorization = new("Bearer", key);
         try
         {
-            using var response = await Http.SendAsync(request, token).ConfigureAwait(false);
+            using var response = await http.SendAsync(request, token).ConfigureAwait(false);
             var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
             return (response.IsSuccessStatusCode, body);
         }

@@ -8,6 +8,7 @@ namespace TimeMachine.Local;
 /// </summary>
 internal sealed class NodeProcess : IAsyncDisposable
 {
+    private const int AccessDenied = 13;
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
     private readonly Process _process;
 
@@ -89,6 +90,13 @@ internal sealed class NodeProcess : IAsyncDisposable
         try
         {
             return Process.Start(start)!;
+        }
+        catch (Win32Exception error) when (error.NativeErrorCode == AccessDenied && !OperatingSystem.IsWindows())
+        {
+            throw new IOException(
+                $"This user may not run '{start.FileName}'. Allow that with 'chmod a+rx', and do not mount its file "
+                + "system with 'noexec'.",
+                error);
         }
         catch (Win32Exception error)
         {

@@ -27,9 +27,10 @@ internal static class NodeProgram
         }
     }
 
-    /// <exception cref="FileNotFoundException">The node is missing.</exception>
+    /// <exception cref="IOException">The node is missing, or cannot run on this machine.</exception>
     public static ProcessStartInfo CreateStart()
     {
+        SupportedPlatform.Require();
         var folder = FindFolder();
         var start = new ProcessStartInfo();
 
@@ -42,12 +43,12 @@ internal static class NodeProgram
             // The application is self-contained.
             Remove(start, ["DOTNET_ROOT"], except: []);
             start.Environment["DOTNET_ROOT"] = ownRuntime;
-            start.FileName = Path.Combine(folder, Name + Suffix);
+            start.FileName = MakeExecutable(Path.Combine(folder, Name + Suffix));
         }
         else if (File.Exists(Path.Combine(folder, "System.Private.CoreLib.dll")))
         {
             // This is tm in the archive of a release.
-            start.FileName = Path.Combine(folder, Name + Suffix);
+            start.FileName = MakeExecutable(Path.Combine(folder, Name + Suffix));
         }
         else
         {
@@ -67,6 +68,30 @@ internal static class NodeProgram
             {
                 start.Environment.Remove(name);
             }
+        }
+    }
+
+    /// <summary>A zip file or an artifact of a build can lose the modes of its files. The user then restores only that
+    /// of the application.</summary>
+    private static string MakeExecutable(string program)
+    {
+        if (OperatingSystem.IsWindows() || File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))
+        {
+            return program;
+        }
+
+        try
+        {
+            // Each class of users that may read the file may then run it.
+            var mode = (int)File.GetUnixFileMode(program);
+            File.SetUnixFileMode(program, (UnixFileMode)(mode | ((mode & 0b100_100_100) >> 2)));
+            return program;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"The node's program is not executable, and this user cannot change that. Run: chmod +x '{program}'",
+                error);
         }
     }
 

@@ -42,9 +42,8 @@ internal sealed class NodeRun : IAsyncDisposable
         _directory = directory;
         _onLine = onLine;
         directory.Withdraw();
-        var key = directory.Prepare();
+        var key = directory.Prepare(Warnings.Add);
         var settings = LocalSettings.Create(directory, key, chosen);
-        Access = new NodeAccess($"http://{NodeFolder.Loopback}:{settings[LocalSettings.RestPort]}", key);
 
         var start = NodeProgram.CreateStart();
         NodeProgram.Remove(start, ApplicationVariables, except: MachineVariables);
@@ -52,7 +51,19 @@ internal sealed class NodeRun : IAsyncDisposable
         // The default of .NET, 100 ms in hexadecimal. A node's own value suits a heavy load, and slows the start.
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "64";
         Process = NodeProcess.Start(start, purpose, settings, Take);
+
+        // The node refuses a port that is no number, before anything connects.
+        var port = settings[LocalSettings.RestPort];
+        var connector = new NodeConnector(directory);
+        Access = new NodeAccess($"http://{NodeFolder.Loopback}:{port}", key)
+        {
+            Connect = token =>
+                connector.ConnectToOwnAsync(Process, int.Parse(port, CultureInfo.InvariantCulture), token),
+        };
     }
+
+    /// <summary>A message for each key that this start had to replace.</summary>
+    public List<string> Warnings { get; } = [];
 
     public NodeAccess Access { get; }
 
@@ -76,7 +87,7 @@ internal sealed class NodeRun : IAsyncDisposable
         // Until then, another program may have the port, and must not get the key.
         while (!_listening.Task.IsCompleted && IsWanted)
         {
-            await Task.WhenAny(_listening.Task, Task.Delay(ProbePause, token)).ConfigureAwait(false);
+            await _listening.Task.WaitAsync(ProbePause, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             token.ThrowIfCancellationRequested();
         }
 

@@ -6,6 +6,7 @@ namespace TimeMachine.Local;
 /// no webhooks.</summary>
 internal sealed class NodeVisit : IAsyncDisposable
 {
+    private const int FailedConnectionsMax = 20;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(30);
@@ -15,6 +16,9 @@ internal sealed class NodeVisit : IAsyncDisposable
 
     public NodeAccess Access { get; private set; } = null!;
 
+    /// <inheritdoc cref="NodeRun.Warnings"/>
+    public IReadOnlyList<string> Warnings => _run?.Warnings ?? [];
+
     /// <summary>Waits until the node serves requests.</summary>
     /// <param name="directory">The node's directory.</param>
     /// <param name="token">Ends the wait.</param>
@@ -23,12 +27,21 @@ internal sealed class NodeVisit : IAsyncDisposable
     {
         directory.CheckUsed();
         var waited = Stopwatch.StartNew();
+        var failedCount = 0;
         while ((_lock = directory.TryLock()) is null)
         {
             if (directory.ReadPublished() is { } published)
             {
-                Access = published;
-                return;
+                if (await published.FindObstacleAsync(token).ConfigureAwait(false) is not { } obstacle)
+                {
+                    Access = published;
+                    return;
+                }
+
+                if (++failedCount == FailedConnectionsMax)
+                {
+                    throw new IOException(obstacle);
+                }
             }
 
             if (waited.Elapsed > OthersMax)
@@ -44,7 +57,7 @@ internal sealed class NodeVisit : IAsyncDisposable
         _owner = DirectoryOwner.FindIfOther(directory);
 
         // With other settings, the node could remove finished jobs sooner than the application has chosen.
-        var settings = directory.ReadSettings();
+        var settings = new SavedSettings(directory).Read();
         settings.Remove(LocalSettings.RestPort);
         _run = new NodeRun(directory, NodePurpose.Inspection, settings, static _ => { });
         Access = _run.Access;

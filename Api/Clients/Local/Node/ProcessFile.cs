@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Local;
 
@@ -95,7 +96,7 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
     {
         try
         {
-            File.Delete(FullPath);
+            HeldFiles.Retry(() => File.Delete(FullPath));
             file.Dispose();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
