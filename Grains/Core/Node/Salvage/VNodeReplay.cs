@@ -1,6 +1,7 @@
 using System.Linq;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -12,9 +13,21 @@ namespace TimeMachine.Core.Node.Salvage;
 /// command shows how it has ended.</remarks>
 internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool hasTrueNumbers)
 {
-    /// <summary>The jobs that a request has written here, although a lost row may have refused it at first. The value
-    /// is whether the request had a condition, as a create has. Without one, only an open retry refuses it.</summary>
-    private readonly Dictionary<JobKey, bool> _unconfirmed = [];
+    /// <summary>The jobs that a request has written here, although lost state may have refused it at first.</summary>
+    private readonly Dictionary<JobKey, Trust> _unconfirmed = [];
+
+    /// <summary>How far a request that succeeds here can be trusted to have succeeded at first.</summary>
+    private enum Trust
+    {
+        /// <summary>Its job's state is known.</summary>
+        Full,
+
+        /// <summary>It has no condition, so only a later command can show that it was refused.</summary>
+        UntilContradicted,
+
+        /// <summary>For example, a repeated create would bring back a job that was delivered.</summary>
+        None,
+    }
 
     /// <summary>The first command number after the last lost entry; none if no entry is lost.</summary>
     public CommandNumber AfterLostEntries { get; private set; }
@@ -40,14 +53,12 @@ internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool h
             DoubtAll(lost);
         }
 
-        foreach (var key in _unconfirmed.Where(static job => job.Value).Select(static job => job.Key).Order())
+        var untrusted = _unconfirmed.Where(static job => job.Value == Trust.None);
+        foreach (var key in untrusted.Select(static job => job.Key).Order())
         {
             vnode.Doubt(key);
         }
     }
-
-    private static bool HasCondition(ClientCommand command) =>
-        command is not (UpsertJob or DebounceJob) || command.IfMatch is not null;
 
     /// <summary>A lost entry may have cancelled any job.</summary>
     private void DoubtAll(LogIndex lost)
@@ -63,7 +74,7 @@ internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool h
     private void Apply(LogEntry entry)
     {
         var commands = SalvagedLog.CommandsOf(entry);
-        var dependsOnLoss = commands.Select(DependsOnLostState).ToList();
+        var trusts = commands.Select(TrustIn).ToList();
         var output = new ApplyOutput();
         vnode.Machine.Apply(entry.Index, entry.Term, (EntryKind)entry.Kind, entry.Payload, output);
         foreach (var (position, command) in commands.Index())
@@ -74,38 +85,49 @@ internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool h
             }
             else
             {
-                OnAccepted(command, dependsOnLoss[position]);
+                OnAccepted(command, trusts[position]);
             }
         }
     }
 
-    private void OnAccepted(JobCommand command, bool dependsOnLoss)
+    private Trust TrustIn(JobCommand command)
     {
-        if (command is ClientCommand request
-            && (dependsOnLoss || (_unconfirmed.ContainsKey(request.Key) && !HasCondition(request))))
+        if (command is not ClientCommand request || command is CancelJob)
         {
-            _unconfirmed[request.Key] = HasCondition(request);
+            return Trust.Full;
         }
-        else if (command is ClaimJob claim)
+
+        var row = State.Jobs.Find(request.Key);
+        var isUnknown = AfterLostEntries != CommandNumber.None
+            || vnode.Lost.Contains(request.Key)
+            || !jobs.IsIdCertain(request.Key);
+        if (!isUnknown || (row is { IsUnfinished: true } && !_unconfirmed.ContainsKey(request.Key)))
+        {
+            return Trust.Full;
+        }
+
+        // An attempt refuses a replacement, and a job that was due may have had one.
+        var mayHaveBeenBusy = row is not null && Doubts.IsInDoubt(row) && row.TriggerTime <= request.Time;
+        return request switch
+        {
+            DebounceJob { IfMatch: null } => Trust.UntilContradicted,
+            UpsertJob { IfMatch: null } when !mayHaveBeenBusy => Trust.UntilContradicted,
+            _ when row is { IsUnfinished: true } => _unconfirmed[request.Key],
+            _ => Trust.None,
+        };
+    }
+
+    private void OnAccepted(JobCommand command, Trust trust)
+    {
+        if (command is ClaimJob claim)
         {
             // The leader has seen this version, so the request had written it at first too.
             _unconfirmed.Remove(claim.Key);
         }
-    }
-
-    /// <summary>Returns whether a request that now succeeds may have been refused because of a row that is lost. For
-    /// example, a repeated create would bring back a job that was delivered.</summary>
-    private bool DependsOnLostState(JobCommand command)
-    {
-        if (command is not ClientCommand client || command is CancelJob)
+        else if (trust != Trust.Full)
         {
-            return false;
+            _unconfirmed[((KeyedCommand)command).Key] = trust;
         }
-
-        var isUnknown = AfterLostEntries != CommandNumber.None
-            || vnode.Lost.Contains(client.Key)
-            || !jobs.IsIdCertain(client.Key);
-        return isUnknown && State.Jobs.Find(client.Key) is not { IsUnfinished: true };
     }
 
     private void OnRefused(JobCommand command)

@@ -1,0 +1,232 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Raft;
+using TimeMachine.Core.Replication;
+using TimeMachine.Core.SystemGroup;
+
+namespace TimeMachine.Storage.Tests.Repair;
+
+/// <summary>What each kind of damage costs a node without another copy.</summary>
+public sealed class RepairTests : IDisposable
+{
+    private const int JobCount = 300;
+    private const string FirstSlot = LoneNode.Log + "/00000.log";
+    private readonly LoneNode _node = new();
+
+    private static IEnumerable<string> Ids => Enumerable.Range(1_000, JobCount).Select(static number => $"{number}");
+
+    public void Dispose() => _node.Dispose();
+
+    [Fact]
+    public void An_intact_node_is_not_changed()
+    {
+        StoreJobs();
+        _node.Stop();
+        var log = _node.Files.Content(FirstSlot);
+
+        var report = _node.Repair();
+
+        Assert.Null(report.File);
+        Assert.Equal(log, _node.Files.Content(FirstSlot));
+        Assert.Equal([$"{LoneNode.Data}/store"], _node.Files.Directories(LoneNode.Data));
+    }
+
+    [Theory]
+    [InlineData("head")]
+    [InlineData("manifest")]
+    [InlineData("identity")]
+    [InlineData("bit in a page")]
+    [InlineData("bit in an entry")]
+    [InlineData("bit in a record's header")]
+    [InlineData("rows that the log still has")]
+    public void Damage_that_leaves_enough_to_compute_the_state_costs_nothing(string damage)
+    {
+        const int RecordHeaderAt = 512 + 64;
+        StoreJobs();
+        Ids.Where(static id => id.EndsWith('7')).ToList().ForEach(_node.Cancel);
+        _node.Checkpoint(LoneNode.VNode, keepsEntries: damage == "rows that the log still has");
+        _node.Create("last");
+        var hash = _node.Stop();
+        var rows = _node.SegmentFile(LoneNode.VNode, age: 1);
+        Action act = damage switch
+        {
+            "head" => () => _node.Files.DeleteFile(_node.SegmentFile(LoneNode.VNode, "head")),
+            "manifest" => () => _node.Overwrite($"{LoneNode.StoreOf(LoneNode.VNode)}/rows-1/manifest", 20),
+            "identity" => () => _node.Overwrite($"{LoneNode.Data}/identity", 0),
+            "bit in a page" => () => _node.Files.Flip(rows, _node.OffsetOf(rows, "1100"), bit: 3),
+            "bit in an entry" => () => _node.Files.Flip(FirstSlot, _node.OffsetOf(FirstSlot, "last"), bit: 3),
+            "bit in a record's header" => () => _node.Files.Flip(FirstSlot, RecordHeaderAt + 30, bit: 3),
+            _ => () => _node.Files.DeleteFile(_node.SegmentFile(LoneNode.VNode)),
+        };
+        act();
+
+        var report = _node.Repair();
+
+        Assert.NotNull(report.File);
+        Assert.False(report.HasLoss, report.Text);
+        Assert.Equal(hash, _node.OpenJobs().ContentHash);
+    }
+
+    [Fact]
+    public void A_lost_page_costs_its_own_jobs_and_the_report_names_them()
+    {
+        StoreJobs();
+        _node.Stop();
+        var rows = _node.SegmentFile(LoneNode.VNode);
+        _node.Overwrite(rows, _node.OffsetOf(rows, "1150"));
+        var damaged = _node.Files.Content(rows);
+
+        var report = _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        var lost = Ids.Where(id => jobs.Get(LoneNode.KeyOf(id)) is null).ToList();
+        var vnode = Assert.Single(report.Groups);
+        Assert.Contains("1150", lost);
+        Assert.InRange(lost.Count, 1, 70);
+        Assert.Equal(lost.Select(static id => $"shop/orders/{id}"), vnode.LostJobs);
+        Assert.Equal((JobCount - lost.Count, 0, 0), (jobs.LiveCount, vnode.DoubtCount, vnode.UnnamedLostCountMax));
+        Assert.Contains("shop/orders/1150", report.Text + ReadReport(report.File!), StringComparison.Ordinal);
+        Assert.Equal(damaged, _node.Files.Content(rows.Replace("/store/", "/repair-1/", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_truncated_file_keeps_the_jobs_before_its_new_end()
+    {
+        StoreJobs();
+        _node.Stop();
+        var rows = _node.SegmentFile(LoneNode.VNode);
+        using (var file = _node.Files.Open(rows, Storage.Files.FileOpening.ReadWrite))
+        {
+            file.SetLength(_node.OffsetOf(rows, "1200"));
+        }
+
+        _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        Assert.All(Ids.Take(140), id => Assert.Equal(JobState.Scheduled, StateOf(jobs, id)));
+    }
+
+    [Fact]
+    public void Only_the_jobs_that_a_lost_segment_had_are_in_doubt()
+    {
+        StoreJobs();
+        _node.Cancel("1007");
+        _node.Cancel("1200");
+        _node.Checkpoint(LoneNode.VNode);
+        _node.Create("later");
+        _node.Stop();
+        _node.Files.DeleteFile(_node.SegmentFile(LoneNode.VNode));
+
+        var report = _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        Assert.Equal(["1007", "1200"], Ids.Where(id => StateOf(jobs, id) != JobState.Scheduled));
+        Assert.All(["1007", "1200"], id => ShouldBeInDoubt(jobs, id));
+        Assert.Equal(JobState.Scheduled, StateOf(jobs, "later"));
+        Assert.Equal(2, Assert.Single(report.Groups).DoubtCount);
+    }
+
+    [Fact]
+    public void A_job_that_was_cancelled_during_its_attempt_is_not_sent_again_if_the_first_page_is_lost()
+    {
+        StoreJobs();
+        _node.Create("stopped", delayMs: 0);
+        _node.Create("sent", delayMs: 0);
+        _node.Claim("stopped");
+        _node.Cancel("stopped");
+        var claim = _node.Claim("sent");
+
+        // These jobs come first in due order, so the two above are not on the first page.
+        Ids.ToList().ForEach(id => _node.Create($"overdue {id}", delayMs: -1));
+        _node.Checkpoint(LoneNode.VNode);
+        _node.Complete("sent", claim);
+        _node.Stop();
+        _node.Overwrite(_node.SegmentFile(LoneNode.VNode), offset: 20);
+
+        _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        ShouldBeInDoubt(jobs, "stopped");
+        Assert.Equal(JobState.Delivered, StateOf(jobs, "sent"));
+        Assert.All(Ids, id => Assert.Equal(JobState.Scheduled, StateOf(jobs, id)));
+    }
+
+    [Fact]
+    public void A_lost_entry_puts_older_jobs_in_doubt_and_later_entries_still_count()
+    {
+        _node.Create("waiting");
+        _node.Create("cancelled later");
+        _node.Checkpoint(LoneNode.VNode);
+        _node.Create("lost");
+        _node.Cancel("lost");
+        _node.Create("lost");
+        _node.Cancel("cancelled later");
+        _node.Create("running", delayMs: 0);
+        _node.Claim("running");
+        _node.Stop();
+        _node.Overwrite(FirstSlot, _node.OffsetOf(FirstSlot, "lost"));
+
+        var report = _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        ShouldBeInDoubt(jobs, "waiting");
+        ShouldBeInDoubt(jobs, "lost");
+        Assert.Equal(JobState.Cancelled, StateOf(jobs, "cancelled later"));
+        Assert.Equal(JobState.Claimed, StateOf(jobs, "running"));
+        Assert.Null(Assert.Single(report.Groups).UnnamedLostCountMax);
+    }
+
+    [Fact]
+    public void Without_its_log_a_node_keeps_all_stored_jobs_in_doubt_and_pauses_its_routes()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        _node.Repair();
+
+        var jobs = _node.OpenJobs();
+        Assert.All(Ids, id => ShouldBeInDoubt(jobs, id));
+        Assert.True(Assert.Single(_node.OpenSystem().Routes.List()).IsPaused);
+    }
+
+    [Fact]
+    public void A_lost_route_is_paused_until_it_is_defined_again_and_stays_older_than_its_jobs()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteFile(_node.SegmentFile(GroupId.System));
+
+        var report = _node.Repair();
+        var system = _node.OpenSystem();
+        var standIn = Assert.Single(system.Routes.List());
+        var put = new PutRoute
+        {
+            Route = new Core.Catalog.Route { Key = LoneNode.Route, WebhookUrl = "http://recipient.test/new" },
+        };
+        var entry = SystemCommandCodec.Encode(put);
+        system.Apply(system.Applied + 1, default, EntryKind.Commands, entry, new ApplyOutput());
+
+        var route = Assert.Single(system.Routes.List());
+        Assert.Equal(["shop/hook"], Assert.Single(report.Groups).LostRoutes);
+        Assert.True(standIn is { IsStandIn: true, IsPaused: true });
+        Assert.True(route is { IsStandIn: false, IsPull: false, WebhookUrl: "http://recipient.test/new" });
+        Assert.True(route.Created < CommandNumber.At(new LogIndex(1), 0));
+        Assert.Equal(JobCount, _node.OpenJobs().LiveCount);
+    }
+
+    private static JobState? StateOf(JobStateMachine jobs, string id) => jobs.Get(LoneNode.KeyOf(id))?.State;
+
+    private static void ShouldBeInDoubt(JobStateMachine jobs, string id)
+    {
+        var job = jobs.Get(LoneNode.KeyOf(id))!;
+        Assert.Equal((JobState.Unknown, AttemptError.InDoubt), (job.State, job.Attempts[^1].Error));
+    }
+
+    private string ReadReport(string path) => System.Text.Encoding.UTF8.GetString(_node.Files.Content(path));
+
+    private void StoreJobs()
+    {
+        Ids.ToList().ForEach(id => _node.Create(id));
+        _node.Checkpoint(LoneNode.VNode);
+    }
+}
