@@ -45,6 +45,11 @@ public static class RepairCommand
             Known = known is null || node.Node.AcceptsOlderCopy ? default : new DiskMark(known.Disk, known.Batch),
             LastCopies = groups,
         }).Run();
+        if (report.HasLoss)
+        {
+            RepairMark.Leave(data);
+        }
+
         output.Write(report.Text);
         if (report.File is { } file)
         {
