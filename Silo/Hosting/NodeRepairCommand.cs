@@ -4,7 +4,7 @@ using TimeMachine.Silo.Configuration;
 namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Reads a node's settings as the node does, and repairs its directories.</summary>
-/// <remarks>Both methods return the exit status, and throw as <see cref="RepairCommand.Run"/> does.</remarks>
+/// <remarks>Both methods return the exit status, and throw as <see cref="OfflineRepair.Run"/> does.</remarks>
 public sealed class NodeRepairCommand(IReadOnlyList<string> lastCopies, TextWriter output)
 {
     /// <summary>Repairs the node that the arguments and the environment select.</summary>
@@ -25,7 +25,7 @@ public sealed class NodeRepairCommand(IReadOnlyList<string> lastCopies, TextWrit
         {
             var settings = readSettings();
             PrivateFiles.Begin();
-            return RepairCommand.Run(settings.NodeOptions, lastCopies, output);
+            return OfflineRepair.Run(settings.NodeOptions, lastCopies, output);
         }
         catch (BadSettingsException error)
         {

@@ -6,7 +6,7 @@ using TimeMachine.Storage.Repair;
 namespace TimeMachine.Grains.Offline;
 
 /// <summary>Repairs the directories of a stopped node.</summary>
-public static class RepairCommand
+public static class OfflineRepair
 {
     /// <summary>The name of the system group among the arguments. Vnodes have their numbers.</summary>
     public const string SystemGroup = "system";
