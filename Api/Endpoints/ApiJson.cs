@@ -78,6 +78,8 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(RemovedNodeRequest))]
 [JsonSerializable(typeof(RestorePageRequest))]
 [JsonSerializable(typeof(RestoreResultResponse))]
+[JsonSerializable(typeof(FillPageRequest))]
+[JsonSerializable(typeof(FillResultResponse))]
 [JsonSerializable(typeof(RouteChangeResponse))]
 [JsonSerializable(typeof(RoutePageResponse))]
 [JsonSerializable(typeof(RoutePatchRequest))]

@@ -23,7 +23,7 @@ public enum JobStatus
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead = 5,
 
-    /// <summary>An at-most-once job may or may not have arrived. It can be redriven.</summary>
+    /// <summary>The job may or may not have arrived: it is at most once, or in doubt. It can be redriven.</summary>
     Unknown = 6,
 
     /// <summary>The job was deleted before it was delivered.</summary>

@@ -99,6 +99,13 @@ public static class JobsExtensions
         return grains.GetGrain<IBackupGrain>(0);
     }
 
+    /// <summary>Returns the grain that fills losses from a backup.</summary>
+    public static IFillGrain Fills(this IGrainFactory grains)
+    {
+        ArgumentNullException.ThrowIfNull(grains);
+        return grains.GetGrain<IFillGrain>(0);
+    }
+
     /// <summary>Returns the grain for the stored API keys.</summary>
     public static IKeysGrain Keys(this IGrainFactory grains)
     {

@@ -34,6 +34,20 @@ public static class RestoreRules
         return (page.Database is null ? null : NameRules.Check("db", page.Database)) ?? Check(page.StayedPaused ?? []);
     }
 
+    /// <summary>Returns why a page to fill losses with is invalid, or null.</summary>
+    public static ErrorReply? CheckFill(FillSpec? page) => page switch
+    {
+        null => InvalidField.Because("body", "is required"),
+        { BegunAtMs: <= 0 } => InvalidField.Because("begun_at", "must be the time at which the backup began"),
+        { IsComplete: true, Data.IsEmpty: false } => InvalidField.Because("complete", "must be sent without data"),
+        _ => Check(new RestoreSpec
+        {
+            Offset = page.Offset,
+            IsOffsetVerified = page.IsOffsetVerified,
+            Database = page.Database,
+        }),
+    };
+
     private static ErrorReply? Check(IReadOnlyList<RouteName> routes) => routes.Count > StayedPausedMax
         ? InvalidField.Because("stayed_paused", "must have at most 1,000 routes", "1000")
         : routes.Select(static route =>

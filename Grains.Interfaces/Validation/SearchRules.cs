@@ -46,7 +46,16 @@ public static class SearchRules
             InvalidField.NotWithin("by_ms", -Limits.HorizonMs, Limits.HorizonMs),
         { Limit: < 1 } => InvalidField.Because("limit", "must be at least 1", "1"),
         { StartedBy: { } name } when NameRules.Check("started_by", name) is { } error => error,
-        _ => CheckFit(operation.Action, operation.Selector) ?? CheckReasonFit(operation.Action, operation.Selector),
+        _ => CheckFit(operation.Action, operation.Selector) ?? CheckReasonFit(operation),
+    };
+
+    /// <summary>Returns the states that an operation takes. Empty stands for all.</summary>
+    public static ImmutableArray<JobStatus> StatesOf(BulkSpec operation) => operation switch
+    {
+        null => throw new ArgumentNullException(nameof(operation)),
+        { Selector.States.IsEmpty: false } => operation.Selector.States,
+        { Action: BulkKind.Cancel, Selector.Reason: "in_doubt" } => [JobStatus.Unknown],
+        _ => DefaultStatesOf(operation.Action),
     };
 
     /// <summary>Returns the states that an action takes if the selector has none. Empty stands for all.</summary>
@@ -87,10 +96,10 @@ public static class SearchRules
             : InvalidField.Because("states", $"must be among those that the action can change: {words}", words);
     }
 
-    private static ErrorReply? CheckReasonFit(BulkKind action, JobSelector selector)
+    private static ErrorReply? CheckReasonFit(BulkSpec operation)
     {
-        var states = selector.States.IsEmpty ? DefaultStatesOf(action) : selector.States;
-        return selector.Reason is null || states.IsEmpty || states.Any(Undelivered.Contains)
+        var states = StatesOf(operation);
+        return operation.Selector.Reason is null || states.IsEmpty || states.Any(Undelivered.Contains)
             ? null
             : InvalidField.Because("reason", "selects only dead and unknown jobs, so the states must include them");
     }

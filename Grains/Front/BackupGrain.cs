@@ -108,20 +108,19 @@ internal sealed class BackupGrain(
         {
             ErrorCode.None when content!.HasLanes && vnodes.Level < FeatureLevel.Lanes =>
                 new RestoreReply { Error = Replies.NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes) },
+            ErrorCode.None when vnodes.Level < FeatureLevel.Doubts && content.HasDoubts =>
+                new RestoreReply { Error = Replies.NeedsLevel("Jobs in doubt can be restored", FeatureLevel.Doubts) },
             ErrorCode.None when content.Kind == BackupKind.Jobs =>
                 await WriteLanesAsync(restore.RequestsForLanes(content))
                     ?? await WriteJobsAsync(restore.RequestsFor(content), content.CountJobs(page.Database)),
             ErrorCode.None when content.Kind == BackupKind.Schedules =>
                 await WriteSchedulesAsync(restore.RequestsForSchedules(content)),
             ErrorCode.None => await WriteAllAsync(content!, restore, page.KeysExpireAtMs),
-            ErrorCode.UnsupportedFormat => Damaged("was made by a newer version"),
-            _ => Damaged("is no page of a backup, or was changed"),
+            _ => new RestoreReply { Error = PageProblems.OfBytes(code) },
         };
     }
 
     private static BackupReply Refused(ErrorCode code) => new() { Error = Replies.ErrorOf(code) };
-
-    private static RestoreReply Damaged(string reason) => new() { Error = InvalidField.Because("data", reason) };
 
     private static BackupReply ReadDatabases(RouteTable routes, string? database, BackupCursor position)
     {
@@ -249,9 +248,7 @@ internal sealed class BackupGrain(
 
     private async Task<RestoreReply> WriteAllAsync(BackupPage page, JobRestore restore, long? keysExpireAtMs)
     {
-        var malformed = page.Databases.Select(record => DatabaseRules.Check(DatabaseMapper.SpecOf(record)))
-            .FirstOrDefault(static error => error is not null);
-        if (malformed is not null)
+        if (PageProblems.OfDatabases(page) is { } malformed)
         {
             return new RestoreReply { Error = malformed };
         }

@@ -108,7 +108,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     private OperationSpec SpecOf(BulkSpec operation, RequestOptions? options)
     {
         var selector = operation.Selector;
-        var states = selector.States.IsEmpty ? SearchRules.DefaultStatesOf(operation.Action) : selector.States;
+        var states = SearchRules.StatesOf(operation);
         var id = options?.IdempotencyKey is { } key
             ? RequestIds.HashOf(key, 0, "operation", Database)
             : Guid.NewGuid().ToByteArray();

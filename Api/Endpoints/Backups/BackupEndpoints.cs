@@ -17,6 +17,8 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
             .RequireScope(ApiScope.ClusterRead, ApiScope.Read, ApiScope.Admin);
         api.MapPost("/restore", RestoreAsync).WithName("restoreBackup")
             .RequireScope(ApiScope.ClusterAdmin, ApiScope.Read, ApiScope.Write, ApiScope.Admin, ApiScope.ClusterRead);
+        api.MapPost("/restore/fill", FillAsync).WithName("fillLosses")
+            .RequireScope(ApiScope.ClusterAdmin, ApiScope.Read, ApiScope.Write, ApiScope.Admin, ApiScope.ClusterRead);
     }
 
     /// <summary>Read a page of a backup</summary>
@@ -70,6 +72,32 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
         var reply = await grains.Backups().RestoreAsync(page);
         var paused = reply.PausedRoutes?.Select(static route => new RouteNameResponse(route.Database, route.Id));
         return new(new RestoreResultResponse(reply.RestoredCount, reply.SkippedCount, paused), reply.Error);
+    }
+
+    /// <summary>Fill losses from a page of a backup</summary>
+    /// <remarks>Writes only the missing records that a recovery or a repair may have lost since the backup began.
+    /// Unfinished jobs come back in doubt, and schedules and routes paused. API keys never come back. Send the pages of
+    /// databases and routes first, then those of jobs and schedules, and then <c>complete</c>.
+    /// <c>tm backup restore --fill</c> does this. Repeating the request is safe. It needs feature level 6.</remarks>
+    [Body("""{"begun_at":"2030-01-01T00:00:00Z","offset":0}""", BytesMax = Limits.RestoreBytesMax)]
+    [Errors(ErrorCodes.VNodeFull)]
+    private async Task<ApiResult<FillResultResponse>> FillAsync(FillPageRequest body)
+    {
+        if (body is not { BegunAt: { } begunAt, Offset: { } offset })
+        {
+            return InvalidField.Because(body.BegunAt is null ? "begun_at" : "offset", "is required");
+        }
+
+        var reply = await grains.Fills().FillAsync(new FillSpec
+        {
+            Data = body.Data,
+            BegunAtMs = begunAt,
+            Offset = offset,
+            IsOffsetVerified = body.OffsetVerified ?? false,
+            Database = body.Db,
+            IsComplete = body.Complete ?? false,
+        });
+        return new(new FillResultResponse(reply), reply.Error);
     }
 }
 

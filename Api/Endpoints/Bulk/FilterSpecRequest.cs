@@ -17,7 +17,8 @@ internal sealed record FilterSpecRequest
 
     /// <summary>Only jobs in one of these states. By default, <c>cancel</c> takes all unfinished jobs, <c>run</c>
     /// scheduled and retrying ones, <c>move</c> scheduled ones, <c>redrive</c> dead and unknown ones, <c>replay</c>
-    /// delivered ones that have kept their meta, and <c>delete</c> all.</summary>
+    /// delivered ones that have kept their meta, and <c>delete</c> all. With the reason <c>in_doubt</c>, <c>cancel</c>
+    /// takes unknown jobs. A redrive skips jobs in doubt, unless it names that reason or only <c>unknown</c>.</summary>
     public List<string>? States { get; set; }
 
     /// <summary>Only jobs whose ids begin with this text.</summary>

@@ -22,7 +22,8 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     public JobStatus State => job.State;
 
     /// <summary>Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also
-    /// a filter. Absent in other states.</summary>
+    /// a filter. Absent in other states. <c>in_doubt</c> means that the job may have been cancelled or delivered in a
+    /// state that was lost. Such a job stays until you redrive or cancel it.</summary>
     public string? Reason => job.Reason;
 
     /// <summary>The version of the job. Each change increases it.</summary>

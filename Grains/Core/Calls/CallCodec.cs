@@ -2,6 +2,7 @@ using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Jobs.Search;
@@ -37,6 +38,8 @@ public static class CallCodec
         Kind(static (_, ref reader) => new GetLane { Key = reader.Key() }),
         Kind(static (_, ref reader) => ChangeLane.Read(ref reader)),
         Kind(static (_, ref reader) => new ListFixedLanes { Range = ListRange.Read(ref reader) }),
+        Kind(static (_, ref reader) => new GetLosses { Key = reader.Key() }),
+        Kind(FillVNode.Read),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -52,6 +55,7 @@ public static class CallCodec
         Kind(static (bytes, ref reader) => ListPage<LaneView>.Read(bytes, ref reader, LaneView.Read)),
         Kind(static (_, ref reader) => VNodeForecast.Read(ref reader)),
         Kind(LaneView.Read),
+        Kind(static (_, ref reader) => LossList.Read(ref reader)),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

@@ -16,7 +16,7 @@ public abstract record KeyedCall : GroupCall
     public virtual int PayloadBytes => 0;
 
     /// <summary>Whether the call stores new data. It waits while memory is short.</summary>
-    public bool IsNewWork => this is RestoreJobBlock or ChangeSchedule { PayloadBytes: > 0 }
+    public bool IsNewWork => this is RestoreJobBlock or FillVNode or ChangeSchedule { PayloadBytes: > 0 }
         or JobRequest { Kind: JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit }
         or JobRequest { Kind: JobRequestKind.Debounce };
 

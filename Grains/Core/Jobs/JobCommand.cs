@@ -46,6 +46,7 @@ public enum JobCommandKind : byte
     SweepLanes = 38,
     RunIdleSchedule = 39,
     SweepWaits = 40,
+    FillLoss = 41,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -137,6 +138,7 @@ public abstract record JobCommand
             JobCommandKind.FixLane => FixLane.Read(head, ref reader),
             JobCommandKind.SweepLanes => SweepLanes.Read(head, ref reader),
             JobCommandKind.SweepWaits => SweepWaits.Read(head, ref reader),
+            JobCommandKind.FillLoss => FillLoss.Read(head, payload, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -23,6 +23,7 @@ public sealed partial class JobStateMachine
         scratch.Probe.Has(FinishedJobs.StateKey);
         scratch.Probe.Has(WaitTable.StateKey);
         scratch.Probe.Has(LossTable.StateKey);
+        scratch.Probe.Has(DoubtCount.StateKey);
         if (scratch.Probe.TryPeek(RowKeys.Meta, out var meta) && !meta.IsEmpty)
         {
             var reader = new ByteReader(meta.Span);

@@ -41,6 +41,9 @@ public sealed partial class JobStateMachine : IStateMachine
     /// <summary>The number of finished jobs that are still readable.</summary>
     public long FinishedCount => Jobs.FinishedCount;
 
+    /// <summary>The number of jobs in doubt, which count as finished.</summary>
+    public long InDoubtCount => Jobs.InDoubt.Value;
+
     /// <summary>The size of the keys and rows of all unfinished and readable finished jobs, in bytes.</summary>
     public long RowBytes => Jobs.RowBytes;
 
@@ -67,6 +70,7 @@ public sealed partial class JobStateMachine : IStateMachine
             machine.Operations.Load();
             machine.Jobs.Lanes.Load();
             machine.Jobs.Waits.Load();
+            machine.Jobs.InDoubt.Load();
             machine._vnode.Losses.Load();
         }
 
@@ -139,6 +143,7 @@ public sealed partial class JobStateMachine : IStateMachine
         Jobs.Index.WriteCheckpoint();
         Jobs.Lanes.WriteCheckpoint();
         Jobs.Waits.WriteCheckpoint();
+        Jobs.InDoubt.WriteCheckpoint();
     }
 
     /// <summary>Computes <see cref="ContentHash"/> from all rows, and checks that the indexes agree with them.

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
 
@@ -21,6 +22,7 @@ internal sealed class RowAudit(ApplyContext vnode)
         var waitingCount = 0L;
         var laneMemberCount = 0L;
         var armedCount = 0L;
+        var inDoubtCount = 0L;
         foreach (var stored in AllRows(RowSpace.Jobs))
         {
             var key = KeyOf(stored);
@@ -31,6 +33,7 @@ internal sealed class RowAudit(ApplyContext vnode)
             waitingCount += isWaiting ? 1 : 0;
             laneMemberCount += row.IsInLane ? 1 : 0;
             armedCount += row.ArmedAt == default ? 0 : 1;
+            inDoubtCount += Doubts.IsInDoubt(row) ? 1 : 0;
             Invariant.Require(row.ArmedAt == default || Store.TryGet(WaitTable.KeyOf(key, row.ArmedAt), out _));
             sum += Jobs.IsGone(row) ? 0 : JobTable.HashOf(key, value.Span);
         }
@@ -38,6 +41,7 @@ internal sealed class RowAudit(ApplyContext vnode)
         // A leftover row at a job's old position in the due index would trigger the job.
         Invariant.Require(CountRows(RowSpace.Due) + CountRows(RowSpace.Backlog) == waitingCount);
         Invariant.Require(CountRows(RowSpace.Waits) == armedCount);
+        Invariant.Require(Jobs.InDoubt.Value == inDoubtCount);
         var writer = new ByteWriter();
         Jobs.SortedClaims().ForEach(claim => sum += claim.Hash(writer));
         return sum + RecomputeLaneHash(laneMemberCount);

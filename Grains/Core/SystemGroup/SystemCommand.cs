@@ -25,6 +25,7 @@ public enum SystemCommandKind : byte
     Restart = 16,
     DeleteDatabase = 17,
     ForgetNode = 18,
+    FillCatalog = 19,
 }
 
 /// <summary>A change of the system group's state. Each kind has a file in <c>Commands</c> with its data, its encoding,
@@ -84,6 +85,7 @@ public abstract record SystemCommand
             SystemCommandKind.Restart => RestartSystem.Read(ref reader),
             SystemCommandKind.DeleteDatabase => DeleteDatabase.Read(ref reader),
             SystemCommandKind.ForgetNode => ForgetNode.Read(ref reader),
+            SystemCommandKind.FillCatalog => FillCatalog.Read(ref reader),
             _ => null,
         };
         return command is null || reader.Failed ? null : command with { RequestId = request, Time = time };

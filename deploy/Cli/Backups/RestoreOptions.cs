@@ -26,6 +26,17 @@ internal sealed record RestoreOptions(string Path, string? Database)
 
     public string ResumeCommand => $"tm backup resume {Path}" + (Database is null ? "" : $" --db {Database}");
 
+    /// <exception cref="FormatException">An option belongs to another kind of restore.</exception>
+    public void CheckForFill()
+    {
+        if (Overdue is not null || MayMerge || RestoresCancelled || HaveStayedPaused || HasStayedStopped
+            || IgnoresLimits)
+        {
+            throw new FormatException(
+                "--fill sends no job and changes nothing that exists, so it takes only --db and --dry-run.");
+        }
+    }
+
     /// <summary>Returns the time before which due jobs expire; null for none.</summary>
     /// <exception cref="FormatException">The text is not a valid choice.</exception>
     public static long? ExpireBefore(string? choice, long nowMs) => choice?.Trim() switch

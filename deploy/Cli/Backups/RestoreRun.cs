@@ -5,18 +5,12 @@ namespace TimeMachine.Cli.Backups;
 /// <summary>Writes a backup into a cluster.</summary>
 internal sealed class RestoreRun(Session session, RestoreOptions options)
 {
-    private const int PagesAtOnce = 4;
-
-    /// <summary>A node takes a higher offset only with the statement that the backup was verified.</summary>
-    private const long UnverifiedOffsetMax = 1L << 36;
-
-    /// <summary>How often a page is sent while its outcome stays unknown.</summary>
-    private const int CallsMax = 4;
-
     private const string InUseWarning = """
         The cluster is in use. Existing jobs, schedules and limits of databases stay as they are.
         Routes of the backup replace those with the same names, with their addresses and secrets, and are paused.
         Routes, schedules and jobs that were deleted after the backup come back. New versions are much higher.
+        So do jobs that were cancelled or delivered since, if their retention has ended, and they are sent.
+        To restore only what a recovery or a repair has lost, use --fill instead.
         """;
 
     private readonly SilentRoutes _silentRoutes = new(options);
@@ -46,31 +40,38 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         if (!options.MayMerge && options.Database is null && isInUse)
         {
             throw new InvalidDataException(
-                "The cluster is not empty: 'tm database list' shows its databases. Add --db to restore one database, "
-                + "or --merge for all. Existing jobs are kept. Routes with the same names are replaced and paused.");
+                "The cluster is not empty: 'tm database list' shows its databases. After a recovery or a repair, add "
+                + "--fill, which restores only what was lost. Otherwise add --db to restore one database, or --merge "
+                + "for all. These replace and pause routes, and can send jobs that were cancelled after the backup.");
         }
 
         session.Note(isInUse ? InUseWarning : null);
         var common = new JsonObject
         {
-            ["offset"] = file.Offset,
             ["expire_before"] = overdueCount == 0 ? null : AskAboutOverdue(file, overdueCount),
             ["restore_cancelled"] = options.RestoresCancelled,
             ["db"] = options.Database,
         };
-        if (file.Offset > UnverifiedOffsetMax)
-        {
-            common["offset_verified"] = true;
-        }
-
         if (isInUse && !options.IgnoresLimits)
         {
             common["check_limits"] = true;
         }
 
-        await RestoreAsync(new Restore(client, file, common), withKeys: !isInUse && options.Database is null);
+        var pages = new PageSender(session, client, file, "/restore");
+        await RestoreAsync(new Restore(pages, common), withKeys: !isInUse && options.Database is null);
         session.Note("Routes with secrets or headers need the encryption key of the old cluster: see docs/backup.md.");
         session.Note($"The restored routes are paused. To resume those that were active:\n  {options.ResumeCommand}");
+        return ExitStatus.Done;
+    }
+
+    /// <summary>Checks the file, and restores only what was lost.</summary>
+    public async Task<int> FillAsync()
+    {
+        options.CheckForFill();
+        await using var content = BackupDirectory.OpenFile(options.Path);
+        var file = await CheckAsync(content);
+        var pages = new PageSender(session, await session.PatientClientAsync(), file, "/restore/fill");
+        await new FillRun(session, pages, options.Database ?? file.Database).RunAsync(options.IsDryRun);
         return ExitStatus.Done;
     }
 
@@ -113,7 +114,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
 
     private async Task RestoreAsync(Restore restore, bool withKeys)
     {
-        await SendAsync(restore, data: null);
+        await restore.Pages.SendAsync(restore.Common, data: null);
         if (withKeys)
         {
             // Keys come first: if the command is interrupted here, the cluster still counts as empty.
@@ -130,7 +131,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             : $"{limits.Restored} databases got the limits of the backup. "
                 + $"{limits.Skipped} databases keep their current limits.");
         var routes = await RestoreAsync(restore, "routes");
-        var fieldsForJobs = _silentRoutes.AddedTo(restore.Common, restore.File);
+        var fieldsForJobs = _silentRoutes.AddedTo(restore.Common, restore.Pages.File);
         var jobs = await RestoreAsync(restore with { Common = fieldsForJobs }, "jobs");
         var schedules = await RestoreAsync(restore, "schedules");
         if (options.Database is { } name && (limits, routes, jobs, schedules) == default)
@@ -172,14 +173,12 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     private async Task<(long Restored, long Skipped)> RestoreAsync(Restore restore, string kind)
     {
         var (restored, skipped) = (0L, 0L);
-        var total = kind == "jobs" && options.Database is null ? restore.File.JobCount : (long?)null;
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = PagesAtOnce, CancellationToken = session.Token };
-        await Progress.ShowAsync(session, kind, total, report => Parallel.ForEachAsync(
-            restore.File.PagesAsync(kind),
-            parallel,
-            async (data, _) =>
+        var total = kind == "jobs" && options.Database is null ? restore.Pages.File.JobCount : (long?)null;
+        await Progress.ShowAsync(session, kind, total, report => restore.Pages.SendAllAsync(
+            kind,
+            restore.Common,
+            page =>
             {
-                var page = await SendAsync(restore, data);
                 var pageRestored = page.GetProperty("restored").GetInt64();
                 var pageSkipped = page.GetProperty("skipped").GetInt64();
                 Interlocked.Add(ref restored, pageRestored);
@@ -193,37 +192,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         return (restored, skipped);
     }
 
-    /// <summary>The client stops repeating a change when the cluster may forget its idempotency key, after 45 s. A page
-    /// needs no key, so it is sent again.</summary>
-    private async Task<JsonElement> SendAsync(Restore restore, string? data)
-    {
-        var page = restore.Common.DeepClone();
-        page["data"] = data;
-        var request = new RestRequest(HttpMethod.Post, "/restore", page.ToJsonString());
-        var begun = TimeProvider.System.GetTimestamp();
-        for (var callCount = 1; ; callCount++)
-        {
-            try
-            {
-                return await session.SendAsync(request with { ExtraTime = BackupRun.PageTime }, restore.Client);
-            }
-            catch (TimeMachineException failure) when (failure.Error is { MayHaveTakenEffect: true, IsTransient: true }
-                && callCount < CallsMax && TimeProvider.System.GetElapsedTime(begun) < session.Patience)
-            {
-                session.Note($"{failure.Message} The page is sent again.");
-            }
-            catch (TimeMachineException refusal) when (refusal.Code is "E050" or "E051" or "E052")
-            {
-                throw new InvalidDataException(
-                    $"{refusal.Message}\nThe restore is incomplete. Raise the limit or add --ignore-limits, and "
-                        + "repeat it.",
-                    refusal);
-            }
-        }
-    }
-
-    /// <param name="Client">The cluster.</param>
-    /// <param name="File">The backup.</param>
+    /// <param name="Pages">The backup and the cluster.</param>
     /// <param name="Common">The fields that all requests share.</param>
-    private sealed record Restore(TimeMachineClient Client, BackupFile File, JsonObject Common);
+    private sealed record Restore(PageSender Pages, JsonObject Common);
 }

@@ -13,6 +13,10 @@ internal static class BackupCommands
             Description = "Send all overdue jobs, none, or those due after a time such as -2h. Without it, tm asks",
             HelpName = "send|expire|time",
         };
+        var fill = new Option<bool>("--fill")
+        {
+            Description = "Restores only what a recovery or a repair has lost. Unfinished jobs come back in doubt",
+        };
         var merge = new Option<bool>("--merge")
         {
             Description = "Restores into a cluster that is not empty. Keeps its jobs and limits, and replaces routes",
@@ -42,9 +46,11 @@ internal static class BackupCommands
             CreateBackup(session, database),
             session.Command(
                 "restore",
-                "Restore a backup. The restored routes are paused until 'tm backup resume'",
-                [source, database, overdue, merge, cancelled, stayedPaused, stayedStopped, ignoreLimits, dryRun],
-                () => new RestoreRun(session, Options()).RunAsync()),
+                "Restore a backup. Without --fill, its routes are paused until 'tm backup resume'",
+                [source, database, fill, overdue, merge, cancelled, stayedPaused, stayedStopped, ignoreLimits, dryRun],
+                () => session.Get(fill)
+                    ? new RestoreRun(session, Options()).FillAsync()
+                    : new RestoreRun(session, Options()).RunAsync()),
             session.Command(
                 "resume",
                 "Resume the routes that were active when the backup was made",

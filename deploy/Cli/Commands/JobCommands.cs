@@ -123,6 +123,7 @@ internal sealed class JobCommands(Session session)
             var job = await session.SendAsync(new(HttpMethod.Get, JobPath));
             session.Output.WriteObject(job);
             NoteWaits(job);
+            NoteDoubt(job);
             if (job.TryGetProperty("next_attempt_at", out _)
                 && Cells.LastErrorOf(job)?.Split(':')[0] is "connect" or "dns" or "proxy" or "target_forbidden")
             {
@@ -151,6 +152,19 @@ internal sealed class JobCommands(Session session)
         if (job.TryGetProperty("successor", out _))
         {
             session.Note("A debounced request replaces the job when the job is finished, or the request is due.");
+        }
+    }
+
+    private void NoteDoubt(JsonElement job)
+    {
+        if (job.TryGetProperty("reason", out var reason) && reason.ValueEquals("in_doubt"))
+        {
+            var names = $"{job.GetProperty("db")} {job.GetProperty("collection")} {job.GetProperty("id")}";
+            session.Note($"""
+                The job is in doubt: it may have been cancelled or delivered before data was lost. Send it, or end it:
+                  tm job redrive {names}
+                  tm job cancel {names}
+                """);
         }
     }
 

@@ -65,9 +65,12 @@ internal sealed class OperationCommands(Session session)
             _ => "The operation did not start on all vnodes, so it does not reach all matching jobs.",
         };
 
-    private static string SkipRuleOf(JsonElement operation) => operation.GetProperty("action").ValueEquals("run")
-        ? "A job is skipped if it has changed or finished, has no route, or is a scheduled job of a lane."
-        : "A job is skipped if it has changed or finished, or has no route.";
+    private static string SkipRuleOf(JsonElement operation) => operation.GetProperty("action").GetString() switch
+    {
+        "run" => "A job is skipped if it has changed or finished, has no route, or is a scheduled job of a lane.",
+        "redrive" => "A job is skipped if it has changed or has no route. One in doubt needs --reason in_doubt.",
+        _ => "A job is skipped if it has changed or finished, or has no route.",
+    };
 
     private Command Group() => Symbols.Group(
         "operation",

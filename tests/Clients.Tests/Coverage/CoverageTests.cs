@@ -19,6 +19,7 @@ public sealed class CoverageTests
         [
             "listNodes", "listServers", "configureCluster", "joinCluster", "removeFromCluster", "checkClusterHealth",
             "checkNodeStop", "drainNode", "endDrain", "recoverCluster", "readBackup", "recordBackup", "restoreBackup",
+            "fillLosses",
             "forgetNode",
         ]),
         ("People sign in with tm or the console. An application knows its issuer.", ["getSignIn"]),

@@ -62,6 +62,8 @@ public sealed class CallCodecTests
         new GetLane { Key = Key },
         new ChangeLane { Key = Key, RequestId = new RequestId(2), Terms = new LaneTerms(3), IsRestore = true },
         new ListFixedLanes { Range = Range },
+        new GetLosses { Key = Key },
+        new FillVNode { Key = Key, RequestId = new RequestId(2), Command = Losses.LossCodecTests.Sample },
     ];
 
     private static readonly JobView Job = new()
@@ -103,6 +105,7 @@ public sealed class CallCodecTests
                 Job with { IsParked = true, Blocker = Key, Successor = (new CommandNumber(8), new UnixMs(9)) },
                 new VNodeForecast([[new DueRun(new UnixMs(1), new UnixMs(2), Count: 3)]], [[]], IsExact: true),
                 Lane with { FirstWait = new UnixMs(6), IsFixed = true },
+                Losses.LossCodecTests.List,
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {

@@ -13,7 +13,6 @@ internal sealed class AVnode
     public static readonly RouteKey Route = RouteKey.Of("shop", "billing");
     public static readonly RouteKey OtherRoute = RouteKey.Of("shop", "mail");
 
-    private ulong _requests;
     private ulong _salts;
 
     public AVnode(JobOptions? options = null)
@@ -35,6 +34,8 @@ internal sealed class AVnode
     /// <summary>The cluster's level, at which entries are written.</summary>
     public FeatureLevel Level { get; set; } = FeatureLevel.Newest;
 
+    public ulong RequestCount { get; set; }
+
     public List<byte[]> Log { get; } = [];
 
     /// <summary>The number of the last command.</summary>
@@ -48,7 +49,7 @@ internal sealed class AVnode
 
     public JobState? StateOf(string id) => Get(id)?.State;
 
-    public RequestId NewRequest() => new(++_requests);
+    public RequestId NewRequest() => new(++RequestCount);
 
     public JobAnswer Apply(JobCommand command) => ApplyAll(command)[0];
 

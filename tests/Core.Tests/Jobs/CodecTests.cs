@@ -24,7 +24,8 @@ public sealed class CodecTests
             .Append(BackfillTests.Sample).Append(Recovery.MajorityRecoveryTests.Sample).Concat(LeaseCodecTests.Samples)
             .Append(ReplayTests.Sample).Append(new EditJob()).Append(LeaseCodecTests.Noted)
             .Concat(Flow.FlowCodecTests.Samples).Concat(Flow.LaneCodecTests.Samples[..2])
-            .Append(new RunSchedule { IfIdle = true }).Append(Clocks.WaitCodecTests.Sample);
+            .Append(new RunSchedule { IfIdle = true }).Append(Clocks.WaitCodecTests.Sample)
+            .Append(Losses.LossCodecTests.Sample);
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

@@ -2,8 +2,10 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Jobs.Search;
@@ -28,7 +30,7 @@ public sealed partial class LevelGateTests
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
           Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 SweepLanes=5 RunIdleSchedule=5
-          SweepWaits=5
+          SweepWaits=5 FillLoss=6
         JobCommand: Time RequestId Terms HasDelay=5
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -59,6 +61,13 @@ public sealed partial class LevelGateTests
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
         RestoreJobs: Salt RouteRevision Block
+        FillLoss: Source Part Rows Limits NumbersFrom RouteRevision
+        FillPart: Jobs Schedule Lane End
+        FillSource: BegunAt Database
+        FillVNode: Command=6
+        FillCatalog: Source Route Database IsEnd
+        LossState: None Earlier Filled Open
+        KeyRange: From To
         RestartVNode: NumbersFrom
         RestartSystem: NumbersFrom
         ScheduleCommand: IfMatch RouteRevision Salt
@@ -144,7 +153,7 @@ public sealed partial class LevelGateTests
         CancelResult: None Won Stopped Erased
         SystemCommandKind: PutRoute MarkRouteDeleting FinishRouteDelete UndoRouteDelete PauseRoute ResumeRoute
           AdmitNode RetireNode GrantPermits PatchRoute PutDatabase RaiseLevel
-          RestoreRoute CreateKey=1 DeleteKey=1 Restart=3 DeleteDatabase=5 ForgetNode=5
+          RestoreRoute CreateKey=1 DeleteKey=1 Restart=3 DeleteDatabase=5 ForgetNode=5 FillCatalog=6
         SystemCommand: RequestId Time
         WriteRoute: Route RoutesMax
         EditRoute: Fields IfMatch
@@ -227,5 +236,6 @@ public sealed partial class LevelGateTests
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
         typeof(PullSupply), typeof(PulledJob), typeof(TimetableSwitch), typeof(CronDialect), typeof(CalendarInterval),
         typeof(CalendarUnit), typeof(ContactList), typeof(WorkNote), typeof(AttemptDetails),
+        typeof(FillPart), typeof(FillSource), typeof(LossState), typeof(KeyRange),
     ];
 }

@@ -187,6 +187,8 @@ public sealed class SystemCodecTests
         new DeleteDatabase { Name = "a", IfMatch = new(4) },
         new ForgetNode { Node = new NodeId(2) },
         new RestartSystem { NumbersFrom = new LogIndex(1) },
+        new FillCatalog { Source = new(new UnixMs(1), "shop"), Route = ARoute() },
+        new FillCatalog { Source = new(new UnixMs(1), ""), Database = new Database { Name = "shop" } },
     ];
 
     private static PutRoute APut => Put(ARoute(), request: 9) with

@@ -31,12 +31,13 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
-    /// Only the console has links.</summary>
+    /// Only the console has links. A fill is completed only after a loss, as in <see cref="FillTests"/>.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
         "listServers is never sent", "gatherCalls is never sent", "getLinks is never sent",
+        "fillLosses offset_verified", "fillLosses complete",
     ];
 
     /// <summary><c>tm work</c> does not end by itself, so <see cref="WorkTests"/> runs it.</summary>
@@ -102,6 +103,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (1, "key revoke 0123456789abcdef"), (0, "key whoami"), (1, "login"),
         (0, "backup create ~/all"), (0, "backup create ~/backup --db shop"),
         (0, "backup restore ~/backup --db shop --overdue expire --cancelled --stayed-paused"),
+        (0, "backup restore ~/backup --fill"),
         (0, "cluster wait"), (0, "cluster nodes"), (0, "cluster configure --replicas 1"),
         (1, "cluster join nobody"), (1, "cluster remove node1"), (0, "cluster health --probe livez"),
         (1, "node may-stop node1"), (0, "node may-stop node1 --accept-outage --wait 1m"), (1, "node may-stop nobody"),

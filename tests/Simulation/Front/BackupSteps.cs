@@ -27,6 +27,7 @@ internal sealed class BackupSteps(Tenant tenant)
 
         await DeleteAsync(schedules);
         Require((await ListJobsAsync()).Count == 0, "jobs are left after the delete");
+        await FillWithoutLossAsync(pages);
         await RestoreAsync(pages);
         Require((await ListJobsAsync()).SequenceEqual(jobs), "the restored jobs have other ids, versions or lanes");
         await new SearchSteps(tenant).ListAsync();
@@ -72,6 +73,19 @@ internal sealed class BackupSteps(Tenant tenant)
         foreach (var part in parts.Prepend(versions))
         {
             tenant.Expect(await tenant.InsistAsync(node => node.Backups.RestoreAsync(part)));
+        }
+    }
+
+    /// <summary>The records were deleted on purpose, so a fill must bring none of them back.</summary>
+    private async Task FillWithoutLossAsync(List<BackupReply> pages)
+    {
+        var offset = pages.Max(static page => page.Offset);
+        var common = new FillSpec { Database = tenant.Database, BegunAtMs = 1, Offset = offset };
+        var parts = pages.Where(static page => page.Count > 0).Select(page => common with { Data = page.Data });
+        foreach (var part in parts.Append(common with { IsComplete = true }))
+        {
+            var reply = tenant.Expect(await tenant.InsistAsync(node => node.Fills.FillAsync(part)));
+            Require(reply is { FilledCount: 0, Losses: [] }, "a fill has found a loss in an intact cluster");
         }
     }
 

@@ -22,6 +22,8 @@ internal sealed class FrontGrains(FrontCluster cluster, FrontDoor door, SimNode 
 
     public BackupGrain Backups => new(this, door, door, Time) { NewRequestId = NewRequestId };
 
+    public FillGrain Fills => new(this, door, door, Time) { NewRequestId = NewRequestId };
+
     public DatabasesGrain Databases => new(door, _searches, _options);
 
     public KeysGrain Keys => new(door, this, Time) { NewRequestId = NewRequestId, NewBytes = NewBytes };

@@ -103,7 +103,7 @@ public sealed record Job
     public string? Worker { get; init; }
 
     /// <summary>For a dead or unknown job, the text by which jobs with the same failure are grouped; otherwise null.
-    /// </summary>
+    /// It is <c>in_doubt</c> if the job may have been cancelled or delivered in a state that was lost.</summary>
     public string? Reason { get; init; }
 }
 

@@ -19,7 +19,7 @@ public enum JobState
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead,
 
-    /// <summary>The mode is at most once, and the job may or may not have arrived. It can be redriven.</summary>
+    /// <summary>The job may or may not have arrived: it is at most once, or in doubt. It can be redriven.</summary>
     Unknown,
 
     /// <summary>The job was cancelled.</summary>

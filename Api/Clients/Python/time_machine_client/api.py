@@ -465,6 +465,35 @@ class FailedAttempt(TypedDict):
     """The first 256 characters of the attempt's message. Absent if it has none."""
 
 
+class FillPage(TypedDict):
+    """A page with which to fill losses."""
+    data: NotRequired['str | None']
+    """The `data` of the page. If it is absent, the response describes the losses."""
+    begun_at: 'str'
+    """When the backup began: milliseconds since 1970, or RFC 3339. It identifies the backup, which fills only later
+    losses."""
+    offset: 'int'
+    """The highest offset of all pages of the backup. At most 2^36."""
+    offset_verified: NotRequired['bool | None']
+    """True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32."""
+    db: NotRequired['str | None']
+    """Fill only this database. Set it too if the backup has only one."""
+    complete: NotRequired['bool | None']
+    """True, without `data`, once all pages were sent. This backup then fills the present losses no more."""
+
+
+class FillResult(TypedDict):
+    """What a page has filled."""
+    filled: 'int'
+    """The number of jobs, schedules, routes or databases that were written."""
+    in_doubt: 'int'
+    """The number of jobs in doubt among them."""
+    paused: 'list[PausedRecord]'
+    """The routes and schedules that were written. They are paused."""
+    losses: 'list[GroupLoss]'
+    """For a request without `data`: the groups that have a loss, as they were before it."""
+
+
 class Filter(TypedDict):
     """The conditions of a bulk operation."""
     collection: NotRequired['str | None']
@@ -500,7 +529,8 @@ class FilterSpec(TypedDict):
     states: NotRequired['list[str] | None']
     """Only jobs in one of these states. By default, `cancel` takes all unfinished jobs, `run` scheduled and
     retrying ones, `move` scheduled ones, `redrive` dead and unknown ones, `replay` delivered ones that have kept
-    their meta, and `delete` all."""
+    their meta, and `delete` all. With the reason `in_doubt`, `cancel` takes unknown jobs. A redrive skips jobs in
+    doubt, unless it names that reason or only `unknown`."""
     id_prefix: NotRequired['str | None']
     """Only jobs whose ids begin with this text."""
     lane_id: NotRequired['str | None']
@@ -601,6 +631,15 @@ class Group(TypedDict):
     """The number in each state."""
 
 
+class GroupLoss(TypedDict):
+    """A group that has a loss."""
+    vnode: NotRequired['int | None']
+    """The vnode. Absent for the system group."""
+    state: 'Literal["open", "filled", "earlier"]'
+    """`open` if the backup can fill a loss, `filled` if it has done so, and `earlier` if it began after all
+    losses."""
+
+
 class GroupPage(TypedDict):
     """A page of collections or routes."""
     groups: 'list[Group]'
@@ -694,7 +733,8 @@ class Job(TypedDict):
     """The state of the job."""
     reason: NotRequired['str | None']
     """Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also a
-    filter. Absent in other states."""
+    filter. Absent in other states. `in_doubt` means that the job may have been cancelled or delivered in a state
+    that was lost. Such a job stays until you redrive or cancel it."""
     version: 'int'
     """The version of the job. Each change increases it."""
     trigger_time: 'int'
@@ -1255,6 +1295,16 @@ class PastAttempt(TypedDict):
     """The first 256 characters of the attempt's message. Absent if it has none."""
     job: 'JobName'
     """Its job."""
+
+
+class PausedRecord(TypedDict):
+    """A route or a schedule."""
+    db: 'str'
+    """The database."""
+    collection: NotRequired['str | None']
+    """The collection of a schedule. Absent for a route."""
+    id: 'str'
+    """The id."""
 
 
 class PausedRoute(TypedDict):
@@ -3735,6 +3785,18 @@ class Api:
             {},
             body))
 
+    def fill_losses(
+        self,
+        body: FillPage,
+    ) -> FillResult:
+        """Fill losses from a page of a backup"""
+        return cast("FillResult", self._send(
+            "POST", "/restore/fill",
+            {},
+            {},
+            {},
+            body))
+
     def health(
         self,
     ) -> Health:
@@ -3852,6 +3914,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "offset"],
     "POST /backup/record": ["status"],
     "POST /restore": ["paused_routes", "restored", "skipped"],
+    "POST /restore/fill": ["filled", "in_doubt", "losses", "paused"],
     "GET /health": ["reason"],
     "GET /livez": ["reason"],
     "GET /readyz": ["reason"],

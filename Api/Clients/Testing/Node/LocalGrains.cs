@@ -38,6 +38,7 @@ internal class LocalGrains : DispatchProxy
             nameof(IDatabasesGrain) => new DatabasesGrain(node, searches, options),
             nameof(IKeysGrain) => new KeysGrain(node, node, time),
             nameof(IBackupGrain) => new BackupGrain(node, node, node, time),
+            nameof(IFillGrain) => new FillGrain(node, node, node, time),
             _ => throw new NotSupportedException($"The test server has no {type.Name}."),
         };
         return factory;

@@ -84,6 +84,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /backup": ["active_routes","count","cursor","data","due","kind","offset"],
   "POST /backup/record": ["status"],
   "POST /restore": ["paused_routes","restored","skipped"],
+  "POST /restore/fill": ["filled","in_doubt","losses","paused"],
   "GET /health": ["reason"],
   "GET /livez": ["reason"],
   "GET /readyz": ["reason"],

@@ -1363,6 +1363,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/restore/fill": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Fill losses from a page of a backup
+         * @description Writes only the missing records that a recovery or a repair may have lost since the backup began. Unfinished jobs come back in doubt, and schedules and routes paused. API keys never come back. Send the pages of databases and routes first, then those of jobs and schedules, and then `complete`. `tm backup restore --fill` does this. Repeating the request is safe. It needs feature level 6.
+         */
+        post: operations["fillLosses"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/health": {
         parameters: {
             query?: never;
@@ -2192,6 +2212,45 @@ export interface components {
             /** @description The first 256 characters of the attempt's message. Absent if it has none. */
             message?: string | null;
         };
+        /** @description A page with which to fill losses. */
+        FillPage: {
+            /**
+             * Format: byte
+             * @description The `data` of the page. If it is absent, the response describes the losses.
+             */
+            data?: string | null;
+            /** @description When the backup began: milliseconds since 1970, or RFC 3339. It identifies the backup, which fills only later losses. */
+            begun_at: string;
+            /**
+             * Format: int64
+             * @description The highest offset of all pages of the backup. At most 2^36.
+             * @example 0
+             */
+            offset: number;
+            /** @description True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32. */
+            offset_verified?: boolean | null;
+            /** @description Fill only this database. Set it too if the backup has only one. */
+            db?: string | null;
+            /** @description True, without `data`, once all pages were sent. This backup then fills the present losses no more. */
+            complete?: boolean | null;
+        };
+        /** @description What a page has filled. */
+        FillResult: {
+            /**
+             * Format: int64
+             * @description The number of jobs, schedules, routes or databases that were written.
+             */
+            filled: number;
+            /**
+             * Format: int64
+             * @description The number of jobs in doubt among them.
+             */
+            in_doubt: number;
+            /** @description The routes and schedules that were written. They are paused. */
+            paused: components["schemas"]["PausedRecord"][];
+            /** @description For a request without `data`: the groups that have a loss, as they were before it. */
+            losses: components["schemas"]["GroupLoss"][];
+        };
         /** @description The conditions of a bulk operation. */
         Filter: {
             /** @description Only jobs of this collection. */
@@ -2240,7 +2299,7 @@ export interface components {
             collection?: string | null;
             /** @description Only jobs of this route. 1 to 256 code points, no control characters, not one or two dots alone. */
             route?: string | null;
-            /** @description Only jobs in one of these states. By default, `cancel` takes all unfinished jobs, `run` scheduled and retrying ones, `move` scheduled ones, `redrive` dead and unknown ones, `replay` delivered ones that have kept their meta, and `delete` all. */
+            /** @description Only jobs in one of these states. By default, `cancel` takes all unfinished jobs, `run` scheduled and retrying ones, `move` scheduled ones, `redrive` dead and unknown ones, `replay` delivered ones that have kept their meta, and `delete` all. With the reason `in_doubt`, `cancel` takes unknown jobs. A redrive skips jobs in doubt, unless it names that reason or only `unknown`. */
             states?: string[] | null;
             /** @description Only jobs whose ids begin with this text. */
             id_prefix?: string | null;
@@ -2402,6 +2461,19 @@ export interface components {
             /** @description The number in each state. */
             states: components["schemas"]["StateCounts"];
         };
+        /** @description A group that has a loss. */
+        GroupLoss: {
+            /**
+             * Format: int64
+             * @description The vnode. Absent for the system group.
+             */
+            vnode?: number | null;
+            /**
+             * @description `open` if the backup can fill a loss, `filled` if it has done so, and `earlier` if it began after all losses.
+             * @enum {string}
+             */
+            state: "open" | "filled" | "earlier";
+        };
         /** @description A page of collections or routes. */
         GroupPage: {
             /** @description Ordered by name. A page that is not the last may be short or empty. */
@@ -2537,7 +2609,7 @@ export interface components {
             collection: string;
             /** @description The state of the job. */
             state: components["schemas"]["JobState"];
-            /** @description Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also a filter. Absent in other states. */
+            /** @description Why a dead or unknown job has failed, as a short text that jobs with the same cause share. It is also a filter. Absent in other states. `in_doubt` means that the job may have been cancelled or delivered in a state that was lost. Such a job stays until you redrive or cancel it. */
             reason?: string | null;
             /**
              * Format: int64
@@ -3492,6 +3564,15 @@ export interface components {
             message?: string | null;
             /** @description Its job. */
             job: components["schemas"]["JobName"];
+        };
+        /** @description A route or a schedule. */
+        PausedRecord: {
+            /** @description The database. */
+            db: string;
+            /** @description The collection of a schedule. Absent for a route. */
+            collection?: string | null;
+            /** @description The id. */
+            id: string;
         };
         /** @description A route. */
         PausedRoute: {
@@ -10944,6 +11025,56 @@ export interface operations {
             };
             /** @description E011 Route deleted */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    fillLosses: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description At most 8192 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "begun_at": "2030-01-01T00:00:00Z",
+                 *       "offset": 0
+                 *     }
+                 */
+                "application/json": components["schemas"]["FillPage"];
+            };
+        };
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FillResult"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
 
@@ -215,6 +216,7 @@ public sealed record AdvanceOperation : JobCommand
         // All jobs of a step would get one trigger time, and a lane would lose its order.
         BulkAction.Run when IsQueuedInLane(row) => SkipInLane(vnode),
         BulkAction.Run => item.MayWake && Run(vnode, Reschedule<RunJobNow>(item.Key), row),
+        BulkAction.Redrive when Doubts.IsInDoubt(row) && !MeansDoubts(spec.Filter) => false,
         BulkAction.Redrive => item.MayWake && Run(vnode, new RedriveJob { Key = item.Key }, row),
         BulkAction.Replay => item.MayWake && Run(vnode, ReplayOf(vnode, item.Key, row), row),
 
@@ -225,6 +227,11 @@ public sealed record AdvanceOperation : JobCommand
         BulkAction.Delete => Delete(vnode, item.Key, row),
         _ => throw new InvariantViolationException($"Unknown bulk action: {spec.Action}."),
     };
+
+    /// <summary>A redrive of all failed jobs is routine, and no decision about a job that may have been cancelled.
+    /// </summary>
+    private static bool MeansDoubts(JobFilter filter) =>
+        filter.Reason.Length > 0 || filter.States == StateSet.Of(JobState.Unknown);
 
     /// <summary>The trigger times give the order of a lane, and its first job may be due later than the others.
     /// </summary>

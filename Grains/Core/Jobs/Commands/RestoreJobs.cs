@@ -35,13 +35,11 @@ public sealed record RestoreJobs : KeyedCommand
         writer.Bytes(Block.Span);
     }
 
-    internal override JobAnswer Apply(ApplyContext vnode)
-    {
-        if (!RestoreBlock.TryRead(Block, out var block))
-        {
-            return new JobAnswer(ErrorCode.InvalidRequest);
-        }
+    internal override JobAnswer Apply(ApplyContext vnode) =>
+        RestoreBlock.TryRead(Block, out var block) ? Apply(vnode, block) : new JobAnswer(ErrorCode.InvalidRequest);
 
+    internal JobAnswer Apply(ApplyContext vnode, RestoreBlock block)
+    {
         vnode.RaiseNumbers(block.NumbersFrom);
         var count = 0;
         for (var i = 0; i < block.Jobs.Count; i++)

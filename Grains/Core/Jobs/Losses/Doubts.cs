@@ -14,6 +14,11 @@ internal static class Doubts
     public static bool IsInDoubt(JobRow row) =>
         row is { State: JobState.Unknown, Attempts: [.., { Error: AttemptError.InDoubt }] } && row.FinishedAt == Never;
 
+    /// <summary>Returns whether a row needs <see cref="FeatureLevel.Doubts"/>.</summary>
+    public static bool AreInHistoryOf(JobRow row) =>
+        new List<AttemptRecord>(row.Attempts).Exists(static attempt => attempt.Error == AttemptError.InDoubt)
+        || (row.Successor is { } successor && AreInHistoryOf(successor));
+
     /// <summary>Returns an unfinished job as a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
     /// debounced job, only the newest version remains.</summary>
     /// <param name="row">The row as a store or a backup has it.</param>

@@ -5,7 +5,7 @@ namespace TimeMachine.Core.Jobs.Losses;
 /// <summary>What a group has lost and when, and which backups have filled those losses. It is immutable.</summary>
 /// <remarks>A missing row may have been lost, or deleted on purpose. Only this list tells the two apart. At its limits
 /// it covers more keys, and never fewer. Format: docs/formats/keyspace.md.</remarks>
-internal sealed class LossList
+public sealed class LossList : IAnswerBody
 {
     /// <summary>With more losses, the two oldest are joined.</summary>
     public const int LossesMax = 16;
@@ -19,9 +19,7 @@ internal sealed class LossList
 
     private LossList(List<Loss> losses) => _losses = losses;
 
-    public bool IsEmpty => _losses.Count == 0;
-
-    public static LossList Read(ref ByteReader reader)
+    internal static LossList Read(ref ByteReader reader)
     {
         var losses = new List<Loss>();
         for (var count = reader.VarInt(LossesMax); count > 0 && !reader.Failed; count--)
@@ -32,7 +30,7 @@ internal sealed class LossList
         return new LossList(losses);
     }
 
-    public LossList With(UnixMs time, IEnumerable<KeyRange> ranges)
+    internal LossList With(UnixMs time, IEnumerable<KeyRange> ranges)
     {
         List<Loss> losses = [.. _losses, new Loss(time, KeyRange.Cover(ranges, RangesMax), [])];
         losses.RemoveAll(static loss => loss.Ranges.Count == 0);
@@ -47,11 +45,22 @@ internal sealed class LossList
     }
 
     /// <summary>Returns the list after a backup has filled all that it can.</summary>
-    public LossList ClosedTo(FillSource source) => new(_losses.ConvertAll(loss => loss.ClosedTo(source)));
+    internal LossList ClosedTo(FillSource source) => new(_losses.ConvertAll(loss => loss.ClosedTo(source)));
 
-    public bool IsOpenTo(FillSource source) => _losses.Exists(loss => loss.IsOpenTo(source));
+    public LossState StateFor(FillSource source)
+    {
+        if (_losses.Exists(loss => loss.IsOpenTo(source)))
+        {
+            return LossState.Open;
+        }
 
-    public bool HasLossAfter(UnixMs time) => _losses.Exists(loss => loss.Time > time);
+        if (_losses.Exists(loss => loss.Time > source.BegunAt))
+        {
+            return LossState.Filled;
+        }
+
+        return _losses.Count > 0 ? LossState.Earlier : LossState.None;
+    }
 
     /// <summary>Returns whether a backup may write a job, schedule or lane that is missing.</summary>
     public bool MayFill(FillSource source, byte space, JobKey key)

@@ -31,7 +31,7 @@ internal sealed class LossTable(ApplyContext vnode)
 
     public void Close(FillSource source)
     {
-        if (All.IsOpenTo(source))
+        if (All.StateFor(source) == LossState.Open)
         {
             Store(All.ClosedTo(source));
         }

@@ -91,6 +91,9 @@ internal sealed class JobProbe(JobTable jobs)
                 }
 
                 break;
+            case FillLoss { Restore: { } restore }:
+                Visit(restore);
+                break;
             case AdvanceOperation step:
                 foreach (var item in step.Items)
                 {

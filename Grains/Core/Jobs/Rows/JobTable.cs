@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs.Changes;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Replication;
@@ -43,6 +44,8 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     public LaneMembers LaneMembers => field ??= new(store, Lanes);
 
     public WaitTable Waits { get; } = new(store);
+
+    public DoubtCount InDoubt { get; } = new(store);
 
     /// <summary>The jobs whose successors the present command may have to promote.</summary>
     public List<JobKey> Succeeded { get; } = [];
@@ -309,6 +312,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
         if (!row.IsUnfinished)
         {
             (row.KeepsBody ? Finished.Kept : Finished.Done).Add(row.FinishedAt, new FinishedSum(sign, bytes, hash));
+            InDoubt.Add(row, sign);
             return;
         }
 

@@ -2,6 +2,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Node;
@@ -45,6 +46,9 @@ public sealed record BackupPage
     /// </summary>
     public bool HasLanes => new List<StoredJob>(Jobs).Exists(
         static job => job.Row.Content.Lane.IsSet || job.Row.Successor is { Content.Lane.IsSet: true });
+
+    /// <summary>Whether a job is or was in doubt, which needs <see cref="FeatureLevel.Doubts"/>.</summary>
+    public bool HasDoubts => new List<StoredJob>(Jobs).Exists(static job => Doubts.AreInHistoryOf(job.Row));
 
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
     public int CountJobs(string? database)

@@ -61,12 +61,16 @@ public sealed record JobRestore
     public LogIndex NumbersFrom => Numbered + VersionsApart;
 
     /// <summary>Returns the requests that write the jobs of a page.</summary>
-    public IReadOnlyList<RestoreJobBlock> RequestsFor(BackupPage page)
+    public IReadOnlyList<RestoreJobBlock> RequestsFor(BackupPage page) =>
+        RequestsFor(page.Jobs, job => PrepareVersions(job, page.VNode));
+
+    /// <summary>Returns the requests that write jobs, each in the form that a function gives it.</summary>
+    internal List<RestoreJobBlock> RequestsFor(IEnumerable<StoredJob> jobs, Func<StoredJob, JobRow> prepare)
     {
         var blocks = new Dictionary<(VNodeId VNode, string Database), List<(JobKey Key, JobRow Row)>>();
         var sizes = new Dictionary<(VNodeId VNode, string Database), int>();
         var requests = new List<RestoreJobBlock>();
-        foreach (var job in page.Jobs)
+        foreach (var job in jobs)
         {
             if (Database is not null && Database != job.Key.Database)
             {
@@ -74,7 +78,7 @@ public sealed record JobRestore
             }
 
             var place = (VNodeOf(job.Key), job.Key.Database);
-            var row = PrepareVersions(job, page.VNode);
+            var row = prepare(job);
             _writer.Clear();
             row.Write(_writer);
             var size = job.Key.Bytes.Length + _writer.Length;
@@ -132,22 +136,27 @@ public sealed record JobRestore
 
     /// <summary>Returns one request for each vnode. They write no job, but all later versions are higher than those of
     /// the backup.</summary>
-    public IReadOnlyList<RestoreJobBlock> RequestsForVersions()
+    public IReadOnlyList<RestoreJobBlock> RequestsForVersions() =>
+        KeysOfVNodes().ConvertAll(key => RequestOf(key, []));
+
+    /// <summary>Returns one key for each vnode, by which a call reaches it.</summary>
+    internal List<JobKey> KeysOfVNodes()
     {
-        var requests = new Dictionary<VNodeId, RestoreJobBlock>(VNodeCount);
-        for (var i = 0; requests.Count < VNodeCount; i++)
+        var keys = new Dictionary<VNodeId, JobKey>(VNodeCount);
+        for (var i = 0; keys.Count < VNodeCount; i++)
         {
             var key = JobKey.Of("restore", "versions", i.ToString(NumberFormatInfo.InvariantInfo));
-            if (!requests.ContainsKey(VNodeOf(key)))
-            {
-                requests.Add(VNodeOf(key), RequestOf(key, []));
-            }
+            keys.TryAdd(VNodeOf(key), key);
         }
 
-        return [.. requests.Values];
+        return [.. keys.Values];
     }
 
-    private VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key, VNodeCount);
+    internal VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key, VNodeCount);
+
+    /// <summary>Returns a job's row as this cluster stores it, with the state that it had in the backup.</summary>
+    internal JobRow Adapt(in StoredJob job, VNodeId? source) =>
+        job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
 
     private RestoreJobBlock RequestOf(JobKey key, List<(JobKey Key, JobRow Row)> jobs) => new()
     {
@@ -182,7 +191,7 @@ public sealed record JobRestore
 
     private JobRow Prepare(in StoredJob job, VNodeId? source)
     {
-        var row = job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
+        var row = Adapt(job, source);
         if (Level < FeatureLevel.KeptWork && row.Attempts is [{ Number: AttemptRecord.InheritedNumber }, ..])
         {
             row = row with { Attempts = new List<AttemptRecord>(row.Attempts)[1..] };

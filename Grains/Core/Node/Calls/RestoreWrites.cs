@@ -1,9 +1,10 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Turns a block of a backup's jobs into a timestamped command.</summary>
+/// <summary>Turns a part of a backup into a timestamped command.</summary>
 internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : IWriteOwner
 {
     public void Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output)
@@ -11,9 +12,10 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
         // With an old route table, a fence could stop the block halfway. Its stored jobs would count as skipped.
         var hasRoutes = node.Gate.IsConfirmed(now);
         var hasTime = node.Clock.TryNow(group, now, out var time);
+        var hasLevel = call is not FillVNode || call.LevelNeeded <= node.Engine.Level;
         var refusal = call.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest
             : node.Room.IsFull(group, now) ? ErrorCode.StorageFull
-            : hasTime && hasRoutes ? ErrorCode.None
+            : hasTime && hasRoutes && hasLevel ? ErrorCode.None
             : ErrorCode.Overloaded;
         if (refusal != ErrorCode.None)
         {
@@ -21,7 +23,9 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
             return;
         }
 
-        var command = ((RestoreJobBlock)call).ToCommand(time, node.NextSalt(), node.Routes.Revision);
+        KeyedCommand command = call is FillVNode fill
+            ? fill.ToCommand(time, node.Routes.Revision)
+            : ((RestoreJobBlock)call).ToCommand(time, node.NextSalt(), node.Routes.Revision);
         limited.Add(new WriteCall(this, token, group, call), command, now, output);
     }
 }

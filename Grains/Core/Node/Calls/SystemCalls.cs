@@ -57,7 +57,8 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
         var isHeldKind = kind is SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting
                 or SystemCommandKind.PatchRoute or SystemCommandKind.PutDatabase or SystemCommandKind.DeleteDatabase
                 or SystemCommandKind.RestoreRoute or SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey
-            || (kind == SystemCommandKind.PutRoute && !answer.IsNew);
+            || (kind == SystemCommandKind.PutRoute && !answer.IsNew)
+            || (kind == SystemCommandKind.FillCatalog && answer.IsNew);
         if (!isHeldKind || !answer.IsOk)
         {
             node.Calls.Answer(call, answer, output);

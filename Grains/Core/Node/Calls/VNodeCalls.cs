@@ -86,8 +86,8 @@ internal sealed class VNodeCalls : IWriteOwner
             case ChangeSchedule change:
                 _scheduleWrites.Serve(token, group, change, now, output);
                 break;
-            case RestoreJobBlock restore:
-                _restoreWrites.Serve(token, group, restore, now, output);
+            case RestoreJobBlock or FillVNode:
+                _restoreWrites.Serve(token, group, (KeyedCall)call, now, output);
                 break;
             case ChangeOperation change:
                 _operationWrites.Serve(token, group, change, now, output);

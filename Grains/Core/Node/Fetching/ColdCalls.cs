@@ -32,7 +32,8 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
     private Action[] LoadsOf(GroupId group, KeyedCall call)
     {
         // A new id almost never needs the disk, and a worker's report must not wait behind other calls.
-        if (call is JobRequest { Kind: JobRequestKind.Create } or LeaseCall or RestoreJobBlock)
+        if (call is JobRequest { Kind: JobRequestKind.Create } or LeaseCall or RestoreJobBlock
+            or FillVNode or GetLosses)
         {
             return [];
         }

@@ -30,6 +30,7 @@ internal static class RequestFields
         ["watchRoutes"] = "it stores nothing",
         ["extendLeases"] = "it changes a lease, which ends with its cluster",
         ["restoreBackup"] = "it is the restore itself",
+        ["fillLosses"] = "it is a restore too",
         ["configureCluster"] = "a restore goes into a cluster with its own plan",
         ["joinCluster"] = "a restore goes into a cluster with its own nodes",
         ["removeFromCluster"] = "a restore goes into a cluster with its own nodes",

@@ -1,0 +1,12 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Losses;
+
+namespace TimeMachine.Core.Calls;
+
+/// <summary>Reads what the vnode of the key has lost.</summary>
+public sealed record GetLosses : KeyedRead, IReturns<LossList>
+{
+    public override FeatureLevel LevelNeeded => FeatureLevel.Doubts;
+
+    internal override JobAnswer Read(JobStateMachine vnode) => new(ErrorCode.None) { Body = vnode.VNode.Losses.All };
+}

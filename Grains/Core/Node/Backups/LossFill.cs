@@ -1,0 +1,102 @@
+using System.Linq;
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Losses;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.SystemGroup;
+
+namespace TimeMachine.Core.Node;
+
+/// <summary>Prepares the parts of a backup that can fill losses. Since the backup, a job may have been cancelled or
+/// delivered, and a schedule may have been deleted. So unfinished jobs come back in doubt, and schedules paused.
+/// </summary>
+/// <remarks>The vnodes decide what they take. Reading their losses first only keeps the rest out of their logs.
+/// </remarks>
+/// <param name="restore">The cluster, and the database to restore.</param>
+/// <param name="begunAt">When the backup began.</param>
+public sealed class LossFill(JobRestore restore, UnixMs begunAt)
+{
+    private readonly Dictionary<VNodeId, LossList> _losses = [];
+
+    public FillSource Source => new(begunAt, restore.Database ?? "");
+
+    /// <summary>The state of each vnode whose losses are known.</summary>
+    public IEnumerable<(VNodeId VNode, LossState State)> States =>
+        _losses.Select(known => (known.Key, known.Value.StateFor(Source))).OrderBy(static known => known.Key.Value);
+
+    /// <summary>Returns the reads of the losses of all vnodes.</summary>
+    public List<GetLosses> Reads() => restore.KeysOfVNodes().ConvertAll(static key => new GetLosses { Key = key });
+
+    /// <summary>Returns the reads of the losses of the vnodes to which the rows of a page belong.</summary>
+    public List<GetLosses> ReadsFor(BackupPage page)
+    {
+        var keys = page.Jobs.Select(static job => job.Key)
+            .Concat(page.Schedules.Select(static schedule => schedule.Key))
+            .Concat(page.FixedLanes.Select(static lane => lane.Key));
+        var wanted = keys.Where(key => Wants(key.Database));
+        return [.. wanted.DistinctBy(restore.VNodeOf).Select(static key => new GetLosses { Key = key })];
+    }
+
+    public void OnRead(GetLosses read, LossList losses) => _losses[restore.VNodeOf(read.Key)] = losses;
+
+    /// <summary>Returns the requests for the limits of a page's lanes. They must precede its jobs.</summary>
+    public List<FillVNode> RequestsForLanes(BackupPage page) =>
+    [
+        .. page.FixedLanes.Where(lane => MayFill(RowSpace.Lanes, lane.Key))
+            .Select(lane => RequestOf(lane.Key, new FillLoss { Part = FillPart.Lane, Limits = lane.Terms })),
+    ];
+
+    public List<FillVNode> RequestsForJobs(BackupPage page)
+    {
+        var lost = page.Jobs.Where(job => MayFill(RowSpace.Jobs, job.Key));
+        return restore.RequestsFor(lost, job => RowOf(job, page.VNode))
+            .ConvertAll(block => RequestOf(block.Key, new FillLoss { Part = FillPart.Jobs, Rows = block.Block }));
+    }
+
+    public List<FillVNode> RequestsForSchedules(BackupPage page) =>
+    [
+        .. page.Schedules.Where(schedule => MayFill(RowSpace.Schedules, schedule.Key))
+            .Select(schedule => RequestOf(schedule.Key, PausedSchedule(schedule.Key, schedule.Row))),
+    ];
+
+    /// <summary>Returns the commands for a page's routes and databases. No API key is filled, because the loss may
+    /// include its revocation.</summary>
+    public List<FillCatalog> CommandsFor(BackupPage page) =>
+    [
+        .. page.Routes.Where(route => Wants(route.Key.Database) && !restore.Routes.TryGet(route.Key, out _))
+            .Select(route => new FillCatalog { Source = Source, Route = route }),
+        .. page.Databases.Where(database => Wants(database.Name))
+            .Select(database => new FillCatalog { Source = Source, Database = database }),
+    ];
+
+    /// <summary>Returns the requests that close the open losses to this backup.</summary>
+    public List<FillVNode> RequestsForEnd() =>
+        restore.KeysOfVNodes().ConvertAll(key => RequestOf(key, new FillLoss { Part = FillPart.End }));
+
+    private bool Wants(string database) => restore.Database is null || restore.Database == database;
+
+    private bool MayFill(byte space, JobKey key) =>
+        Wants(key.Database) && _losses[restore.VNodeOf(key)].MayFill(Source, space, key);
+
+    private FillVNode RequestOf(JobKey key, FillLoss part) =>
+        new() { Key = key, Command = part with { Source = Source } };
+
+    private JobRow RowOf(StoredJob job, VNodeId? source)
+    {
+        var row = job.Row.IsUnfinished ? Doubts.Of(job.Row, restore.Now) : job.Row;
+        return restore.Adapt(job with { Row = row }, source);
+    }
+
+    private FillLoss PausedSchedule(JobKey key, ReadOnlyMemory<byte> stored)
+    {
+        var row = ScheduleTable.Decode(stored);
+        var paused = row with { State = ScheduleState.Paused, Watch = row.Watch.Ended() };
+        return new FillLoss
+        {
+            Part = FillPart.Schedule,
+            Rows = new ScheduleView(key, paused).EncodeRow(),
+            NumbersFrom = restore.NumbersFrom,
+        };
+    }
+}
