@@ -55,6 +55,19 @@ public sealed class CatalogFillTests
     }
 
     [Fact]
+    public void The_stand_in_of_a_repair_is_replaced()
+    {
+        Recover();
+        var standIn = Stored with { Created = Route.CreatedAsStandIn, WebhookUrl = "", LeaseMs = 30_000 };
+        _desk.Apply(new RestoreRoute { Route = standIn });
+
+        _desk.Apply(OfRoute);
+
+        var route = _desk.Machine.FindRoute(Stored.Key)!;
+        Assert.Equal((Stored.WebhookUrl, Stored.Created, true), (route.WebhookUrl, route.Created, route.IsPaused));
+    }
+
+    [Fact]
     public void A_completed_fill_writes_nothing_again()
     {
         Recover();

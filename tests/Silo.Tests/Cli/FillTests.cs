@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using TimeMachine.Cli.Local;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
 using TimeMachine.Silo.Tests.Hosting;
-using 
 
 namespace TimeMachine.Silo.Tests.Cli;
 

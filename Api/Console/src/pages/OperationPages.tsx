@@ -132,6 +132,7 @@ function Progress({ operation }: { operation: Operation }) {
             {state === "running" && "The operation runs in the cluster, so you can close this page. "}
             {skipped > 0 && "A job is skipped if it has changed since the start, or if its route is gone. "}
             {skipped > 0 && operation.action === "run" && "A scheduled job of a lane is skipped too."}
+            {skipped > 0 && operation.action === "redrive" && "A job in doubt needs a filter on that reason."}
           </p>
           <Facts facts={{
             Started: <Time at={created_at} withDate />,

@@ -48,6 +48,7 @@ const byError: Record<string, string> = {
   postponed: "The worker postponed the job, or was stopped while it ran. That does not count as a failure.",
   declined: "The worker did not begin the job. Usually it has no handler for the job's type. That does not count as a "
     + "failure, but the route's time for retries still ends the job.",
+  in_doubt: "It was in doubt after a loss of data, so it may have run before.",
   route_deleted: "The route was deleted. Create it again, and then redrive the job.",
 };
 

@@ -64,7 +64,7 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
     /// include its revocation.</summary>
     public List<FillCatalog> CommandsFor(BackupPage page) =>
     [
-        .. page.Routes.Where(route => Wants(route.Key.Database) && !restore.Routes.TryGet(route.Key, out _))
+        .. page.Routes.Where(route => Wants(route.Key.Database))
             .Select(route => new FillCatalog { Source = Source, Route = route }),
         .. page.Databases.Where(database => Wants(database.Name))
             .Select(database => new FillCatalog { Source = Source, Database = database }),

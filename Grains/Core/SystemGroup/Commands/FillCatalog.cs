@@ -7,7 +7,8 @@ namespace TimeMachine.Core.SystemGroup;
 
 /// <summary>Restores a missing route or database, if the system group may have lost it since the backup began. The
 /// answer is new if a record was written. Without a record, it has the <see cref="LossState"/>.</summary>
-/// <remarks>The route may have been deleted, paused or changed, so it comes back paused.</remarks>
+/// <remarks>The route may have been deleted, paused or changed, so it comes back paused. The stand-in that a
+/// repair has left counts as missing.</remarks>
 public sealed record FillCatalog : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.FillCatalog;
@@ -60,9 +61,7 @@ public sealed record FillCatalog : SystemCommand
     {
         if (Route is not null)
         {
-            return system.FindRoute(Route.Key) is null && MayFill(system, Route.Key.Database)
-                ? new RestoreRoute { Route = Route }.Apply(system, number)
-                : new JobAnswer(ErrorCode.None);
+            return MayFill(system, Route.Key.Database) ? Fill(system, Route, number) : new JobAnswer(ErrorCode.None);
         }
 
         if (Database is not null)
@@ -80,6 +79,32 @@ public sealed record FillCatalog : SystemCommand
         }
 
         return new JobAnswer(ErrorCode.None) { RestoredCount = (int)state };
+    }
+
+    /// <summary>The route keeps its creation number. So it sends all jobs that were accepted for it, but none of an
+    /// earlier route that was deleted by force.</summary>
+    private static JobAnswer Fill(SystemStateMachine system, Route route, CommandNumber number)
+    {
+        var present = system.FindRoute(route.Key);
+        if (present is not (null or { IsStandIn: true, IsDeleting: false }))
+        {
+            return new JobAnswer(ErrorCode.None);
+        }
+
+        if (present is null && system.Routes.Count >= system.Options.RoutesMax)
+        {
+            return new JobAnswer(ErrorCode.VNodeFull);
+        }
+
+        system.Put(route with
+        {
+            Revision = number,
+            Created = route.Created.Value > 0 && route.Created < number ? route.Created : Route.CreatedBeforeAll,
+            IsPaused = true,
+            IsDeleting = false,
+            IsDeleteForced = false,
+        });
+        return new JobAnswer(ErrorCode.None, number) { IsNew = true };
     }
 
     private bool MayFill(SystemStateMachine system, string database) =>

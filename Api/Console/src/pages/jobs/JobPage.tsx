@@ -23,6 +23,7 @@ import { KeepHint } from "../routes/Keeping";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
 import { Diagnosis } from "./Diagnosis";
+import { DoubtNote, isInDoubt } from "./doubts";
 import { EditJobDialog, isEditable } from "./EditJobDialog";
 import { JobBadges, Tags, tagsOf } from "./JobList";
 import { LastAttempt, lastAttemptOf } from "./LastAttempt";
@@ -81,11 +82,11 @@ const JobButtons = ({ job, meta }: Found) => (
 /** The data comes first, so that neither a stack nor a long timeline hides it. */
 function Story({ job, meta, progress }: Found) {
   const { value: templates, error } = useLive(() => readLinkTemplates(job.db), [job.db], Infinity);
-  const last = lastAttemptOf(job);
+  const last = isInDoubt(job) ? undefined : lastAttemptOf(job);
   if (isLock(job)) return <LockNote job={job} />;
   return (
     <>
-      <Diagnosis job={job} />
+      {isInDoubt(job) ? <DoubtNote job={job} /> : <Diagnosis job={job} />}
       {error && <Failure error={error}> The links to traces and logs may be missing.</Failure>}
       <div class={last && "columns wide-right"}>
         <Data job={job} meta={meta} />

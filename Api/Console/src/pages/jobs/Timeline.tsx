@@ -5,6 +5,7 @@ import { now } from "../../state/clock";
 import { shortReason } from "../../text/reasons";
 import { stateWord } from "../../text/states";
 import { duration, precise } from "../../text/times";
+import { inDoubt, isInDoubt } from "./doubts";
 import { AttemptLinks, type AttemptProps, lastAttemptOf, toneOf } from "./LastAttempt";
 
 interface Step {
@@ -29,7 +30,7 @@ export function Timeline({ job, templates }: { job: Job; templates?: LinkTemplat
   if (job.next_attempt_at && job.next_attempt_at !== job.trigger_time) {
     steps.push({ at: job.next_attempt_at, tone: "busy", title: "Next attempt" });
   }
-  if (job.finished_at) {
+  if (job.finished_at && !isInDoubt(job)) {
     const detail = shortReason({ status: job.last_status });
     const title = job.state === "delivered" ? "Finished" : `Finished: ${stateWord(job.state)}`;
     steps.push({ at: job.finished_at, tone: stateTones[job.state], title, detail });
@@ -69,10 +70,13 @@ function Evidence({ job, attempt, templates, isLast }: AttemptProps & { isLast: 
   );
 }
 
-const stepOf = (attempt: Attempt, job: Job): Step => ({
-  at: attempt.at,
-  tone: toneOf(attempt),
-  title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
-  detail: `${shortReason(attempt) || "succeeded"}, after ${duration(attempt.ms)}`,
-  attempt,
-});
+function stepOf(attempt: Attempt, job: Job): Step {
+  if (attempt.error === inDoubt) return { at: attempt.at, tone: "warn", title: "In doubt after a loss of data" };
+  return {
+    at: attempt.at,
+    tone: toneOf(attempt),
+    title: attempt.n > job.attempt_count ? "Try, not counted as an attempt" : `Attempt ${attempt.n}`,
+    detail: `${shortReason(attempt) || "succeeded"}, after ${duration(attempt.ms)}`,
+    attempt,
+  };
+}

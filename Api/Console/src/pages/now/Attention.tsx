@@ -1,4 +1,4 @@
-import { ok, rest } from "../../api/client";
+import { ok, okIfSupported, rest } from "../../api/client";
 import {
   countByRoute, countJobs, inBatches, readCluster, readHealth, readJob, readLanes, readOverdueSchedules, readRoutes,
   readSchedules,
@@ -12,13 +12,15 @@ import { hasScope } from "../../state/session";
 import { queryOf } from "../../text/filter";
 import { plural } from "../../text/numbers";
 import { duration, lateMs } from "../../text/times";
+import { inDoubt } from "../jobs/doubts";
 import { routeRows } from "../routes/health";
 import { checkSchedules } from "../schedules/failures";
 import { withoutReminders } from "../schedules/reminders";
 import { groupByCause } from "./causes";
 import { ConcernList } from "./ConcernList";
 import {
-  clusterConcerns, type Concern, isBlocked, laneConcern, limitConcerns, routeConcern, scheduleConcerns, stateConcerns,
+  clusterConcerns, type Concern, doubtConcerns, isBlocked, laneConcern, limitConcerns, routeConcern, scheduleConcerns,
+  stateConcerns,
 } from "./concerns";
 import { failureFilterOf, findCommonFailure } from "./failures";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
@@ -31,6 +33,12 @@ const laneCountMax = 100;
 const scheduleCountMax = 1_000;
 
 const expiredFilter = { state: "expired", finished_from: "-1h" };
+
+/** An older cluster cannot count by reason, and has no jobs in doubt. */
+async function countDoubts(db: string, signal: AbortSignal): Promise<number> {
+  const params = { path: { db }, query: { state: "unknown", reason: inDoubt } };
+  return (await okIfSupported(rest.GET("/count/{db}", { params, signal })))?.total ?? 0;
+}
 
 interface Props {
   db: string;
@@ -53,6 +61,8 @@ export function Attention({ db, activity, states }: Props) {
   }, [db], 60_000);
   const missed = useLive((signal) => readOverdueSchedules(db, signal), [db], 10_000);
   const lanes = useLive((signal) => readBlockedLanes(db, signal), [db], 10_000);
+  const unknownCount = states.value?.states.unknown ?? 0;
+  const doubts = useLive(async (signal) => (unknownCount ? countDoubts(db, signal) : 0), [db, unknownCount], 30_000);
 
   const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
   const closed = routes.value && byRoute.value && closedRoutesOf(rows);
@@ -82,7 +92,8 @@ export function Attention({ db, activity, states }: Props) {
       ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
       ...blocked,
     ]),
-    ...(states.value ? stateConcerns(states.value.states, areDeadNamed) : []),
+    ...doubtConcerns(db, doubts.value ?? 0),
+    ...(states.value ? stateConcerns(states.value.states, areDeadNamed, doubts.value ?? 0) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0)] : []),
     ...(overdue.value === null ? [uncounted()] : []),
     ...expiredJobs(activity.value, expired.value),
@@ -93,6 +104,7 @@ export function Attention({ db, activity, states }: Props) {
   // The absence of concerns is good news only if every check has a result.
   const checks: Live<unknown>[] = [
     activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failures,
+    doubts,
   ];
   const error = checks.find((check) => check.error)?.error;
   return (

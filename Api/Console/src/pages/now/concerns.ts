@@ -4,10 +4,12 @@ import type {
 } from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
 import { isMapped } from "../../state/mapping";
+import { shellWord } from "../../text/curl";
 import { jobText, scheduleNaming, typeOf } from "../../text/names";
 import { bytes, count, plural } from "../../text/numbers";
 import { absolute, duration, lateMs } from "../../text/times";
 import { shortened } from "../../text/visible";
+import { inDoubt } from "../jobs/doubts";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
 import type { CheckedSchedule } from "../schedules/failures";
@@ -147,20 +149,29 @@ function scheduleConcern(schedule: CheckedSchedule, isOverdue: boolean, trouble:
 }
 
 /** The dead jobs get no concern of their own if those of their routes name them all. */
-export const stateConcerns = ({ dead, unknown }: States, areDeadNamed: boolean): Concern[] => [
+export const stateConcerns = ({ dead, unknown }: States, areDeadNamed: boolean, inDoubtCount: number): Concern[] => [
   ...when(dead && !areDeadNamed, {
     tone: "bad",
     title: `${plural(dead, "dead job")} in total`,
     detail: "The cluster has given up. Repair the cause, and then redrive.",
     href: link("jobs", { state: "dead" }),
   }),
-  ...when(unknown, {
+  ...when(unknown > inDoubtCount, {
     tone: "bad",
-    title: `${plural(unknown, "job")} with an unknown outcome`,
+    title: `${plural(unknown - inDoubtCount, "job")} with an unknown outcome`,
     detail: "They may have run. Check their effects before you redrive.",
     href: link("jobs", { state: "unknown" }),
   }),
 ];
+
+export const doubtConcerns = (db: string, inDoubtCount: number): Concern[] => when(inDoubtCount, {
+  tone: "bad",
+  title: `${plural(inDoubtCount, "job")} in doubt`,
+  detail: "They may have been cancelled or delivered before data was lost, so they wait until you decide. "
+    + `Send them with "tm job redrive ${shellWord(db)} --reason ${inDoubt}", `
+    + `or end them with "tm job cancel ${shellWord(db)} --reason ${inDoubt}".`,
+  href: link("jobs", { state: "unknown", reason: inDoubt }),
+});
 
 export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
   ["unfinished jobs", usage.jobs, effective.jobs_max, count],
@@ -176,11 +187,11 @@ export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
 export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null): Concern[] {
   const planned = cluster?.nodes.filter((node) => node.planned) ?? [];
 
-  // Each node has its own concerns, and one node alone is a deliberate choice.
-  const hidden = ["nodes_down", "storage_full", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
+  // Nodes and jobs in doubt have their own concerns, and one node alone is a deliberate choice.
+  const hidden = ["nodes_down", "storage_full", "jobs_in_doubt", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
   return [
     ...health.problems.flatMap(({ code, status, message }) => when(
-      status === "red" || (cluster ? !hidden.includes(code) : isMapped && code !== "too_few_nodes"),
+      status === "red" || (cluster ? !hidden.includes(code) : isMapped && !["too_few_nodes", "jobs_in_doubt"].includes(code)),
       { tone: status === "red" ? "bad" : "warn", title: message, href: link("cluster") })),
     ...planned.flatMap(nodeConcerns),
   ];
