@@ -67,6 +67,9 @@ public sealed record NodeReport
     /// without a key can read it.</summary>
     public string BackupProblem { get; init; } = "";
 
+    /// <summary>The number of jobs in doubt in the vnodes that the node leads.</summary>
+    public long InDoubtCount { get; init; }
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -117,6 +120,11 @@ public sealed record NodeReport
         if (Level >= FeatureLevel.BackupReports)
         {
             writer.Bytes(System.Text.Encoding.UTF8.GetBytes(BackupProblem));
+        }
+
+        if (Level >= FeatureLevel.Doubts)
+        {
+            writer.VarI64(InDoubtCount);
         }
 
         return writer.Written.ToArray();
@@ -182,6 +190,11 @@ public sealed record NodeReport
         if (report.Level >= FeatureLevel.BackupReports && reader.Remaining > 0)
         {
             report = report with { BackupProblem = System.Text.Encoding.UTF8.GetString(reader.Bytes()) };
+        }
+
+        if (report.Level >= FeatureLevel.Doubts && reader.Remaining > 0)
+        {
+            report = report with { InDoubtCount = reader.VarI64() };
         }
 
         return reader.Failed ? null : report;

@@ -1,5 +1,6 @@
 using System.Linq;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Loop;
@@ -31,6 +32,8 @@ public static class NodeReports
             LatenessMs = core.Trigger.FindLate().DelayMs,
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,
+            InDoubtCount = engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)
+                .Sum(raft => (core.Find(raft.Group)?.Machine as JobStateMachine)?.InDoubtCount ?? 0),
             Disputed = core.ListDisputed(),
             Damaged = [.. loop.Stopped.Keys, .. engine.Groups.Where(raft => raft.LacksRows).Select(raft => raft.Group)],
         };

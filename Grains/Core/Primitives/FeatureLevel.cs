@@ -222,10 +222,6 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// level such a restore is refused.</summary>
     public static readonly FeatureLevel Doubts = new(6);
 
-    /// <summary>A node reports a problem of its backups to the other nodes. Below this level only its own health
-    /// shows it.</summary>
-    public static readonly FeatureLevel BackupReports = new(6);
-
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

@@ -107,6 +107,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     private async Task<BackupFile> CheckAsync(Stream content)
     {
         var file = await BackupFile.CheckAsync(content, options.Path);
+        session.Note(file.Gaps is null ? null : $"This backup is partial. It lacks {file.Gaps}.");
         return file.Database is { } only && (options.Database ?? only) != only
             ? throw new InvalidDataException($"{options.Path} has only the database '{only}'.")
             : file;

@@ -168,7 +168,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("event", _) => ["events"],
             ("key", false) => ["id"],
             ("cluster", true) => ["nodes", "problems", "may_stop"],
-            ("restore", _) => ["restored"],
+            ("restore", _) => ["restored", "filled"],
             (_, true) => ["reason"],
             _ => ["status"],
         };

@@ -57,6 +57,7 @@ public sealed class FillTests : IAsyncDisposable
         Assert.Equal(Ids[^JobsEach..].Union(lost).Order(), await FindAsync(""));
         var shown = await Tm.RunAsync($"job get shop early {lost[0]}");
         Assert.Contains($"tm job redrive shop early {lost[0]}", shown.Errors, StringComparison.Ordinal);
+        await _nodes[0].Probe.WaitForAsync("/cluster/health", static () => false, $"{lost.Count} jobs are in doubt");
 
         await DecideAsync();
 

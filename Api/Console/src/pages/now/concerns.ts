@@ -187,11 +187,14 @@ export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
 export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null): Concern[] {
   const planned = cluster?.nodes.filter((node) => node.planned) ?? [];
 
-  // Nodes and jobs in doubt have their own concerns, and one node alone is a deliberate choice.
-  const hidden = ["nodes_down", "storage_full", "jobs_in_doubt", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
+  // The jobs in doubt are counted for each database.
+  const problems = health.problems.filter(({ code }) => code !== "jobs_in_doubt");
+
+  // Each node has its own concerns, and one node alone is a deliberate choice.
+  const hidden = ["nodes_down", "storage_full", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
   return [
-    ...health.problems.flatMap(({ code, status, message }) => when(
-      status === "red" || (cluster ? !hidden.includes(code) : isMapped && !["too_few_nodes", "jobs_in_doubt"].includes(code)),
+    ...problems.flatMap(({ code, status, message }) => when(
+      status === "red" || (cluster ? !hidden.includes(code) : isMapped && code !== "too_few_nodes"),
       { tone: status === "red" ? "bad" : "warn", title: message, href: link("cluster") })),
     ...planned.flatMap(nodeConcerns),
   ];

@@ -1,0 +1,23 @@
+using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Tests.Cluster;
+
+namespace TimeMachine.Core.Tests.Losses;
+
+public sealed class DoubtHealthTests
+{
+    [Theory]
+    [InlineData(6, 2, "6 jobs are in doubt")]
+    [InlineData(6, 0, "")]
+    [InlineData(5, 2, "")]
+    public void The_health_adds_up_the_jobs_in_doubt_from_their_level_on(ushort level, long countEach, string text)
+    {
+        var cluster = new ReportedCluster(3);
+        var sent = cluster.Reports.All.Select(
+            report => report with { Level = new FeatureLevel(level), InDoubtCount = countEach });
+
+        var received = new ClusterReports([.. sent.Select(report => NodeReport.Decode(report.Encode())!)]);
+
+        var problems = ClusterHealth.Of(cluster.Plan, received).Problems;
+        Assert.Equal(text, string.Concat(problems.Select(static problem => problem.Message.Split(" after")[0])));
+    }
+}
