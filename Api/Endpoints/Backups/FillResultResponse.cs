@@ -22,15 +22,3 @@ internal readonly struct FillResultResponse(FillReply reply)
 /// <param name="Collection">The collection of a schedule. Absent for a route.</param>
 /// <param name="Id">The id.</param>
 internal sealed record PausedRecordResponse(string Db, string? Collection, string Id);
-
-/// <summary>A group that has a loss.</summary>
-internal readonly struct GroupLossResponse(GroupLoss loss)
-{
-    /// <summary>The vnode. Absent for the system group.</summary>
-    public int? Vnode => loss.VNode;
-
-    /// <summary><c>open</c> if the backup can fill a loss, <c>filled</c> if it has done so, and <c>earlier</c> if it
-    /// began after all losses.</summary>
-    [AllowedValues("open", "filled", "earlier")]
-    public string State => loss.State;
-}

@@ -58,7 +58,7 @@ public sealed class CatalogFillTests
     public void The_stand_in_of_a_repair_is_replaced()
     {
         Recover();
-        var standIn = Stored with { Created = Route.CreatedAsStandIn, WebhookUrl = "", LeaseMs = 30_000 };
+        var standIn = Stored with { Created = Route.CreatedAsStandIn, WebhookUrl = "https://stand-in.example/" };
         _desk.Apply(new RestoreRoute { Route = standIn });
 
         _desk.Apply(OfRoute);
