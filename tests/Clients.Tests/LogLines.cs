@@ -6,6 +6,8 @@ namespace TimeMachine.Clients.Tests;
 /// <summary>The warnings and errors that the packages log in an application.</summary>
 internal sealed class LogLines : ConcurrentQueue<string>, ILoggerProvider, ILogger
 {
+    public LogLevel LevelMin { get; init; } = LogLevel.Warning;
+
     public void AddTo(TimeMachineBuilder builder) => builder.Services.AddSingleton<ILoggerProvider>(this);
 
     public ILogger CreateLogger(string categoryName) => categoryName.StartsWith("TimeMachine", StringComparison.Ordinal)
@@ -15,7 +17,7 @@ internal sealed class LogLines : ConcurrentQueue<string>, ILoggerProvider, ILogg
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LevelMin;
 
     public void Log<TState>(
         LogLevel logLevel,

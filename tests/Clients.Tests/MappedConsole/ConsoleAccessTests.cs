@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Rewrite;
+using Microsoft.Extensions.Logging;
 using static TimeMachine.Clients.Tests.MappedConsole.ConsoleApplication;
 
 namespace TimeMachine.Clients.Tests.MappedConsole;
@@ -106,6 +107,19 @@ public sealed class ConsoleAccessTests
         Assert.Equal($$"""{"name":"{{user}}","scopes":{{scopes}}}""", caller.Body);
         Assert.Equal(may ? 200 : 403, change.Status);
         Assert.Equal(!may, await app.HasAsync("shop", "a"));
+    }
+
+    [Fact]
+    public async Task The_log_names_the_user_of_each_change()
+    {
+        await using var app = await StartAsync();
+        var lines = new LogLines { LevelMin = LogLevel.Information };
+        app.App.Services.GetRequiredService<ILoggerFactory>().AddProvider(lines);
+
+        await app.CallAsync(Operator, "GET job/shop/mail/a");
+        await app.CallAsync(Operator, "DELETE job/shop/mail/a");
+
+        Assert.Equal(["The user operator sends DELETE /job/shop/mail/a from the console"], lines);
     }
 
     [Theory]

@@ -129,6 +129,31 @@ public sealed class ConsoleReachTests
         Assert.True(await app.HasAsync("shop", "x"));
     }
 
+    [Theory]
+    [InlineData("job")]
+    [InlineData("event")]
+    public async Task The_cursor_of_another_database_does_not_lead_there(string subject)
+    {
+        await using var app = await StartAsync();
+        await app.StoreAsync("bank", "hidden-1");
+        await app.StoreAsync("bank", "hidden-2");
+        var page = await app.Cluster.Client.SendAsync(
+            new(HttpMethod.Get, subject == "job" ? "/job/bank?limit=1" : "/event/bank"));
+        var cursor = Uri.EscapeDataString((string)JsonNode.Parse(page.Body)!["cursor"]!);
+        await app.StoreAsync("bank", "hidden-3");
+        await app.StoreAsync("shop", "shown");
+
+        using var request = app.RequestOf(Viewer, "GET", $"/admin/jobs/api/{subject}/shop?cursor={cursor}");
+        using var response = await app.OpenAsync(request);
+
+        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
+        for (var line = ""; line is not null && !line.Contains("shown", StringComparison.Ordinal);)
+        {
+            line = await lines.ReadLineAsync();
+            Assert.DoesNotContain("hidden", line, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task The_health_names_no_other_database()
     {

@@ -18,10 +18,15 @@ internal sealed record ConsoleReply(int Status, string Body)
     {
         // The console would take status 401 for the end of its user's session. The texts may describe the credentials.
         var lacksAccess = error.LacksToken || error.Status == StatusCodes.Status401Unauthorized;
-        var problem = lacksAccess ? Problem("The application has no key or token that the cluster accepts.")
-            : error.ProblemJson is { } json ? JsonNode.Parse(json)!.AsObject()
-            : Problem(error.Message);
-        var status = lacksAccess || error.ProblemJson is null ? StatusCodes.Status502BadGateway : error.Status!.Value;
+        var problem = Problem(lacksAccess
+            ? "The application has no key or token that the cluster accepts."
+            : $"The application cannot reach a node. {error.Message}");
+        var status = StatusCodes.Status502BadGateway;
+        if (!lacksAccess && error is { ProblemJson: { } json, Status: { } ofNode })
+        {
+            problem = JsonNode.Parse(json)!.AsObject();
+            status = ofNode;
+        }
 
         // One node may have made the change before another one has refused its repeat.
         if (error.MayHaveTakenEffect && error.Code != RequestError.OutcomeUnknown)

@@ -30,7 +30,7 @@ internal static partial class ConsoleViews
         var health = response.Read(Json.Default.Health);
         var problems = health.Problems.Select(static problem => QuotedProblems.Contains(problem.Code)
             ? problem
-            : problem with { Message = $"The cluster has the problem {problem.Code}. See GET /cluster/health." });
+            : problem with { Message = $"The check '{problem.Code}' has failed. 'tm cluster health' says why." });
         return JsonSerializer.Serialize(health with { Problems = [.. problems] }, Json.Default.Health);
     }
 
