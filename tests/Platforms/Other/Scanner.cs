@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 internal static class Scanner
 {
     private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
     private static FileSystemWatcher? _watcher;
 
     [ModuleInitializer]
@@ -20,6 +21,21 @@ internal static class Scanner
         _watcher.NotifyFilter = NotifyFilters.FileName;
         _watcher.Created += static (_, created) => Scan(created.FullPath);
         _watcher.EnableRaisingEvents = true;
+        _ = SweepAsync(folder);
+    }
+
+    /// <summary>Under Wine, the watcher can miss a new folder with all its files.</summary>
+    private static async Task SweepAsync(string folder)
+    {
+        var options = new EnumerationOptions { RecurseSubdirectories = true };
+        using var timer = new PeriodicTimer(SweepPause);
+        string[] known = [];
+        while (await timer.WaitForNextTickAsync())
+        {
+            var files = Directory.GetFiles(folder, "*", options);
+            Array.ForEach([.. files.Except(known)], Scan);
+            known = files;
+        }
     }
 
     private static void Scan(string path)
