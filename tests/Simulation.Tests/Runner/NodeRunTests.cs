@@ -44,6 +44,7 @@ public sealed class NodeRunTests
 
     [Theory, Extended]
     [InlineData(13, "jobs lost as a recovery announced")]
+    [InlineData(52, "plans repaired")]
     [InlineData(65, "covered log records damaged")]
     public void Some_ordinary_seeds_survive_a_disaster(ulong seed, string figure)
     {
@@ -56,8 +57,8 @@ public sealed class NodeRunTests
     [Fact, Extended]
     public void A_repeated_report_does_not_end_a_newer_version_of_a_debounced_job()
     {
-        // In seed 36, the repeat comes while a pinned version has a successor.
-        var result = SeedRunner.RunOne(36, new NodeSetup());
+        // In seed 10, the repeat comes while a pinned version has a successor.
+        var result = SeedRunner.RunOne(10, new NodeSetup());
 
         Assert.Empty(result.Violations);
         var repeats = CounterCatalog.All.Single(counter => counter.Name == "report repeated after a debounce");
