@@ -41,7 +41,8 @@ internal sealed class FaultDraw(TrialDisk disk, LogMap log, List<LogRecord> need
     /// while it wrote them. One copy cannot tell the difference.
     /// </summary>
     private bool IsUndetectable(Fault fault) =>
-        fault.IsSilent && fault.Touches(log.Batches[^1]) && log.Records.Exists(record => fault.Touches(record.Bytes));
+        fault.IsSilent && fault.Touches(log.Batches[^1].Bytes)
+        && log.Records.Exists(record => fault.Touches(record.Bytes));
 
     private static FileKind? KindOf(string path) => Path.GetFileName(path).Split('.') switch
     {
@@ -75,10 +76,10 @@ internal sealed class FaultDraw(TrialDisk disk, LogMap log, List<LogRecord> need
 
         var bytes = roll switch
         {
-            < 14 => dice.OneOf(log.Batches) with { Start = 0, End = 64 },
+            < 14 => dice.OneOf(log.Batches).Bytes with { Start = 0, End = 64 },
             < 22 => dice.OneOf(log.Records.FindAll(static record => !record.IsEntry)).Bytes,
             < 65 when needed.Count > 0 => dice.OneOf(needed).Bytes,
-            _ => dice.OneOf(log.Batches),
+            _ => dice.OneOf(log.Batches).Bytes,
         };
         return (bytes.Path, bytes.Start + dice.Below(bytes.Length));
     }

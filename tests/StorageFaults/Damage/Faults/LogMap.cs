@@ -10,12 +10,22 @@ internal readonly record struct Extent(string Path, int Start, int End)
     public ReadOnlySpan<byte> In(byte[] file) => file.AsSpan(Start..End);
 }
 
-/// <summary>A record of the log. <paramref name="Directory"/> is that of its batch.</summary>
-internal sealed record LogRecord(GroupId Group, bool IsEntry, bool IsCopy, long Index, Extent Bytes, Extent Directory)
+/// <summary>A record of the log.</summary>
+internal sealed record LogRecord(GroupId Group, bool IsEntry, bool IsCopy, long Index, Extent Bytes)
 {
     public const int HeaderBytes = 56;
 
     public Extent Header => Bytes with { End = Bytes.Start + HeaderBytes };
+}
+
+/// <summary>A batch of the log: a header, records, and a directory of their sizes and groups.</summary>
+internal sealed record LogBatchMap(long Number, int Epoch, int OldestEpoch, Extent Bytes, List<LogRecord> Records)
+{
+    public const int HeaderBytes = 64;
+
+    public Extent Header => Bytes with { End = Bytes.Start + HeaderBytes };
+
+    public Extent Directory => Bytes with { Start = Bytes.End - (8 * (Records.Count + 1)) };
 }
 
 /// <summary>Shows where the records of an intact log are. It follows docs/formats/node-log.md, and shares no code with
@@ -24,8 +34,6 @@ internal sealed class LogMap
 {
     public const int SectorBytes = 512;
 
-    private const int BatchHeaderBytes = 64;
-
     public LogMap(TrialDisk disk)
     {
         var all = disk.Files(disk.LogDirectory)
@@ -33,25 +41,25 @@ internal sealed class LogMap
             .SelectMany(path => ReadBatches(path, disk[path].Content))
             .OrderBy(static batch => batch.Number)
             .ToList();
-        var live = all.FindAll(batch => batch.Epoch >= all[^1].OldestEpoch);
-        Batches = live.ConvertAll(static batch => batch.Bytes);
-        Records = [.. live.SelectMany(static batch => batch.Records)];
+        Batches = all.FindAll(batch => batch.Epoch >= all[^1].OldestEpoch);
+        Records = [.. Batches.SelectMany(static batch => batch.Records)];
     }
 
     /// <summary>The batches of the segments in use, in the order in which they were written.</summary>
-    public List<Extent> Batches { get; }
+    public List<LogBatchMap> Batches { get; }
 
     /// <summary>Their records, in the same order.</summary>
     public List<LogRecord> Records { get; }
 
-    private static IEnumerable<Batch> ReadBatches(string path, byte[] slot)
+    private static IEnumerable<LogBatchMap> ReadBatches(string path, byte[] slot)
     {
         var epoch = Int(slot, 16);
         var at = SectorBytes;
         while (at < slot.Length && slot.AsSpan(at + 1).StartsWith("TMB"u8) && Int(slot, at + 4) == epoch)
         {
             var bytes = new Extent(path, at, at + Int(slot, at + 28));
-            yield return new Batch(Long(slot, at + 16), epoch, Int(slot, at + 52), bytes, ReadRecords(slot, bytes));
+            var records = ReadRecords(slot, bytes);
+            yield return new LogBatchMap(Long(slot, at + 16), epoch, Int(slot, at + 52), bytes, records);
             at = RoundUp(bytes.End, SectorBytes);
         }
     }
@@ -59,15 +67,14 @@ internal sealed class LogMap
     private static List<LogRecord> ReadRecords(byte[] slot, Extent batch)
     {
         var count = Int(slot, batch.Start + 32);
-        var directory = batch with { Start = batch.End - (8 * (count + 1)) };
         var records = new List<LogRecord>();
-        for (var at = batch.Start + BatchHeaderBytes; records.Count < count;)
+        for (var at = batch.Start + LogBatchMap.HeaderBytes; records.Count < count;)
         {
             var bytes = new Extent(batch.Path, at, at + LogRecord.HeaderBytes + Int(slot, at + 8));
             var group = new GroupId(Int(slot, at + 16));
             var isEntry = slot[at + 20] == 1;
             var isCopy = slot[at + 22] == 1;
-            records.Add(new LogRecord(group, isEntry, isCopy, Long(slot, at + 32), bytes, directory));
+            records.Add(new LogRecord(group, isEntry, isCopy, Long(slot, at + 32), bytes));
             at = RoundUp(bytes.End, 8);
         }
 
@@ -79,6 +86,4 @@ internal sealed class LogMap
     private static long Long(byte[] bytes, int offset) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(offset));
 
     private static int RoundUp(int value, int unit) => (value + unit - 1) / unit * unit;
-
-    private sealed record Batch(long Number, int Epoch, int OldestEpoch, Extent Bytes, List<LogRecord> Records);
 }

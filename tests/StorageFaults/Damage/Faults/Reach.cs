@@ -18,8 +18,6 @@ internal readonly record struct Gap(long First, long Last)
 /// <item>A group's state is its last checkpoint and the log's later entries, or else a log that reaches back to its
 /// first entry. No other bytes are needed. Indexes and filters follow from the rows.</item>
 /// <item>A lost entry or row may have changed any older job of its vnode, and no job of another vnode.</item>
-/// <item>If a record's header is lost, only a later record of a group can prove that it was not that group's last
-/// entry.</item>
 /// </list>
 /// </summary>
 internal sealed class Reach
@@ -52,7 +50,8 @@ internal sealed class Reach
     {
         if (fault.File == FileKind.LogSlot)
         {
-            return OfLog(fault, log, checkpoints, isRunning);
+            var gaps = new LogGaps(fault, log, isRunning).Find(checkpoints);
+            return new Reach { Gaps = gaps, IsRoutine = gaps.Count == 0 && fault.IsSilent };
         }
 
         var isDirectory = fault.Kind == FaultKind.MissingDirectory;
@@ -94,48 +93,5 @@ internal sealed class Reach
 
         var name = Path.GetRelativePath(disk.StoreDirectory, path);
         return [new GroupId(int.Parse(name.Split('-')[0], CultureInfo.InvariantCulture))];
-    }
-
-    private static Reach OfLog(Fault fault, LogMap log, IReadOnlyDictionary<GroupId, long> checkpoints, bool isRunning)
-    {
-        var hit = log.Records.FindAll(record => fault.Touches(record.Bytes));
-
-        // A running node goes on writing to a file that has lost its name.
-        var isEndLost = (fault.IsMissing && isRunning) || (!fault.IsSilent && fault.Touches(log.Batches[^1]));
-        var gaps = new Dictionary<GroupId, Gap>();
-        foreach (var group in TrialMachine.Groups)
-        {
-            var entries = log.Records.FindAll(record => record.Group == group && record.IsEntry);
-            var lost = entries.Intersect(hit).Where(entry => entry.Index > checkpoints[group]).ToList();
-            if (isEndLost || !IsEndKnown(group, log, fault, hit))
-            {
-                var next = entries.Select(static entry => entry.Index).Append(checkpoints[group]).Max() + 1;
-                gaps[group] = new Gap(lost.Select(static entry => entry.Index).Append(next).Min(), Gap.OpenEnd);
-            }
-            else if (lost.Count > 0)
-            {
-                gaps[group] = new Gap(lost.Min(static entry => entry.Index), lost.Max(static entry => entry.Index));
-            }
-        }
-
-        var hitsOnlyPayloads = fault.IsSilent && fault.Changed.Start >= LogMap.SectorBytes
-            && hit.TrueForAll(record => record.IsEntry && !fault.Touches(record.Header));
-        return new Reach { Gaps = gaps, IsRoutine = gaps.Count == 0 && hitsOnlyPayloads };
-    }
-
-    /// <summary>Returns whether the intact records prove which entry is a group's last one.</summary>
-    private static bool IsEndKnown(GroupId group, LogMap log, Fault fault, List<LogRecord> hit)
-    {
-        var suspects = hit.FindAll(
-            record => fault.Touches(record.Header) && (record.Group == group || fault.Touches(record.Directory)));
-        if (suspects.Count == 0)
-        {
-            return true;
-        }
-
-        // A group's records are numbered, so a record of any kind shows that none is missing before it.
-        var isNoneMissing = !suspects.Exists(record => record.Group == group);
-        return log.Records.Skip(log.Records.IndexOf(suspects[^1]) + 1).Except(hit)
-            .Any(record => record.Group == group && !record.IsCopy && (record.IsEntry || isNoneMissing));
     }
 }
