@@ -34,10 +34,9 @@ internal sealed class Reach
     /// <summary>How many new ids a Bloom filter may mistake for lost ones. It errs for one id in 200.</summary>
     public int FalsePositivesMax => HasLostRows ? 2 : 0;
 
-    /// <summary>A lost row decides whether a later write of its id was accepted.</summary>
     private bool HasLostRows { get; init; }
 
-    /// <summary>Without the filters of all segments, any id may have had such a row.</summary>
+    /// <summary>Whether the Bloom filters are gone together with the rows.</summary>
     private bool HasLostFilters { get; init; }
 
     /// <param name="fault">The damage.</param>
@@ -70,7 +69,7 @@ internal sealed class Reach
     /// <summary>A later write or cancel settles a job. The result of a write in a lane, of a debounce, and of a step of
     /// a schedule also depends on earlier state.</summary>
     public bool MayBeInDoubt(TrialJob job) => Gaps.TryGetValue(job.Group, out var gap)
-        && (job.DecidedAt <= gap.Last || DependsOnOthers(job) || DependsOnLostRow(job, gap));
+        && (job.DecidedAt <= gap.Last || DependsOnOthers(job) || MayHaveBeenRefused(job, gap));
 
     public bool MayBeLost(TrialJob job) => Gaps.TryGetValue(job.Group, out var gap)
         && ((gap.First <= job.WrittenAt && job.WrittenAt <= gap.Last) || job.Kind == JobKind.Occurrence);
@@ -78,8 +77,10 @@ internal sealed class Reach
     public override string ToString() =>
         Gaps.Count == 0 ? "nothing" : string.Join(", ", Gaps.Select(static gap => $"group {gap.Key}: {gap.Value}"));
 
-    private bool DependsOnLostRow(TrialJob job, Gap gap) =>
-        HasLostRows && job.DecidedAt == job.WrittenAt && (HasLostFilters || job.FirstWrittenAt <= gap.Last);
+    /// <summary>The log has requests, but not their responses. So a later write depends on lost state if that state may
+    /// have had its id. For a create, only a Bloom filter can rule that out, and the log has none.</summary>
+    private bool MayHaveBeenRefused(TrialJob job, Gap gap) => job.DecidedAt == job.WrittenAt
+        && (job.FirstWrittenAt <= gap.Last || (HasLostRows ? HasLostFilters : job.IsCreated));
 
     private static bool DependsOnOthers(TrialJob job) =>
         job.Kind is JobKind.InLane or JobKind.Debounced or JobKind.Occurrence;

@@ -228,6 +228,7 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
             Serial = serial,
             Predecessor = answer.IsSuccessor ? job.Predecessor ?? job.Serial : null,
             NotBefore = answer.TriggerTime,
+            IsCreated = change.Kind == JobRequestKind.Create,
             FirstWrittenAt = job.FirstWrittenAt > 0 ? job.FirstWrittenAt : answer.Offset.Value,
             WrittenAt = answer.Offset.Value,
             DecidedAt = answer.Offset.Value,

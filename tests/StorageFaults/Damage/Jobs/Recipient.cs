@@ -69,7 +69,7 @@ internal sealed class Recipient(Ledger ledger, Findings findings)
     public void OnNodeEnded(UnixMs now)
     {
         var mayBeClaimed = ledger.Jobs.Where(
-            job => job is { Kind: JobKind.AtMostOnce, Fate: Fate.Pending } && Math.Abs(job.NotBefore - now) < 100);
+            job => job is { Kind: JobKind.AtMostOnce, Fate: Fate.Pending } && job.NotBefore < now + 100);
         foreach (var job in mayBeClaimed.ToList())
         {
             ledger.Put(job.After("due as the node ended") with { Fate = Fate.Uncertain });

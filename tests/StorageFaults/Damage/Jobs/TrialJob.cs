@@ -56,6 +56,9 @@ internal sealed record TrialJob(string Id, JobKind Kind)
     /// <summary>The tag by which a bulk cancel selects it; 0 for none.</summary>
     public int Batch { get; init; }
 
+    /// <summary>Whether a create has written the current version. It succeeds only if the id is free.</summary>
+    public bool IsCreated { get; init; }
+
     /// <summary>The log index of the first write of this id.</summary>
     public long FirstWrittenAt { get; init; }
 
