@@ -58,6 +58,3 @@ internal sealed class LogWaits : ILogWriterObserver, IDisposable
 
     private sealed record Report(long Batch, int Slot, bool IsPrepared, Exception? Error);
 }
-
-/// <summary>A write to the log has failed.</summary>
-internal sealed class LogFailedException(Exception error) : IOException(error.Message, error);
