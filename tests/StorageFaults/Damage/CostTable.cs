@@ -1,7 +1,7 @@
 namespace TimeMachine.StorageFaults.Damage;
 
 /// <summary>Shows, for each kind of file, the largest share of the unfinished jobs that one damaged page has cost.
-/// </summary>
+/// A case in which a backup has filled the losses does not count as such a page.</summary>
 internal sealed class CostTable
 {
     private readonly List<Row> _cases = [];
@@ -10,7 +10,7 @@ internal sealed class CostTable
     {
         if (run.Fault is { } fault)
         {
-            _cases.Add(new Row(fault.File, run.IsRunning, run.WasRepaired, fault.IsWithinPage, run.Cost));
+            _cases.Add(new Row(fault.File, run.IsRunning, run.WasRepaired, fault.IsWithinPage && !run.WasFilled, run.Cost));
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
     private readonly List<string> _steps = [];
     private Recipient _recipient = null!;
     private TrialNode? _node;
+    private Backup _backup = history.Backup;
+    private Backup? _filled;
     private IReadOnlyList<SalvageResult>? _repaired;
 
     public Findings Findings { get; } = new();
@@ -21,6 +23,8 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
     public bool IsRunning { get; private set; }
 
     public bool WasRepaired => _repaired is not null;
+
+    public bool WasFilled => _filled is not null;
 
     public Cost Cost { get; private set; }
 
@@ -43,7 +47,13 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
             var reach = Damage();
             var unfinished = history.Ledger.Jobs.Count(static job => job.Fate == Fate.Pending);
             Remedy(reach);
-            var (lost, inDoubt) = new Judge(Node, history.Ledger, _recipient, Findings).Run(reach, _repaired ?? []);
+            var judge = new Judge(Node, history.Ledger, _recipient, Findings)
+            {
+                Reach = reach,
+                Repaired = _repaired ?? [],
+                Filled = _filled,
+            };
+            var (lost, inDoubt) = judge.Run();
             Cost = new Cost(unfinished, lost, inDoubt);
             CheckLastingHealth();
         }
@@ -63,6 +73,7 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
     private Reach Damage()
     {
         Start();
+        _backup = _dice.Percent(50) ? Backup.Take(Node, history.Ledger) : _backup;
         Workload.Work(_dice.Below(200));
         if (_dice.Percent(50))
         {
@@ -117,7 +128,14 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         _repaired = Machine.Repair().Groups;
         _steps.AddRange(_repaired.Select(Describe));
         Start();
-        new Operator(Node, history.Ledger, _recipient, Findings).Follow(_repaired, reach);
+        var person = new Operator(Node, history.Ledger, _recipient, Findings);
+        person.Follow(_repaired, reach);
+        if (_dice.Percent(40))
+        {
+            _steps.Add($"the operator fills the losses from the backup of {_backup.BegunAt}");
+            _filled = _backup;
+            person.Fill(_backup);
+        }
     }
 
     /// <returns>Whether the node has reported the damage, or has ended because it cannot write its log.</returns>

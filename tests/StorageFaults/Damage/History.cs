@@ -3,9 +3,9 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.StorageFaults.Damage;
 
-/// <summary>A stopped node that has worked for a while, and the ledger of its jobs.
-/// Each case damages a copy.</summary>
-internal sealed record History(TrialMachine Machine, Ledger Ledger)
+/// <summary>A stopped node that has worked for a while, the ledger of its jobs, and a backup from the middle
+/// of that time. Each case damages a copy.</summary>
+internal sealed record History(TrialMachine Machine, Ledger Ledger, Backup Backup)
 {
     /// <summary>The number of different histories.</summary>
     public const int Count = 4;
@@ -23,6 +23,7 @@ internal sealed record History(TrialMachine Machine, Ledger Ledger)
         var pauseMs = number == 1 ? 26 * HourMs : 0;
         var ledger = new Ledger(machine.Now + pauseMs + (6 * HourMs));
         var findings = new Findings();
+        Backup? backup = null;
         foreach (var restMs in new[] { pauseMs, 0 })
         {
             var recipient = new Recipient(ledger, findings);
@@ -37,17 +38,19 @@ internal sealed record History(TrialMachine Machine, Ledger Ledger)
                 workload.Rest(MinuteMs);
             }
 
+            backup ??= Backup.Take(node, ledger);
+            workload.Work(200);
             workload.Rest(restMs);
             workload.LeaveAttemptsOpen();
         }
 
         AddOtherFiles(machine.Disk, dice);
         return findings.IsEmpty
-            ? new History(machine, ledger)
+            ? new History(machine, ledger, backup!)
             : throw new InvariantViolationException(string.Join('\n', findings.Describe()));
     }
 
-    public History Copy() => new(Machine.Clone(), Ledger.Clone());
+    public History Copy() => new(Machine.Clone(), Ledger.Clone(), Backup);
 
     /// <summary>Adds the files of the node's host, and the file that a snapshot from another node leaves.</summary>
     private static void AddOtherFiles(TrialDisk disk, Dice dice)

@@ -18,21 +18,31 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
     private const int QuietRoundsMin = 3;
 
     private readonly Client _client = new(node, ledger, recipient);
+    private readonly UnixMs _begunAt = node.Wall;
+
+    /// <summary>What the fault could affect.</summary>
+    public required Reach Reach { get; init; }
+
+    /// <summary>The report of the repair; empty if there was none.</summary>
+    public required IReadOnlyList<SalvageResult> Repaired { get; init; }
+
+    /// <summary>The backup that has filled the losses; null for none.</summary>
+    public Backup? Filled { get; init; }
 
     /// <summary>Lets time pass until all is due, and decides the jobs in doubt as their owner would.</summary>
     /// <returns>The numbers of lost jobs and of jobs in doubt.</returns>
-    public (int Lost, int InDoubt) Run(Reach reach, IReadOnlyList<SalvageResult> repaired)
+    public (int Lost, int InDoubt) Run()
     {
         recipient.IsFlaky = false;
         Drain();
         var inDoubt = FindInDoubt();
-        CheckInDoubt(inDoubt, reach, repaired);
+        CheckInDoubt(inDoubt);
         inDoubt.ForEach(Decide);
         Drain();
 
         var shown = inDoubt.Select(static view => Recipient.IdOf(view.Key, view.Content)).ToHashSet();
         var lost = ledger.Jobs.Where(static job => job.Fate == Fate.Pending).ToList();
-        CheckLost(lost, reach, repaired);
+        CheckLost(lost);
         CheckNewWork();
         return (lost.Count(job => !shown.Contains(job.Id)), inDoubt.Count);
     }
@@ -62,28 +72,14 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
     private static bool IsAwaited(TrialJob job) => job.Fate == Fate.Pending;
 
     /// <summary>Uses the node's own list, so that jobs which the client never wrote are seen too.</summary>
-    private List<JobView> FindInDoubt()
-    {
-        var unknown = new List<JobView>();
-        foreach (var group in TrialMachine.Groups.Where(static group => !group.IsSystem))
-        {
-            var after = default(JobKey);
-            do
-            {
-                var call = new ListJobs { Range = new ListRange("", "") { After = after }, State = JobState.Unknown };
-                var answer = node.Call(group, call);
-                var page = answer.BodyOf(call)
-                    ?? throw new InvariantViolationException($"Group {group} lists no jobs: {answer.Code}.");
-                unknown.AddRange(page.Items);
-                after = page.Next;
-            }
-            while (!after.IsEmpty);
-        }
+    private List<JobView> FindInDoubt() =>
+    [
+        .. node.ListAll(static range => new ListJobs { Range = range, State = JobState.Unknown })
+            .SelectMany(static page => page.Items)
+            .Where(static job => FailureReason.Of(job.State, job.Attempts) == InDoubtReason),
+    ];
 
-        return unknown.FindAll(static job => FailureReason.Of(job.State, job.Attempts) == InDoubtReason);
-    }
-
-    private void CheckInDoubt(List<JobView> inDoubt, Reach reach, IReadOnlyList<SalvageResult> repaired)
+    private void CheckInDoubt(List<JobView> inDoubt)
     {
         var needless = new List<TrialJob>();
         foreach (var view in inDoubt)
@@ -96,26 +92,31 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
             {
                 findings.Add("wrong-meta", $"{job} is in doubt with a meta that it never had");
             }
-            else if (!reach.MayBeInDoubt(job) && job.Fate != Fate.Uncertain)
+            else if (!Reach.MayBeInDoubt(job) && job.Fate != Fate.Uncertain && !MayComeFromBackup(job))
             {
                 needless.Add(job);
             }
         }
 
-        if (needless.Count > reach.FalsePositivesMax)
+        if (needless.Count > Reach.FalsePositivesMax)
         {
             needless.ForEach(job => findings.Add("needless-doubt", job.ToString()));
         }
 
-        foreach (var group in inDoubt.GroupBy(static view => TrialJob.GroupOf(view.Key.Id)))
+        foreach (var group in inDoubt.GroupBy(static view => TrialJob.GroupOf(view.Key)))
         {
-            var reported = repaired.FirstOrDefault(report => report.Group == group.Key)?.DoubtCount ?? 0;
-            if (reported < group.Count())
+            var reported = Repaired.FirstOrDefault(report => report.Group == group.Key)?.DoubtCount ?? 0;
+            if (Filled is null && reported < group.Count())
             {
                 findings.Add("doubt-unreported", $"group {group.Key} has {group.Count()}, its report says {reported}");
             }
         }
     }
+
+    /// <summary>A cancel leaves no trace of a job whose row is lost, so a fill may bring that job back in doubt.
+    /// </summary>
+    private bool MayComeFromBackup(TrialJob job) =>
+        Filled is not null && Reach.Gaps.ContainsKey(job.Group) && job.Serials[0] < Filled.LastSerial;
 
     /// <summary>The owner releases a job that should still arrive, and cancels any other.</summary>
     private void Decide(JobView view)
@@ -131,14 +132,14 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
             ledger.Put(job.After($"in doubt, {kind}") with { Fate = fate });
         }
 
-        var answer = node.Call(TrialJob.GroupOf(view.Key.Id), request);
+        var answer = node.Call(TrialJob.GroupOf(view.Key), request);
         if (!answer.IsOk)
         {
             findings.Add("undecidable", $"{kind} of {job} in doubt: {answer.Code}");
         }
     }
 
-    private void CheckLost(List<TrialJob> lost, Reach reach, IReadOnlyList<SalvageResult> repaired)
+    private void CheckLost(List<TrialJob> lost)
     {
         foreach (var job in lost)
         {
@@ -147,9 +148,13 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
             {
                 findings.Add("never-sent", $"{job} is {view.State}{(view.IsParked ? $" behind {view.Blocker}" : "")}");
             }
-            else if (!reach.MayBeLost(job))
+            else if (!Reach.MayBeLost(job))
             {
                 findings.Add("needless-loss", $"{job} is {(found.IsOk ? found.State : found.Code)}");
+            }
+            else if (IsOwedByBackup(job))
+            {
+                findings.Add("not-filled", $"{job} is in the backup, and is {(found.IsOk ? found.State : found.Code)}");
             }
         }
 
@@ -157,13 +162,17 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
         {
             // The future jobs of a schedule are stored nowhere, so no report can count them.
             var count = group.Count(static job => job.Kind != JobKind.Occurrence);
-            var report = repaired.FirstOrDefault(report => report.Group == group.Key);
+            var report = Repaired.FirstOrDefault(report => report.Group == group.Key);
             if (report is null || report.LostCount + report.UnnamedLostCountMax < count)
             {
                 findings.Add("loss-uncounted", $"{count} are lost, such as {group.First()}");
             }
         }
     }
+
+    /// <summary>A schedule owes only the times after the remedy, because it may have made the earlier ones.</summary>
+    private bool IsOwedByBackup(TrialJob job) =>
+        Filled is not null && Filled.Has(job) && (job.Kind != JobKind.Occurrence || job.NotBefore > _begunAt);
 
     /// <summary>Each vnode, and each lane, must accept and deliver new jobs.</summary>
     private void CheckNewWork()

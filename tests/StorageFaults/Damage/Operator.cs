@@ -30,6 +30,8 @@ internal sealed class Operator(TrialNode node, Ledger ledger, Recipient recipien
         }
     }
 
+    public void Fill(Backup backup) => ResumeSchedules(backup.Fill(node, ledger));
+
     /// <summary>A schedule that was deleted stays paused.</summary>
     private void ResumeSchedules(IReadOnlyList<string> paused)
     {

@@ -171,7 +171,7 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
         Require(node.Call(GroupId.System, new SystemCall(command)), command.Kind.ToString());
 
     private JobAnswer ChangeSchedule(string id, ScheduleCommand command) => node.Call(
-        TrialJob.GroupOf(id),
+        TrialJob.GroupOf(TrialJob.KeyOf(id)),
         new ChangeSchedule { Key = TrialJob.KeyOf(id), RequestId = NextRequestId(), Command = command });
 
     private RequestId NextRequestId() => new((UInt128)ledger.NextSerial());

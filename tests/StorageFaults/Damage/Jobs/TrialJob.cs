@@ -36,7 +36,7 @@ internal sealed record TrialJob(string Id, JobKind Kind)
     public const string Database = "shop";
     public const string Collection = "jobs";
 
-    public GroupId Group { get; } = GroupOf(Id);
+    public GroupId Group { get; } = GroupOf(KeyOf(Id));
 
     public JobKey Key => KeyOf(Id);
 
@@ -73,10 +73,10 @@ internal sealed record TrialJob(string Id, JobKind Kind)
 
     public static JobKey KeyOf(string id) => JobKey.Of(Database, Collection, id);
 
-    public static GroupId GroupOf(string id) => GroupId.Of(JobPlacement.VNodeOf(
-        Encoding.UTF8.GetBytes(Database),
-        Encoding.UTF8.GetBytes(Collection),
-        Encoding.UTF8.GetBytes(id),
+    public static GroupId GroupOf(JobKey key) => GroupId.Of(JobPlacement.VNodeOf(
+        Encoding.UTF8.GetBytes(key.Database),
+        Encoding.UTF8.GetBytes(key.Collection),
+        Encoding.UTF8.GetBytes(key.Id),
         TrialMachine.VNodeCount));
 
     /// <summary>Returns 60 to 300 bytes that no other write has, and that do not compress.</summary>
