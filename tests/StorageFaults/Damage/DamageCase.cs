@@ -127,6 +127,7 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         DamagedDisk = Machine.Disk.Clone();
         _repaired = Machine.Repair().Groups;
         _steps.AddRange(_repaired.Select(Describe));
+        AllowLateWrites(reach);
         Start();
         var person = new Operator(Node, history.Ledger, _recipient, Findings);
         person.Follow(_repaired, reach);
@@ -187,6 +188,17 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         }
 
         return Node.Damaged.Count > 0 || Node.HasSkipped;
+    }
+
+    /// <summary>A repair may accept an upsert that was too late at first, if the attempt is lost. The job then arrives
+    /// with the content that its owner has last asked for.</summary>
+    private void AllowLateWrites(Reach reach)
+    {
+        var jobs = history.Ledger.Jobs.Where(static job => job is { Fate: Fate.Pending, HasLateWrite: true });
+        foreach (var job in jobs.Where(job => reach.Gaps.ContainsKey(job.Group)).ToList())
+        {
+            history.Ledger.Put(job with { Fate = Fate.Uncertain });
+        }
     }
 
     private void CheckLastingHealth()

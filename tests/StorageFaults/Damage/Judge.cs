@@ -146,7 +146,8 @@ internal sealed class Judge(TrialNode node, Ledger ledger, Recipient recipient, 
             var found = node.Call(job.Group, new GetJob { Key = job.Key });
             if (found.Body is JobView view && TrialJob.IsMetaOf(job.Serial, view.Content.Meta))
             {
-                findings.Add("never-sent", $"{job} is {view.State}{(view.IsParked ? $" behind {view.Blocker}" : "")}");
+                var reason = view.IsParked ? $"behind {view.Blocker}" : FailureReason.Of(view.State, view.Attempts);
+                findings.Add("never-sent", $"{job} is {view.State} {reason}");
             }
             else if (!Reach.MayBeLost(job))
             {

@@ -203,7 +203,7 @@ internal sealed class Client(TrialNode node, Ledger ledger, Recipient recipient)
             .After($"{change.Kind} #{serial} @{answer.Offset}: {(answer.IsOk ? "ok" : answer.Code)}");
         if (IsWrite(change.Kind))
         {
-            job = job with { Serials = job.Serials.Add(serial) };
+            job = job with { Serials = job.Serials.Add(serial), HasLateWrite = answer.Code == ErrorCode.TooLate };
         }
 
         if (answer.IsOk && job.Fate != Fate.Uncertain)

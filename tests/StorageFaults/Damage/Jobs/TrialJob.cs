@@ -51,6 +51,9 @@ internal sealed record TrialJob(string Id, JobKind Kind)
     /// <summary>An earlier version that may still be sent, because a debounce came during its attempt.</summary>
     public int? Predecessor { get; init; }
 
+    /// <summary>Whether the last write was refused, because an attempt had begun.</summary>
+    public bool HasLateWrite { get; init; }
+
     public UnixMs NotBefore { get; init; }
 
     /// <summary>The tag by which a bulk cancel selects it; 0 for none.</summary>
