@@ -23,6 +23,7 @@ internal sealed record History(TrialMachine Machine, Ledger Ledger, Backup Backu
         var pauseMs = number == 1 ? 26 * HourMs : 0;
         var ledger = new Ledger(machine.Now + pauseMs + (6 * HourMs));
         var findings = new Findings();
+        Form(machine, new Recipient(ledger, findings));
         Backup? backup = null;
         foreach (var restMs in new[] { pauseMs, 0 })
         {
@@ -44,7 +45,7 @@ internal sealed record History(TrialMachine Machine, Ledger Ledger, Backup Backu
             workload.LeaveAttemptsOpen();
         }
 
-        AddOtherFiles(machine.Disk, dice);
+        AddFilesOfHost(machine.Disk, dice);
         return findings.IsEmpty
             ? new History(machine, ledger, backup!)
             : throw new InvariantViolationException(string.Join('\n', findings.Describe()));
@@ -52,24 +53,34 @@ internal sealed record History(TrialMachine Machine, Ledger Ledger, Backup Backu
 
     public History Copy() => new(Machine.Clone(), Ledger.Clone(), Backup);
 
-    /// <summary>Adds the files of the node's host, and the file that a snapshot from another node leaves.</summary>
-    private static void AddOtherFiles(TrialDisk disk, Dice dice)
+    /// <summary>Forms the node. A third of its empty stores begin in a later generation, as after a snapshot.</summary>
+    private static void Form(TrialMachine machine, Recipient recipient)
     {
-        for (var version = 0; version < 2; version++)
+        using (var node = new TrialNode(machine, recipient))
         {
-            ClusterFile.Write(disk, disk.DataDirectory, dice.Bytes(900));
-            HistoryFile.Write(disk, disk.DataDirectory, dice.Bytes(9_000));
+            node.Begin();
         }
 
+        var disk = machine.Disk;
         foreach (var store in disk.Directories(disk.StoreDirectory).Where(static (_, index) => index % 3 == 0))
         {
             var current = new ByteWriter();
             current.U8(1);
             current.U32(2);
             current.U32(Crc32C.Of(current.Written));
-            disk.Rename(Path.Combine(store, "rows-1"), Path.Combine(store, "rows-2"));
+            disk.DeleteDirectory(Path.Combine(store, "rows-1"));
             using var file = disk.Open(Path.Combine(store, "current"), FileOpening.Create);
             file.Write(0, current.Written);
+        }
+    }
+
+    /// <summary>Writes each file twice, so that it has a version to go back to.</summary>
+    private static void AddFilesOfHost(TrialDisk disk, Dice dice)
+    {
+        for (var version = 0; version < 2; version++)
+        {
+            ClusterFile.Write(disk, disk.DataDirectory, dice.Bytes(900));
+            HistoryFile.Write(disk, disk.DataDirectory, dice.Bytes(9_000));
         }
     }
 }
