@@ -127,7 +127,7 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         DamagedDisk = Machine.Disk.Clone();
         _repaired = Machine.Repair().Groups;
         _steps.AddRange(_repaired.Select(Describe));
-        AllowLateWrites(reach);
+        AllowForLostAttempts(reach);
         Start();
         var person = new Operator(Node, history.Ledger, _recipient, Findings);
         person.Follow(_repaired, reach);
@@ -190,14 +190,20 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         return Node.Damaged.Count > 0 || Node.HasSkipped;
     }
 
-    /// <summary>A repair may accept an upsert that was too late at first, if the attempt is lost. The job then arrives
-    /// with the content that its owner has last asked for.</summary>
-    private void AllowLateWrites(Reach reach)
+    /// <summary>
+    /// Two outcomes are accepted in a vnode that may have lost an attempt. An upsert that was too late at first may now
+    /// succeed, so the job arrives with the content that its owner has last asked for. And an at-most-once job that was
+    /// due before the repair may become unknown, as after any recovery.
+    /// </summary>
+    private void AllowForLostAttempts(Reach reach)
     {
-        var jobs = history.Ledger.Jobs.Where(static job => job is { Fate: Fate.Pending, HasLateWrite: true });
-        foreach (var job in jobs.Where(job => reach.Gaps.ContainsKey(job.Group)).ToList())
+        var affected = history.Ledger.Jobs.Where(job => job.Fate == Fate.Pending && reach.Gaps.ContainsKey(job.Group));
+        foreach (var job in affected.ToList())
         {
-            history.Ledger.Put(job with { Fate = Fate.Uncertain });
+            if (job.HasLateWrite || (job.Kind == JobKind.AtMostOnce && job.NotBefore <= Machine.Now))
+            {
+                history.Ledger.Put(job with { Fate = Fate.Uncertain });
+            }
         }
     }
 

@@ -6,6 +6,12 @@ namespace TimeMachine.StorageFaults.Damage;
 /// <param name="print">Receives the report.</param>
 public sealed class DamageTrial(FaultLoopOptions options, Action<string> print)
 {
+    /// <summary>Neighbouring seeds share a history, so a short run makes only one.</summary>
+    private const int SeedsPerHistory = 8;
+
+    /// <summary>The number of cases that have needed the offline repair.</summary>
+    public int RepairCount { get; private set; }
+
     /// <summary>Runs all cases, also after one has failed.</summary>
     /// <returns>Whether all promises have held.</returns>
     public bool Run()
@@ -31,11 +37,12 @@ public sealed class DamageTrial(FaultLoopOptions options, Action<string> print)
         for (; count < options.Rounds && !IsTimeOver(begun); count++)
         {
             var seed = options.Seed + (ulong)count;
-            var number = (int)(seed % History.Count);
+            var number = (int)(seed / SeedsPerHistory % History.Count);
             histories[number] ??= History.Make(number, root);
             using var run = new DamageCase(seed, histories[number]!.Copy());
             run.Run();
             costs.Add(run);
+            RepairCount += run.WasRepaired ? 1 : 0;
             if (!run.Findings.IsEmpty)
             {
                 failed.Add(seed);
@@ -45,7 +52,7 @@ public sealed class DamageTrial(FaultLoopOptions options, Action<string> print)
 
         costs.Describe().ToList().ForEach(print);
         print(failed.Count == 0
-            ? $"OK: {count} cases from seed {options.Seed}"
+            ? $"OK: {count} cases from seed {options.Seed}, {RepairCount} with a repair"
             : $"FAILED: {failed.Count} of {count} cases, seeds {string.Join(' ', failed)}");
         return failed.Count == 0;
     }
