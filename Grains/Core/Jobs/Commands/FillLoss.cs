@@ -119,8 +119,8 @@ public sealed record FillLoss : KeyedCommand
         }
 
         var inDoubtBefore = vnode.Jobs.InDoubt.Value;
-        var answer = restore.Apply(vnode, block with { Jobs = jobs });
-        return answer with { UnfinishedCount = vnode.Jobs.InDoubt.Value - inDoubtBefore };
+        var answer = restore.Apply(vnode, block with { Jobs = jobs }, replacesOlder: true);
+        return answer with { UnfinishedCount = Math.Max(0, vnode.Jobs.InDoubt.Value - inDoubtBefore) };
     }
 
     private JobAnswer FillSchedule(ApplyContext vnode, RestoreSchedule restore)

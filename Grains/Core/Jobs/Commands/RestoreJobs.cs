@@ -38,7 +38,9 @@ public sealed record RestoreJobs : KeyedCommand
     internal override JobAnswer Apply(ApplyContext vnode) =>
         RestoreBlock.TryRead(Block, out var block) ? Apply(vnode, block) : new JobAnswer(ErrorCode.InvalidRequest);
 
-    internal JobAnswer Apply(ApplyContext vnode, RestoreBlock block)
+    /// <summary>With <paramref name="replacesOlder"/>, a job also replaces an earlier version that is finished. A loss
+    /// may have left only that version.</summary>
+    internal JobAnswer Apply(ApplyContext vnode, RestoreBlock block, bool replacesOlder = false)
     {
         vnode.RaiseNumbers(block.NumbersFrom);
         var count = 0;
@@ -53,7 +55,8 @@ public sealed record RestoreJobs : KeyedCommand
 
             // A job that the restore itself ends has no finish time yet.
             var isOver = row.FinishedAt != default && vnode.Jobs.IsGone(row);
-            var isWanted = old is null
+            var isOlder = replacesOlder && old is { IsUnfinished: false } && old.NewestVersion < row.NewestVersion;
+            var isWanted = old is null || isOlder
                 || (block.ReplacesCancelled && old.State == JobState.Cancelled && row.IsUnfinished);
             if (isOver || !isWanted)
             {
@@ -75,7 +78,7 @@ public sealed record RestoreJobs : KeyedCommand
                 return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
             }
 
-            Store(vnode, key, old, old is null ? row : Renewed(vnode, key, row, Salt + (ulong)i));
+            Store(vnode, key, old, old is null || isOlder ? row : Renewed(vnode, key, row, Salt + (ulong)i));
             count++;
         }
 
