@@ -63,7 +63,9 @@ internal sealed class RecordWalk
         while (batchAt < stretch.EndOffset)
         {
             // An intact header in a hole belongs to a misdirected batch, whose records are valid but out of order.
-            if (BatchHeader.TryRead(bytes[batchAt..], out _))
+            // Only a batch that a truncation has cut is in its place.
+            if (BatchHeader.TryRead(bytes[batchAt..], out var stray)
+                && batchAt + (long)stray.Bytes <= stretch.Segment.Limit)
             {
                 IsComplete = false;
                 return;
