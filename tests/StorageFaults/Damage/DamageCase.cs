@@ -82,9 +82,15 @@ internal sealed class DamageCase(ulong seed, History history) : IDisposable
         }
 
         Workload.LeaveAttemptsOpen();
+        IsRunning = _dice.Percent(40);
+        if (!IsRunning && _dice.Percent(25))
+        {
+            Node.PrepareStop();
+            _steps.Add("the node stops as planned");
+        }
+
         var checkpoints = TrialMachine.Groups
             .ToDictionary(static group => group, group => Node.Loop.CheckpointOf(group).Value);
-        IsRunning = _dice.Percent(40);
         if (!IsRunning)
         {
             Stop();

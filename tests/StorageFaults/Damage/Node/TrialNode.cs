@@ -148,6 +148,9 @@ internal sealed class TrialNode : ILoopOutlets, IBackground, INodeClock, INodeOb
         Run(100);
     }
 
+    /// <summary>Does what a planned stop does before the process ends.</summary>
+    public void PrepareStop() => Require(() => PlannedStop.TryCoverLog(Loop));
+
     public void Dispose()
     {
         _recipient.OnNodeEnded(Wall);
