@@ -10,7 +10,8 @@ internal sealed class CostTable
     {
         if (run.Fault is { } fault)
         {
-            _cases.Add(new Row(fault.File, run.IsRunning, run.WasRepaired, fault.IsWithinPage && !run.WasFilled, run.Cost));
+            var isOnePage = fault.IsWithinPage && !run.WasFilled;
+            _cases.Add(new Row(fault.File, run.IsRunning, run.WasRepaired, isOnePage, run.Cost));
         }
     }
 
