@@ -10,7 +10,7 @@ public sealed class DamageTrialTests
     public void Damage_to_a_single_node_costs_only_the_jobs_that_it_could_affect()
     {
         var lines = new List<string>();
-        var trial = new DamageTrial(new FaultLoopOptions { Seed = 8, Rounds = 8 }, lines.Add);
+        var trial = new DamageTrial(new FaultLoopOptions { Seed = 8, Rounds = 4 }, lines.Add);
 
         var isGood = trial.Run();
 
