@@ -45,8 +45,8 @@ internal sealed class GroupRepair(IFileSystem files, RepairOptions options, Repa
     private static Term TermAt(FoundReplica replica, LogIndex index)
     {
         var entries = replica.ReadableLog.Entries.Where(entry => entry.Index <= index);
-        var ofStore = replica.Point?.Term ?? default;
-        return entries.Select(static entry => entry.Term).Append(replica.Log?.BaseTerm ?? default).Append(ofStore).Max();
+        Term[] known = [replica.Point?.Term ?? default, replica.Log?.BaseTerm ?? default];
+        return entries.Select(static entry => entry.Term).Concat(known).Max();
     }
 
     /// <summary>The older segments of a store are an earlier checkpoint. If the log has all entries after it, the

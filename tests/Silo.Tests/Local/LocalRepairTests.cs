@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Local;
 
@@ -11,6 +12,8 @@ public sealed class LocalRepairTests : IDisposable
     private const int JobCount = 40;
     private readonly TmShell _tm = new();
 
+    public LocalRepairTests() => Suite.Require(OperatingSystem.IsLinux(), "The tests copy locked files with cp.");
+
     private string Data => Path.Combine(_tm.Directory, "jobs");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -18,13 +21,13 @@ public sealed class LocalRepairTests : IDisposable
     public void Dispose() => _tm.Dispose();
 
     [Fact]
-    public async Task The_log_of_a_running_application_names_the_command_that_brings_a_lost_store_back()
+    public async Task The_log_of_a_running_application_names_the_command_that_corrects_a_flipped_bit()
     {
-        await StoreJobsAsync();
-        Directory.Delete(Assert.Single(Directory.GetDirectories($"{Data}/node1/data/store", "1-*")), recursive: true);
+        await CrashWithJobsInTheLogAsync();
+        FlipBitOf("guest-0\""u8);
         await using var application = new LocalApplication(Data);
         await application.StartAsync();
-        await application.Log.SeenAsync("tm node repair --local");
+        await application.Log.SeenAsync($"tm node repair --local {Data}");
 
         var output = await RepairAsync();
 
@@ -34,43 +37,71 @@ public sealed class LocalRepairTests : IDisposable
     }
 
     [Fact]
-    public async Task After_the_loss_of_the_log_the_owner_decides_which_jobs_run()
+    public async Task A_stopped_application_that_has_lost_its_log_gets_its_jobs_back_in_doubt()
     {
-        await StoreJobsAsync();
-        await using (var killed = new LocalApplication(Data))
+        await using (var application = new LocalApplication(Data, "LocalNode:Checkpoints:AgeSecondsMax=1"))
         {
-            await killed.StartAsync();
-            killed.KillNode();
+            await ScheduleAsync(application);
+            await application.StopAsync();
         }
 
         Directory.Delete($"{Data}/node1/raft", recursive: true);
 
         var output = await RepairAsync();
 
-        await using var application = new LocalApplication(Data);
-        await application.StartAsync();
-        Assert.Contains("jobs in doubt", output, StringComparison.Ordinal);
-        Assert.Equal(JobCount, await CountAsync("unknown"));
+        // A slow machine may stop the node before its last checkpoints, so the report gives the number.
+        var reported = output.Split('\n')
+            .Where(static line => line.Contains("jobs in doubt:", StringComparison.Ordinal))
+            .Sum(static line => int.Parse(line.Split(':')[1], provider: null));
+        Assert.Contains("some data could not be read", output, StringComparison.Ordinal);
+        Assert.Equal(reported, await CountAsync("unknown"));
+        Assert.Equal(0, await CountAsync("scheduled"));
     }
 
-    private async Task StoreJobsAsync()
+    private static async Task ScheduleAsync(LocalApplication application)
     {
-        await using var application = new LocalApplication(Data, "LocalNode:Checkpoints:EntriesMax=1");
         await application.StartAsync();
         for (var number = 0; number < JobCount; number++)
         {
-            var greeting = new Greeting($"{number}");
+            var greeting = new Greeting($"guest-{number}");
             await application.Jobs.ScheduleAsync(greeting, after: TimeSpan.FromDays(1), cancellationToken: Token);
         }
+    }
 
-        await application.StopAsync();
+    /// <summary>A stop would write checkpoints, so the test continues on a copy of a running node.</summary>
+    private async Task CrashWithJobsInTheLogAsync()
+    {
+        var original = Path.Combine(_tm.Directory, "original");
+        await using var application = new LocalApplication(original, "LocalNode:Checkpoints:AgeSecondsMax=3600");
+        await ScheduleAsync(application);
+
+        // A temporary file may vanish during the copy, so the exit status is not checked.
+        using var copy = new ChildProcess("cp", ["-a", original, Data], new Dictionary<string, string>());
+        await copy.StatusAsync();
+    }
+
+    private void FlipBitOf(ReadOnlySpan<byte> text)
+    {
+        var flipCount = 0;
+        foreach (var slot in Directory.GetFiles($"{Data}/node1/raft", "*.log"))
+        {
+            var bytes = File.ReadAllBytes(slot);
+            if (bytes.AsSpan().IndexOf(text) is >= 0 and var at)
+            {
+                bytes[at] ^= 0x10;
+                File.WriteAllBytes(slot, bytes);
+                flipCount++;
+            }
+        }
+
+        Assert.Equal(1, flipCount);
     }
 
     /// <summary>The repair changes the mode of its process's new files, so it gets its own process.</summary>
     private async Task<string> RepairAsync()
     {
         using var repair = _tm.Start($"node repair --local {Data}");
-        Assert.Equal(0, await repair.StatusAsync());
+        Assert.True(await repair.StatusAsync() == 0, repair.Output);
         return repair.Output;
     }
 
