@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using System.Text.Json.Nodes;
 using TimeMachine.Grains.Routing;
 
@@ -17,6 +18,7 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
     private Dictionary<GroupId, long> _leaderlessSince = [];
     private ClusterLayout? _layout;
     private GroupId? _unresponsive;
+    private Exception? _lastCause;
 
     /// <summary>The parts that were skipped so far; null if there are none.</summary>
     public BackupGaps? Gaps => _skipped.Count == 0 ? null : new BackupGaps(
@@ -24,10 +26,12 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
         _layout!.VNodeCount,
         _skipped.Contains(GroupId.System));
 
-    /// <summary>Returns the pages without their cursors. It passes on the exception that ends the backup.</summary>
+    /// <summary>Returns the pages without their cursors. It passes on the exception that ends the backup, or the last
+    /// one if no page could be read.</summary>
     public async IAsyncEnumerable<JsonObject> ReadAsync([EnumeratorCancellation] CancellationToken token)
     {
         string? cursor = null;
+        var hasPage = false;
         do
         {
             token.ThrowIfCancellationRequested();
@@ -35,6 +39,7 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
             {
                 cursor = (string?)page["cursor"];
                 page.Remove("cursor");
+                hasPage = true;
                 yield return page;
             }
             else
@@ -44,6 +49,11 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
             }
         }
         while (cursor is not null);
+
+        if (!hasPage)
+        {
+            ExceptionDispatchInfo.Throw(_lastCause!);
+        }
     }
 
     /// <summary>Each read of such a group would first run into its timeout.</summary>
@@ -80,6 +90,7 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
                 var isLastTry = time.GetElapsedTime(begun) >= patience;
                 if (await TryLookAsync(token) && TryGiveUp(GroupAt(cursor), failure, isLastTry))
                 {
+                    _lastCause = error;
                     return null;
                 }
 

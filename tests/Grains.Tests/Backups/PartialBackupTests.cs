@@ -113,13 +113,23 @@ public sealed class PartialBackupTests
     }
 
     [Fact]
-    public async Task A_backup_that_could_save_nothing_fails()
+    public async Task A_cluster_without_any_leader_fails_the_backup_with_its_own_error()
     {
-        _cluster.IsDamaged = static (_, _) => true;
+        _cluster.IsLeaderless = static _ => true;
+
+        var failure = await Assert.ThrowsAsync<IOException>(BackUpAsync);
+
+        Assert.Equal(Interfaces.ErrorCodes.Unavailable, failure.Message);
+    }
+
+    [Fact]
+    public async Task A_backup_that_could_read_only_empty_pages_fails()
+    {
+        _cluster.IsDamaged = static (group, _) => group != ListedCluster.SystemGroup;
 
         var failure = await Assert.ThrowsAsync<InvalidDataException>(BackUpAsync);
 
-        Assert.Contains("vnodes 0, 1, 2, 3 (of 4), and the routes", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("vnodes 0, 1, 2, 3 (of 4) cannot be read", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,14 +42,19 @@ public sealed class OwnBackupTests : IDisposable
         var jobCount = await FillAsync(recyclesLog: true);
         var last = Path.Combine(_tm.Directory, "last");
         await File.WriteAllTextAsync(last, "good", TestContext.Current.CancellationToken);
+        var older = Path.Combine(_tm.Directory, "cluster-19700101T000000Z.backup");
+        File.Copy(BackupFileTests.Sample, older);
         DamageFirstVNode();
 
         await using var node = Start($"--Backup:Directory={Backups}");
         await node.Probe.WaitForAsync("/metrics", static () => false, "backup_problem{reason=\"partial\"} 1");
         await node.Probe.WaitForAsync("/cluster/health", static () => false, "is partial: it lacks the jobs and");
         var run = await _tm.RunAsync("backup create ~/last");
+        var rotation = await _tm.RunAsync("backup create ~ --keep 1");
 
-        Assert.Equal(1, run.Status);
+        Assert.Equal((1, 1), (run.Status, rotation.Status));
+        Assert.EndsWith("Z.backup.partial\n", rotation.Output, StringComparison.Ordinal);
+        Assert.Equal([older], Directory.GetFiles(_tm.Directory, "*.backup"));
         Assert.Contains("It lacks the jobs and schedules of vnode 0 (of 4).", run.Errors, StringComparison.Ordinal);
         Assert.Equal("good".Length, new FileInfo(last).Length);
         Assert.InRange(await CountJobsAsync("~/last.partial"), 1, jobCount - 1);
