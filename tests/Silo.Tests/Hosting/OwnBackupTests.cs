@@ -51,11 +51,13 @@ public sealed class OwnBackupTests : IDisposable
         await node.Probe.WaitForAsync("/cluster/health", static () => false, "is partial: it lacks the jobs and");
         var run = await _tm.RunAsync("backup create ~/last");
         var rotation = await _tm.RunAsync("backup create ~ --keep 1");
+        var restore = await _tm.RunAsync("backup restore ~/last.partial --dry-run");
 
         Assert.Equal((1, 1), (run.Status, rotation.Status));
         Assert.EndsWith("Z.backup.partial\n", rotation.Output, StringComparison.Ordinal);
         Assert.Equal([older], Directory.GetFiles(_tm.Directory, "*.backup"));
         Assert.Contains("It lacks the jobs and schedules of vnode 0 (of 4).", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("This backup is partial. It lacks the jobs", restore.Errors, StringComparison.Ordinal);
         Assert.Equal("good".Length, new FileInfo(last).Length);
         Assert.InRange(await CountJobsAsync("~/last.partial"), 1, jobCount - 1);
         Assert.InRange(await CountJobsAsync(Directory.GetFiles(Backups, "*.backup.partial")[0]), 1, jobCount - 1);
