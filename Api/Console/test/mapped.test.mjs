@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { findingsOf } from "./accessibility.mjs";
 import { startApplication, startNginx } from "./application.mjs";
-import { button, confirm, link, loaded, screenshot, show, startBrowser } from "./browser.mjs";
+import { bulk, button, confirm, link, loaded, screenshot, show, startBrowser } from "./browser.mjs";
 import { listen, patienceMs, root, startNode } from "./cluster.mjs";
 
 const port = Number(process.env.CONSOLE_TEST_PORT ?? 18_001);
@@ -147,6 +147,19 @@ for (const path of ["/admin/jobs", "/admin/jobs/"]) {
     await redrive(page, id);
   });
 }
+
+visit("Behind nginx, an operator runs all failed jobs of a search again", async ({ page }) => {
+  await enter(page, proxied, "operator");
+  for (const id of ["bulk-1", "bulk-2"]) await failInvoice(page, proxied, id);
+  await show(page, "jobs", { db: "shop", id_prefix: "bulk-", state: "dead" });
+
+  await bulk(page, "Redrive 2 matching");
+  await page.getByRole("dialog").getByRole("button", { name: /^Redrive 2 / }).click();
+
+  await page.waitForURL(/#\/operation\?/);
+  await show(page, "jobs", { db: "shop", id_prefix: "bulk-", state: "delivered" });
+  await page.getByText("2 jobs match").waitFor();
+});
 
 visit("Behind nginx, changes arrive while they are watched", async ({ page }) => {
   await enter(page, proxied, "viewer");
