@@ -129,9 +129,14 @@ public sealed class FillTests : IAsyncDisposable
         await RunAllAsync("waiting");
     }
 
+    /// <summary>A bulk run that the lost vnode has forgotten would block other operations for two minutes.</summary>
     private async Task RunAllAsync(string prefix)
     {
-        await Tm.OutputAsync($"job run shop early --id-prefix {prefix} --yes");
+        for (var number = 0; number < JobsEach; number++)
+        {
+            await Tm.OutputAsync($"job run shop early {prefix}-{number}");
+        }
+
         var poll = new Poll();
         while ((await FindAsync($"--id-prefix {prefix} --state delivered")).Count < JobsEach)
         {
