@@ -50,6 +50,28 @@ public sealed class FillTests
     }
 
     [Fact]
+    public void A_lost_version_replaces_a_finished_one_only_if_it_is_newer()
+    {
+        string[] ids = ["rewritten", "cancelled"];
+        var repaired = new AVnode();
+        foreach (var vnode in new[] { _vnode, repaired })
+        {
+            Array.ForEach(ids, id => vnode.Create(id));
+            vnode.Ask(JobCommandKind.Cancel, "rewritten");
+        }
+
+        _vnode.Apply(_vnode.UpsertOf("rewritten"));
+        var backup = _vnode.BackUp();
+        repaired.Ask(JobCommandKind.Cancel, "cancelled");
+        repaired.Now = _vnode.Now;
+        repaired.Machine.VNode.Losses.Record(repaired.Now, [KeyRange.All]);
+
+        repaired.Fill(backup);
+
+        Assert.Equal([JobState.Unknown, JobState.Cancelled], ids.Select(repaired.StateOf));
+    }
+
+    [Fact]
     public void A_backup_that_began_after_the_loss_fills_nothing()
     {
         var vnode = _vnode.Recovered();
