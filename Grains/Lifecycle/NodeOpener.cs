@@ -9,6 +9,7 @@ using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Metrics;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.RaftLog;
 using TimeMachine.Grains.Routing;
@@ -54,6 +55,7 @@ internal sealed partial class NodeOpener(
         var (self, forms) = (new NodeId(plan.Find(local.Name)!.Id), !plan.IsFormed);
         readiness.Note("the node reads its disk");
         var (machine, files) = (OptionsOf(plan, self, forms).Within(memory), RealFileSystem.EndingTheProcess());
+        OfflineRepair.CheckFinished(machine, files);
         migration.Run(machine, files, token);
         history.Load(plan.Find(local.Name)!);
         var host = new NodeHost(machine, files, peers, attempts.CreateSender(), time, exit.Fail);

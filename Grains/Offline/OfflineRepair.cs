@@ -1,5 +1,6 @@
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Hosting;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.Repair;
 
@@ -33,6 +34,12 @@ public static class OfflineRepair
 
         using var locked = Lock(data, log);
         var plan = ReadPlan(data);
+        if (plan is null && groups.Count > 0)
+        {
+            throw new InvalidDataException(
+                "--last-copy needs the node's copy of the plan, which is lost. Use another node.");
+        }
+
         CheckLevel(plan);
         var known = plan?.Find(node.Node.Name);
         var report = new NodeRepair(RealFileSystem.EndingTheProcess(), new RepairOptions
@@ -44,12 +51,9 @@ public static class OfflineRepair
             Now = new UnixMs(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()),
             Known = known is null || node.Node.AcceptsOlderCopy ? default : new DiskMark(known.Disk, known.Batch),
             LastCopies = groups,
+            MayHavePeers = plan is { Nodes.Count: > 1, ReplicaTarget: > 1 },
+            BeforeLoss = () => RepairMark.Leave(data),
         }).Run();
-        if (report.HasLoss)
-        {
-            RepairMark.Leave(data);
-        }
-
         output.Write(report.Text);
         if (report.File is { } file)
         {
@@ -57,6 +61,23 @@ public static class OfflineRepair
         }
 
         return report.LeftToPeers.Count == 0 ? 0 : 1;
+    }
+
+    /// <summary>Refuses the start of a node whose directories are partly old and partly new.</summary>
+    /// <exception cref="InvalidDataException">A repair was interrupted.</exception>
+    internal static void CheckFinished(NodeMachineOptions node, IFileSystem files)
+    {
+        var directories = new RepairOptions
+        {
+            DataDirectory = node.DataDirectory,
+            LogDirectory = node.LogDirectory,
+            Now = default,
+        };
+        if (new NodeRepair(files, directories).IsInterrupted)
+        {
+            throw new InvalidDataException(
+                $"A repair of '{node.DataDirectory}' was interrupted. To finish it, run: {node.RepairCommand}");
+        }
     }
 
     private static GroupId GroupOf(string name) => name switch
@@ -86,7 +107,7 @@ public static class OfflineRepair
         }
         catch (IOException)
         {
-            // The repair needs the plan only to notice that the log is an older copy.
+            // A single node can be repaired without its plan.
             return null;
         }
     }

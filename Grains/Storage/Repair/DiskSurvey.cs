@@ -9,6 +9,8 @@ using TimeMachine.Storage.JobStore;
 namespace TimeMachine.Storage.Repair;
 
 /// <summary>Finds the replicas on a node's disk, and which of them are damaged.</summary>
+/// <remarks>It opens each store as a starting node does, which may rebuild an index or remove unfinished files.
+/// </remarks>
 internal sealed class DiskSurvey : IDisposable
 {
     private const int ScrubBytes = 16 << 20;
@@ -101,7 +103,7 @@ internal sealed class DiskSurvey : IDisposable
 
     private List<FoundReplica> FindReplicas(DiskMark known)
     {
-        var isEndLost = Log.NewestEpoch < Math.Max(1, Identity.LogEpoch) || IsCutAtTail()
+        var isEndLost = Log.NewestEpoch < Math.Max(1, Identity.LogEpoch) || _log.MayHideEnd(Log, LogOptions)
             || (known.Tag == Identity.Tag && Log.NextBatch <= known.Batch);
         var found = Log.Groups
             .Where(static group => group.Replica != ReplicaId.None)
@@ -116,12 +118,6 @@ internal sealed class DiskSurvey : IDisposable
 
         return [.. found.Select(one => one with { IsEndLost = isEndLost }).OrderBy(static one => one.Group.Value)];
     }
-
-    /// <summary>Returns whether the newest slot is truncated, and no empty block shows that the log ended before.
-    /// </summary>
-    private bool IsCutAtTail() => _log.Images.Any(image => image.Slot == Log.TailSlot
-        && image.Bytes.Length < LogOptions.SegmentBytes
-        && (Log.IsTailCut || image.Bytes.Length < Log.TailOffset + LogFormat.BlockBytes));
 
     private List<FoundReplica> FindWithoutLog(List<FoundReplica> inLog) =>
     [

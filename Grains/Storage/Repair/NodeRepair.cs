@@ -7,8 +7,8 @@ using TimeMachine.Storage.Legacy;
 namespace TimeMachine.Storage.Repair;
 
 /// <summary>Repairs the directories of a stopped node, where no other node has an intact copy.</summary>
-/// <remarks>It builds a new store for each damaged replica, and a new log for all replicas. The old files are only
-/// read until then, and are kept afterwards. See docs/adr/0071-an-offline-repair.md.</remarks>
+/// <remarks>It builds a new store for each damaged replica, and a new log for all replicas. The old files are
+/// kept. See docs/adr/0071-an-offline-repair.md.</remarks>
 public sealed class NodeRepair(IFileSystem files, RepairOptions options)
 {
     private const int NamesShownMax = 20;
@@ -22,6 +22,9 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
 
     private readonly RepairFiles _paths = new(files, options);
 
+    /// <summary>Whether a repair was interrupted while it switched to its new files. No node may start then.</summary>
+    public bool IsInterrupted => _paths.IsCommitted;
+
     /// <summary>Runs the repair, or finishes an interrupted one. The caller must hold the directories' locks.</summary>
     /// <exception cref="InvalidDataException">The directories cannot be repaired, and stay as they are.</exception>
     /// <exception cref="IOException">A file cannot be opened or written. The repair can be repeated.</exception>
@@ -30,9 +33,7 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
         if (_paths.IsCommitted)
         {
             _paths.Switch();
-            var text = _paths.ReadReport();
-            var hasLoss = !text.StartsWith(RepairText.NoLoss, StringComparison.Ordinal);
-            return new RepairReport { File = _paths.Report, Text = text, HasLoss = hasLoss };
+            return new RepairReport { File = _paths.Report, Text = _paths.ReadReport() };
         }
 
         _paths.Discard();
@@ -108,6 +109,11 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
 
         var hasLoss = results.Exists(static result => !result.IsExact);
         var epoch = WriteLog(disk, points, hasLoss);
+        if (hasLoss)
+        {
+            options.BeforeLoss?.Invoke();
+        }
+
         _paths.Commit(disk.Identity with { LogEpoch = epoch }, TextOf(SalvageResult.NamesMax));
         return new RepairReport
         {
@@ -115,7 +121,6 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
             LeftToPeers = leftToPeers,
             File = _paths.Report,
             Text = TextOf(NamesShownMax),
-            HasLoss = hasLoss,
         };
 
         string TextOf(int namesMax) => new RepairText(namesMax).Of(results, _paths) + RepairText.OfPeers(leftToPeers);
@@ -123,19 +128,23 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
 
     private bool HasNoOtherCopy(FoundReplica replica, DiskSurvey disk)
     {
-        // All groups have the same number of voters, so the others stand in for a lost configuration.
-        var isShared = replica.Configuration is null
-            ? disk.Replicas.Exists(static other => other.HasOtherVoters)
-            : replica.HasOtherVoters;
+        // A log that is not intact may have lost the entries that added other voters.
+        var mayHavePeers = options.MayHavePeers || disk.Replicas.Exists(static other => other.HasOtherVoters);
+        var isShared = replica.HasOtherVoters || (mayHavePeers && !replica.IsLogIntact);
         if (!isShared || !options.LastCopies.Contains(replica.Group))
         {
             return !isShared;
         }
 
-        // A replica that has lost its vote or an acknowledged entry must never vote again.
-        return replica.IsLogIntact ? true : throw new InvalidDataException(
-            $"The log of {RepairText.NameOf(replica.Group)} is damaged on this node. Repair it on a node whose log is "
-            + "intact. Nothing was changed.");
+        // A replica that has lost its vote or an acknowledged entry must never vote beside others again.
+        if (!replica.IsLogIntact && replica.Configuration?.IsOnlyVoter(replica.Replica) != true)
+        {
+            throw new InvalidDataException(
+                $"The log of {RepairText.NameOf(replica.Group)} is damaged on this node. Repair it on a node whose log "
+                + "is intact. Nothing was changed.");
+        }
+
+        return true;
     }
 
     /// <returns>The epoch of the new log's last segment.</returns>
@@ -143,8 +152,14 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
     {
         var epoch = Math.Max(disk.Log.NewestEpoch, disk.Identity.LogEpoch) + EpochsApart;
 
-        // If the old log's end is lost, only the clock gives a number that is above all of its batches.
-        var batch = Math.Max(Math.Max(disk.Log.NextBatch, options.Known.Batch), options.Now.Value * BatchesPerMsMax);
+        // The cluster detects an older copy of a disk by its batch number, so that number must not rise without need.
+        // If the repair has accepted a lost end, only the clock gives a number above all lost batches.
+        var batch = disk.Log.NextBatch;
+        if (disk.Replicas.Exists(replica => points.ContainsKey(replica.Group) && replica.ReadableLog.LastIndex is null))
+        {
+            batch = Math.Max(Math.Max(batch, options.Known.Batch), options.Now.Value * BatchesPerMsMax);
+        }
+
         var empty = NodeLog.After(NewLog.WithoutRecycling(disk.LogOptions), epoch, batch);
         empty.RaiseLevel(disk.Log.Log!.Level.With(FeatureLevel.Doubts, hasLoss));
         using var log = new NewLog(files, _paths.NewLog, empty);

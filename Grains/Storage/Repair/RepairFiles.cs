@@ -8,8 +8,8 @@ namespace TimeMachine.Storage.Repair;
 
 /// <summary>The directories in which a repair builds the new files and keeps the old ones, and the switch between the
 /// two. The data directory and the log directory each have one, because they may be on different volumes.</summary>
-/// <remarks>The new identity commits a repair. It names an epoch that only the new log has, so no node starts until
-/// that log is in place. Format: docs/formats/repair.md.</remarks>
+/// <remarks>The new identity commits a repair. No node starts from then until the switch has ended, and older
+/// versions refuse the log that does not match it. Format: docs/formats/repair.md.</remarks>
 internal sealed class RepairFiles
 {
     /// <summary>The suffix with which a node sets damaged rows aside.</summary>

@@ -25,5 +25,11 @@ public sealed record RepairOptions
     /// <summary>Groups with other voters, of which the operator states that none has intact rows.</summary>
     public IReadOnlyCollection<GroupId> LastCopies { get; init; } = [];
 
+    /// <summary>Whether the cluster has other nodes, and keeps several replicas of each group.</summary>
+    public bool MayHavePeers { get; init; }
+
+    /// <summary>Runs before a repair that loses data takes effect.</summary>
+    public Action? BeforeLoss { get; init; }
+
     internal string StoreDirectory => Path.Combine(DataDirectory, "store");
 }

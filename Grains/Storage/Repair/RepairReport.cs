@@ -17,6 +17,6 @@ public sealed record RepairReport
     /// <summary>The report for the operator.</summary>
     public string Text { get; init; } = "";
 
-    /// <summary>Whether anything may be lost or in doubt.</summary>
-    public bool HasLoss { get; init; }
+    /// <summary>Whether anything of <see cref="Groups"/> may be lost or in doubt.</summary>
+    public bool HasLoss => Groups.Any(static group => !group.IsExact);
 }

@@ -7,9 +7,6 @@ namespace TimeMachine.Storage.Repair;
 /// <param name="namesMax">How many names of each list to show.</param>
 internal sealed class RepairText(int namesMax)
 {
-    /// <summary>Begins the report of a repair that has lost nothing.</summary>
-    public const string NoLoss = "The node is repaired, and nothing was lost.";
-
     private readonly StringBuilder _text = new();
 
     public static string NameOf(GroupId group) => group.IsSystem ? "the system group" : $"vnode {group.Value - 1}";
@@ -21,7 +18,7 @@ internal sealed class RepairText(int namesMax)
     public string Of(IReadOnlyList<SalvageResult> groups, RepairFiles paths)
     {
         var hasLoss = groups.Any(static group => !group.IsExact);
-        Line(hasLoss ? "The node is repaired, but some data could not be read." : NoLoss);
+        Line($"The node is repaired, {(hasLoss ? "but some data could not be read" : "and nothing was lost")}.");
         foreach (var group in groups.Where(static group => !group.IsExact))
         {
             Line("");
@@ -47,13 +44,13 @@ internal sealed class RepairText(int namesMax)
         return _text.ToString();
     }
 
-    /// <summary>An id may contain characters that a terminal would obey.</summary>
+    /// <summary>An id may contain terminal control characters.</summary>
     private static string Printable(string name) =>
         string.Concat(name.Select(static letter => char.IsControl(letter) ? $"\\u{(int)letter:x4}" : $"{letter}"));
 
     private void AddVNode(SalvageResult vnode)
     {
-        Line($"  unfinished jobs that go on: {vnode.KeptCount}");
+        Line($"  unfinished jobs kept: {vnode.KeptCount}");
         Line($"  jobs in doubt: {vnode.DoubtCount}");
         var unnamedMax = vnode.UnnamedLostCountMax;
         Line(unnamedMax switch
@@ -77,7 +74,7 @@ internal sealed class RepairText(int namesMax)
 
     private void AddSystem(SalvageResult system)
     {
-        Line($"  routes that go on: {system.KeptCount}");
+        Line($"  routes kept: {system.KeptCount}");
         AddList("routes that are paused, because they may have been changed. Check and resume them:", system.Paused);
         AddList("lost routes, whose jobs wait. Define them again, and resume them:", system.LostRoutes);
         if (system.MayHaveLostDefinitions)

@@ -102,7 +102,7 @@ public sealed class FillTests
     }
 
     [Fact]
-    public void A_finished_job_comes_back_as_it_was()
+    public void A_delivered_job_comes_back_as_it_was_and_a_dead_one_in_doubt()
     {
         _vnode.Create("delivered");
         _vnode.Run("delivered");
@@ -113,7 +113,7 @@ public sealed class FillTests
 
         vnode.Fill(backup);
 
-        Assert.Equal((JobState.Delivered, JobState.Dead), (vnode.StateOf("delivered"), vnode.StateOf("dead")));
+        Assert.Equal((JobState.Delivered, JobState.Unknown), (vnode.StateOf("delivered"), vnode.StateOf("dead")));
     }
 
     [Fact]

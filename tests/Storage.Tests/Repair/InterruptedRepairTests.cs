@@ -1,6 +1,7 @@
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Storage.Files;
+using TimeMachine.Storage.Repair;
 
 namespace TimeMachine.Storage.Tests.Repair;
 
@@ -27,7 +28,9 @@ public sealed class InterruptedRepairTests
             var draw = new SplitMix64((ulong)at);
             CrashAt(node, at);
             node.Files.Restart(kind, ref draw);
-            refusalCount += node.CanStart() ? 0 : 1;
+            var isInterrupted = new NodeRepair(node.Files, LoneNode.Options).IsInterrupted;
+            Assert.True(isInterrupted || node.CanStart());
+            refusalCount += isInterrupted ? 1 : 0;
 
             node.Repair();
 

@@ -48,6 +48,15 @@ internal sealed class LoneNode : IDisposable
         Checkpoint(GroupId.System);
     }
 
+    public static RepairOptions Options { get; } = new()
+    {
+        DataDirectory = Data,
+        LogDirectory = Log,
+        Log = LogSizes,
+        JobStore = Stores,
+        Now = Now + 60_000,
+    };
+
     public SimFileSystem Files { get; } = new();
 
     private JobStateMachine Jobs => (JobStateMachine)_groups[VNode].Machine;
@@ -88,12 +97,12 @@ internal sealed class LoneNode : IDisposable
         return Jobs.OpenClaims[^1].Number;
     }
 
-    public void Complete(string id, CommandNumber claim) => Apply(new RecordOutcome
+    public void Settle(string id, CommandNumber claim, OutcomeKind outcome) => Apply(new RecordOutcome
     {
         Key = KeyOf(id),
         Version = Jobs.Get(KeyOf(id))!.Version,
         Claim = claim,
-        Outcome = OutcomeKind.Complete,
+        Outcome = outcome,
         At = Now,
     });
 
@@ -132,14 +141,14 @@ internal sealed class LoneNode : IDisposable
         return hash;
     }
 
-    public RepairReport Repair() => new NodeRepair(Files, new RepairOptions
+    public RepairReport Repair() => new NodeRepair(Files, Options).Run();
+
+    public long NextBatch()
     {
-        DataDirectory = Data,
-        LogDirectory = Log,
-        Log = LogSizes,
-        JobStore = Stores,
-        Now = Now + 60_000,
-    }).Run();
+        using var directory = LogDirectory.Open(Files, Log, LogSizes.SegmentBytes);
+        using var images = directory.ReadImages();
+        return LogRecovery.Recover(LogSizes, images.All, default).NextBatch;
+    }
 
     /// <summary>Returns whether the log is the one that the identity names. Otherwise a node refuses to start.
     /// </summary>

@@ -2,6 +2,8 @@ using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Storage.Repair;
+using TimeMachine.StorageFaults.Files;
 
 namespace TimeMachine.Storage.Tests.Repair;
 
@@ -64,6 +66,9 @@ public sealed class RepairTests : IDisposable
         Assert.NotNull(report.File);
         Assert.False(report.HasLoss, report.Text);
         Assert.Equal(hash, _node.OpenJobs().ContentHash);
+
+        // A higher number would hide from the cluster that this disk is an older copy.
+        Assert.InRange(_node.NextBatch(), 1, 10);
     }
 
     [Fact]
@@ -138,7 +143,7 @@ public sealed class RepairTests : IDisposable
         // These jobs come first in due order, so the two above are not on the first page.
         Ids.ToList().ForEach(id => _node.Create($"overdue {id}", delayMs: -1));
         _node.Checkpoint(LoneNode.VNode);
-        _node.Complete("sent", claim);
+        _node.Settle("sent", claim, OutcomeKind.Complete);
         _node.Stop();
         _node.Overwrite(_node.SegmentFile(LoneNode.VNode), offset: 20);
 
@@ -212,6 +217,67 @@ public sealed class RepairTests : IDisposable
         Assert.True(route is { IsStandIn: false, IsPull: false, WebhookUrl: "http://recipient.test/new" });
         Assert.True(route.Created < CommandNumber.At(new LogIndex(1), 0));
         Assert.Equal(JobCount, _node.OpenJobs().LiveCount);
+    }
+
+    [Fact]
+    public void An_unreadable_end_of_the_log_may_hide_a_cancel()
+    {
+        _node.Create("cancelled");
+        _node.Checkpoint(LoneNode.VNode);
+        Ids.Take(25).ToList().ForEach(id => _node.Create(id));
+        _node.Cancel("cancelled");
+        _node.Stop();
+        var disk = new FaultyFileSystem(_node.Files);
+        var end = _node.Files.Content(FirstSlot).AsSpan().LastIndexOfAnyExcept((byte)0);
+        disk.BreakSector(Path.GetFileName(FirstSlot), end);
+
+        var report = new NodeRepair(disk, LoneNode.Options).Run();
+
+        Assert.True(report.HasLoss);
+        ShouldBeInDoubt(_node.OpenJobs(), "cancelled");
+    }
+
+    [Fact]
+    public void A_dead_job_is_in_doubt_if_its_redrive_may_be_lost()
+    {
+        _node.Create("dead", delayMs: 0);
+        _node.Settle("dead", _node.Claim("dead"), OutcomeKind.Dead);
+        _node.Checkpoint(LoneNode.VNode);
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        _node.Repair();
+
+        ShouldBeInDoubt(_node.OpenJobs(), "dead");
+    }
+
+    [Fact]
+    public void A_second_repair_counts_the_jobs_in_doubt_that_it_loses()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+        _node.Repair();
+        var rows = _node.SegmentFile(LoneNode.VNode);
+        _node.Overwrite(rows, _node.OffsetOf(rows, "1150"));
+
+        var vnode = Assert.Single(_node.Repair().Groups);
+
+        Assert.InRange(vnode.DoubtCount, 1, JobCount - 1);
+        Assert.Equal(JobCount - vnode.DoubtCount, vnode.UnnamedLostCountMax);
+    }
+
+    [Fact]
+    public void A_node_that_may_have_gained_peers_since_its_checkpoint_does_not_continue_without_its_log()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        var report = new NodeRepair(_node.Files, LoneNode.Options with { MayHavePeers = true }).Run();
+
+        Assert.Null(report.File);
+        Assert.Equal([GroupId.System, LoneNode.VNode], report.LeftToPeers);
     }
 
     private static JobState? StateOf(JobStateMachine jobs, string id) => jobs.Get(LoneNode.KeyOf(id))?.State;

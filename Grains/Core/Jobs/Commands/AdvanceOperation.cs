@@ -228,8 +228,7 @@ public sealed record AdvanceOperation : JobCommand
         _ => throw new InvariantViolationException($"Unknown bulk action: {spec.Action}."),
     };
 
-    /// <summary>A redrive of all failed jobs is routine, and no decision about a job that may have been cancelled.
-    /// </summary>
+    /// <summary>A bulk redrive skips jobs in doubt unless its filter names them.</summary>
     private static bool MeansDoubts(JobFilter filter) =>
         filter.Reason.Length > 0 || filter.States == StateSet.Of(JobState.Unknown);
 

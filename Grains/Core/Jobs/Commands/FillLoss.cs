@@ -23,7 +23,7 @@ public enum FillPart : byte
 }
 
 /// <summary>Restores a part of a backup, but only the missing rows that the vnode may have lost since the backup began.
-/// Nothing that it writes is sent before somebody asks for that.</summary>
+/// Restored work runs only after a redrive or a resume.</summary>
 /// <remarks>The answer has the number of rows that were written. Its <see cref="JobAnswer.UnfinishedCount"/> is the
 /// number of jobs in doubt among them.</remarks>
 public sealed record FillLoss : KeyedCommand
@@ -49,7 +49,7 @@ public sealed record FillLoss : KeyedCommand
     /// <summary>The revision of the leader's route table.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    /// <summary>The command that would restore the part without a look at the losses; null for the end.</summary>
+    /// <summary>The equivalent unconditional restore command; null for the end.</summary>
     internal KeyedCommand? Restore => Part switch
     {
         FillPart.Jobs => new RestoreJobs { Key = Key, Block = Rows },

@@ -1,8 +1,8 @@
 namespace TimeMachine.Core.Jobs.Losses;
 
 /// <summary>Sets aside the jobs that may have been cancelled or delivered in a state that was lost.</summary>
-/// <remarks>Such a job is unknown, so nothing sends it, and its retention counts from a time that never comes. A
-/// redrive or a cancel replaces that time.</remarks>
+/// <remarks>Such a job has the state <see cref="JobState.Unknown"/>, so nothing sends it. Its retention does not expire
+/// until a redrive or a cancel.</remarks>
 internal static class Doubts
 {
     /// <summary>The <see cref="JobRow.FinishedAt"/> of a job in doubt.</summary>
@@ -19,13 +19,17 @@ internal static class Doubts
         new List<AttemptRecord>(row.Attempts).Exists(static attempt => attempt.Error == AttemptError.InDoubt)
         || (row.Successor is { } successor && AreInHistoryOf(successor));
 
-    /// <summary>Returns an unfinished job as a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
+    /// <summary>Returns whether an outdated row must be put in doubt. A dead job may have been redriven and delivered
+    /// since, and the next bulk redrive would send it again.</summary>
+    public static bool CanApplyTo(JobRow row) => row.IsUnfinished || (row.KeepsBody && !IsInDoubt(row));
+
+    /// <summary>Returns a job as a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
     /// debounced job, only the newest version remains.</summary>
     /// <param name="row">The row as a store or a backup has it.</param>
     /// <param name="time">The time of the repair or the restore.</param>
     public static JobRow Of(JobRow row, UnixMs time)
     {
-        Invariant.Require(row.IsUnfinished);
+        Invariant.Require(CanApplyTo(row));
         var newest = row.Successor ?? row;
         var attempts = new List<AttemptRecord>(newest.Attempts);
         attempts.RemoveRange(0, Math.Max(0, attempts.Count - AttemptsMax));

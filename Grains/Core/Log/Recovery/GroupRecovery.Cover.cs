@@ -41,7 +41,7 @@ internal sealed partial class GroupRecovery
         return true;
     }
 
-    /// <summary>The base stands in for rows that are damaged, or that have no checkpoint yet.</summary>
+    /// <summary>Uses the log's base if the store has no readable checkpoint.</summary>
     private LogCheckpoint? FindCheckpoint(LogCheckpoints checkpoints)
     {
         if (checkpoints.Find(group, Replica) is { } stored && stored.Index >= Facts.BaseIndex)

@@ -75,7 +75,7 @@ internal sealed class Scrubber(NodeLoop loop, LoopPorts ports, ScrubOptions opti
         return at;
     }
 
-    /// <summary>A bad sector counts as damage here, because a renewal gives nothing up.</summary>
+    /// <summary>A bad sector counts as damage here, because a renewal of the log discards no replica.</summary>
     private bool TryReadLog(LogLocation part, byte[] into)
     {
         try

@@ -84,7 +84,7 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
 
     private JobRow RowOf(StoredJob job, VNodeId? source)
     {
-        var row = job.Row.IsUnfinished ? Doubts.Of(job.Row, restore.Now) : job.Row;
+        var row = Doubts.CanApplyTo(job.Row) ? Doubts.Of(job.Row, restore.Now) : job.Row;
         return restore.Adapt(job with { Row = row }, source);
     }
 

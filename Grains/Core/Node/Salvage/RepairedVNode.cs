@@ -27,7 +27,7 @@ internal sealed class RepairedVNode(JobStateMachine machine, UnixMs now)
     /// </summary>
     public void Change(UnixMs time, Action change)
     {
-        // The floor is never 0 or less than before, so this command changes nothing by itself.
+        // A floor of 0 is refused, so this command has no effect.
         var idle = new AdvanceDueFloor { Time = time };
         State.Output = new ApplyOutput();
         State.Apply(idle, position: 0);
@@ -35,10 +35,12 @@ internal sealed class RepairedVNode(JobStateMachine machine, UnixMs now)
         State.Apply(idle, position: 0);
     }
 
-    /// <summary>Puts a job in doubt, unless it is finished or missing.</summary>
-    public void Doubt(JobKey key)
+    /// <summary>Puts a job in doubt, unless it is missing or can no longer be sent.</summary>
+    /// <param name="key">The job.</param>
+    /// <param name="mayBeRedriven">Whether a dead job is in doubt too.</param>
+    public void Doubt(JobKey key, bool mayBeRedriven = false)
     {
-        if (State.Jobs.Find(key) is not { IsUnfinished: true } row)
+        if (State.Jobs.Find(key) is not { } row || !(mayBeRedriven ? Doubts.CanApplyTo(row) : row.IsUnfinished))
         {
             return;
         }

@@ -11,7 +11,7 @@ public sealed class SalvageResult(GroupId group)
     /// <summary>Whether the group has exactly the state that it would have had without the damage.</summary>
     public bool IsExact { get; internal set; }
 
-    /// <summary>The unfinished jobs that go on as before, or the system group's routes that do.</summary>
+    /// <summary>The unfinished jobs, or the system group's routes, that are kept as they were.</summary>
     public long KeptCount { get; internal set; }
 
     /// <summary>The jobs in doubt, including those of earlier repairs.</summary>
@@ -23,7 +23,8 @@ public sealed class SalvageResult(GroupId group)
     /// <summary>Those jobs, each as its database, collection and id, joined by slashes.</summary>
     public IReadOnlyList<string> LostJobs => _lostJobs;
 
-    /// <summary>The most unfinished jobs that are lost without a trace; null if there is no such bound.</summary>
+    /// <summary>The most unfinished jobs, or jobs in doubt, that are lost with their ids; null if that is unknown.
+    /// </summary>
     public long? UnnamedLostCountMax { get; internal set; } = 0;
 
     /// <summary>Whether finished jobs may be lost, including dead ones.</summary>

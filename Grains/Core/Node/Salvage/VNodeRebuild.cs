@@ -17,7 +17,7 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
     private bool _areClaimsKnown;
     private UnixMs _time;
 
-    /// <summary>The unfinished jobs whose rows were certain.</summary>
+    /// <summary>The unfinished jobs and the jobs in doubt whose rows were certain.</summary>
     public long CertainCount { get; private set; }
 
     private ApplyContext State => vnode.State;
@@ -87,8 +87,8 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
             return;
         }
 
-        CertainCount += job.IsCertain && row.IsUnfinished ? 1 : 0;
-        var isInDoubt = row.IsUnfinished && (!job.IsCertain || MayHaveLostClaim(row));
+        CertainCount += job.IsCertain && (row.IsUnfinished || Doubts.IsInDoubt(row)) ? 1 : 0;
+        var isInDoubt = job.IsCertain ? row.IsUnfinished && MayHaveLostClaim(row) : Doubts.CanApplyTo(row);
         vnode.Change(_time, () => Put(job.Key, old, isInDoubt ? Doubts.Of(row, now) : row));
     }
 

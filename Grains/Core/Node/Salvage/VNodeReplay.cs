@@ -60,14 +60,14 @@ internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool h
         }
     }
 
-    /// <summary>A lost entry may have cancelled any job.</summary>
+    /// <summary>A lost entry may have cancelled or redriven any job.</summary>
     private void DoubtAll(LogIndex lost)
     {
         State.Applied = lost;
         AfterLostEntries = CommandNumber.At(lost + State.NumbersAhead + 1, 0);
         foreach (var row in RowPages.Read(State.Store, RowSpace.Jobs))
         {
-            vnode.Doubt(RowKeys.JobOf(row.Key.Span[1..]));
+            vnode.Doubt(RowKeys.JobOf(row.Key.Span[1..]), mayBeRedriven: true);
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class VNodeReplay(RepairedVNode vnode, SalvagedJobs jobs, bool h
     {
         if (command is ClaimJob claim)
         {
-            // The leader has seen this version, so the request had written it at first too.
+            // The claim proves that the original request succeeded.
             _unconfirmed.Remove(claim.Key);
         }
         else if (trust != Trust.Full)

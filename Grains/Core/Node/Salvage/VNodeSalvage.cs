@@ -58,12 +58,15 @@ internal sealed class VNodeSalvage(SalvagedRows rows, SalvagedLog log, JobOption
 
         result.MayHaveLostFinished = rows.HasGapIn(RowSpace.Jobs);
         result.MayHaveLostDefinitions = rows.HasGapIn(RowSpace.Schedules);
-        if (rows.IsCertain(RowKeys.Meta))
+        var doubts = new DoubtCount(rows);
+        doubts.Load();
+        var areDoubtsCounted = rows.IsCertain(DoubtCount.StateKey);
+        if (rows.IsCertain(RowKeys.Meta) && areDoubtsCounted)
         {
-            var missingCount = saved.Jobs.LiveCount - rebuild.CertainCount;
+            var missingCount = saved.Jobs.LiveCount + doubts.Value - rebuild.CertainCount;
             result.UnnamedLostCountMax = rows.HasGapIn(RowSpace.Jobs) ? missingCount : 0;
         }
-        else if (MayHaveLostWholeJobs())
+        else if (MayHaveLostWholeJobs(mayHaveDoubts: doubts.Value > 0 || !areDoubtsCounted))
         {
             result.UnnamedLostCountMax = null;
         }
@@ -71,10 +74,13 @@ internal sealed class VNodeSalvage(SalvagedRows rows, SalvagedLog log, JobOption
         return checkpoint.HasTrueNumbers;
     }
 
-    /// <summary>An unfinished job has two rows, unless it waits in a lane.</summary>
-    private bool MayHaveLostWholeJobs() => rows.HasGapIn(RowSpace.Jobs)
-        && (rows.HasGapIn(RowSpace.Due) || rows.HasGapIn(RowSpace.Backlog) || rows.HasGapIn(RowSpace.Lanes)
-            || RowPages.Read(rows, RowSpace.Lanes).Any());
+    /// <summary>A job has two rows, unless it waits in a lane or is in doubt.</summary>
+    private bool MayHaveLostWholeJobs(bool mayHaveDoubts)
+    {
+        var mayHaveLanes = rows.HasGapIn(RowSpace.Lanes) || RowPages.Read(rows, RowSpace.Lanes).Any();
+        var hasGapInDueOrder = rows.HasGapIn(RowSpace.Due) || rows.HasGapIn(RowSpace.Backlog);
+        return rows.HasGapIn(RowSpace.Jobs) && (hasGapInDueOrder || mayHaveLanes || mayHaveDoubts);
+    }
 
     private void Finish(RepairedVNode vnode, CommandNumber afterLostEntries, SalvageResult result)
     {

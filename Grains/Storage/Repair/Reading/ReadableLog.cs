@@ -11,7 +11,6 @@ namespace TimeMachine.Storage.Repair;
 internal sealed class ReadableLog : IDisposable
 {
     private const int CrcBytes = sizeof(uint);
-    private const int ReadBytes = 1 << 20;
     private readonly SegmentImages _images = new();
 
     public ReadableLog(IFileSystem files, string directory)
@@ -21,8 +20,8 @@ internal sealed class ReadableLog : IDisposable
             if (LogDirectory.SlotOf(path) is { } slot)
             {
                 using var file = files.Open(path, FileOpening.Read);
-                DiffersFromDisk |= !IsReadable(file);
                 _images.AddReadable(slot, file);
+                DiffersFromDisk |= Images[^1].BadSectors.Count > 0;
             }
         }
     }
@@ -55,6 +54,25 @@ internal sealed class ReadableLog : IDisposable
         }
     }
 
+    /// <summary>Returns whether a truncation or an unreadable sector may hide batches after the recovered ones.
+    /// </summary>
+    public bool MayHideEnd(LogRecoveryResult recovered, LogOptions options)
+    {
+        foreach (var image in Images.Where(image => image.Slot == recovered.TailSlot))
+        {
+            // The next batch would begin here. If the tail was cut, that batch may reach into any later sector.
+            var from = recovered.TailOffset;
+            var to = recovered.IsTailCut ? options.SegmentBytes : from + LogFormat.BlockBytes;
+            var isTruncated = image.Bytes.Length < Math.Min(to, options.SegmentBytes);
+            if (isTruncated || image.BadSectors.Any(bad => bad.Offset < to && from < bad.Offset + bad.Length))
+            {
+                return !IsClosed(options);
+            }
+        }
+
+        return false;
+    }
+
     public void Dispose() => _images.Dispose();
 
     private static bool TryCorrect(Span<byte> bytes, in FoundRecord record, uint epoch)
@@ -81,21 +99,23 @@ internal sealed class ReadableLog : IDisposable
         return true;
     }
 
-    private static bool IsReadable(IStorageFile file)
+    private static bool IsRollCall(LogStretch stretch)
     {
-        var buffer = new byte[ReadBytes];
-        try
+        var walk = new RecordWalk();
+        walk.Walk(stretch);
+        return walk.IsIntact && walk.Records.Count > 0 && walk.Records.TrueForAll(record =>
         {
-            for (var offset = 0L; offset < file.Length; offset += buffer.Length)
-            {
-                file.Read(offset, buffer);
-            }
-
-            return true;
-        }
-        catch (IOException)
-        {
-            return false;
-        }
+            var header = record.Header;
+            var payload = stretch.Segment.Bytes.Span[(record.Offset + LogFormat.RecordHeaderBytes)..];
+            return header.Kind == LogRecordKind.HardState
+                && RollCall.TryReadEnd(payload[..header.PayloadLength], out _);
+        });
     }
+
+    /// <summary>Only a planned stop writes one roll call after another, and nothing follows it in that segment.
+    /// </summary>
+    private bool IsClosed(LogOptions options) =>
+        RecoveryPlan.Of(options, LogScan.Of(options, Images)).Stretches is [.., var previous, var last]
+        && IsRollCall(previous)
+        && IsRollCall(last);
 }
