@@ -58,19 +58,14 @@ internal sealed class ReadableLog : IDisposable
     /// </summary>
     public bool MayHideEnd(LogRecoveryResult recovered, LogOptions options)
     {
-        foreach (var image in Images.Where(image => image.Slot == recovered.TailSlot))
-        {
-            // The next batch would begin here. If the tail was cut, that batch may reach into any later sector.
-            var from = recovered.TailOffset;
-            var to = recovered.IsTailCut ? options.SegmentBytes : from + LogFormat.BlockBytes;
-            var isTruncated = image.Bytes.Length < Math.Min(to, options.SegmentBytes);
-            if (isTruncated || image.BadSectors.Any(bad => bad.Offset < to && from < bad.Offset + bad.Length))
-            {
-                return !IsClosed(options);
-            }
-        }
+        var nextBlockEnd = recovered.TailOffset + LogFormat.BlockBytes;
 
-        return false;
+        // A batch that was cut may reach into any sector, also of a later segment.
+        var isHidden = recovered.IsTailCut
+            ? Images.Any(image => Lacks(image, 0, options.SegmentBytes))
+            : Images.Any(image => image.Slot == recovered.TailSlot
+                && Lacks(image, recovered.TailOffset, Math.Min(nextBlockEnd, options.SegmentBytes)));
+        return isHidden && !IsClosed(options);
     }
 
     public void Dispose() => _images.Dispose();
@@ -98,6 +93,9 @@ internal sealed class ReadableLog : IDisposable
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc32C.Of(header, epoch));
         return true;
     }
+
+    private static bool Lacks(SegmentImage image, int from, int to) =>
+        image.Bytes.Length < to || image.BadSectors.Any(bad => bad.Offset < to && from < bad.Offset + bad.Length);
 
     private static bool IsRollCall(LogStretch stretch)
     {
