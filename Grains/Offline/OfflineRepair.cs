@@ -52,6 +52,7 @@ public static class OfflineRepair
             Known = known is null || node.Node.AcceptsOlderCopy ? default : new DiskMark(known.Disk, known.Batch),
             LastCopies = groups,
             MayHavePeers = plan is { Nodes.Count: > 1, ReplicaTarget: > 1 },
+            VNodeCount = plan is { Nodes.Count: 1 } ? plan.VNodeCount : 0,
             BeforeLoss = () => RepairMark.Leave(data),
         }).Run();
         output.Write(report.Text);

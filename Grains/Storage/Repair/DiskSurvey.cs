@@ -28,7 +28,7 @@ internal sealed class DiskSurvey : IDisposable
             Identity = stored ?? new NodeIdentity(FindTag(options), IsFormed: true);
             LogOptions = options.Log with { LogId = Identity.Tag };
             Log = RecoverLog(options);
-            Replicas = FindReplicas(options.Known);
+            Replicas = FindReplicas(options);
             HasDamagedRoot = stored is null || _log.DiffersFromDisk;
         }
         catch (Exception)
@@ -101,8 +101,9 @@ internal sealed class DiskSurvey : IDisposable
             : throw new InvalidDataException($"The log in '{options.LogDirectory}' {problem}. Nothing was changed.");
     }
 
-    private List<FoundReplica> FindReplicas(DiskMark known)
+    private List<FoundReplica> FindReplicas(RepairOptions options)
     {
+        var known = options.Known;
         var isEndLost = Log.NewestEpoch < Math.Max(1, Identity.LogEpoch) || _log.MayHideEnd(Log, LogOptions)
             || (known.Tag == Identity.Tag && Log.NextBatch <= known.Batch);
         var found = Log.Groups
@@ -114,6 +115,7 @@ internal sealed class DiskSurvey : IDisposable
         if (isEndLost || Log.IsFramingLost || found.Count < Log.Groups.Count)
         {
             found.AddRange(FindWithoutLog(found));
+            found.AddRange(FindWithoutTrace(found, options.VNodeCount));
         }
 
         return [.. found.Select(one => one with { IsEndLost = isEndLost }).OrderBy(static one => one.Group.Value)];
@@ -126,6 +128,16 @@ internal sealed class DiskSurvey : IDisposable
             .Where(store => !inLog.Exists(known => known.Group == store.Group))
             .GroupBy(static store => store.Group, static store => store.Replica)
             .Select(replicas => Examine(new FoundReplica(replicas.Key, replicas.Max()))),
+    ];
+
+    /// <summary>A group that has lost both its log and its store begins again, with the id of its first replica.
+    /// </summary>
+    private List<FoundReplica> FindWithoutTrace(List<FoundReplica> found, int vnodeCount) =>
+    [
+        .. Enumerable.Range(0, vnodeCount == 0 ? 0 : vnodeCount + 1)
+            .Select(number => new FoundReplica(new GroupId(number), Identity.Replica((uint)number + 1)))
+            .Where(lost => !found.Exists(known => known.Group == lost.Group))
+            .Where(lost => !Log.DeadReplicas.Contains((lost.Group, lost.Replica))),
     ];
 
     private FoundReplica Examine(FoundReplica replica)

@@ -28,6 +28,10 @@ public sealed record RepairOptions
     /// <summary>Whether the cluster has other nodes, and keeps several replicas of each group.</summary>
     public bool MayHavePeers { get; init; }
 
+    /// <summary>The number of vnodes if this is the cluster's only node, which must have them all; otherwise 0.
+    /// </summary>
+    public int VNodeCount { get; init; }
+
     /// <summary>Runs before a repair that loses data takes effect.</summary>
     public Action? BeforeLoss { get; init; }
 

@@ -280,6 +280,20 @@ public sealed class RepairTests : IDisposable
         Assert.Equal([GroupId.System, LoneNode.VNode], report.LeftToPeers);
     }
 
+    [Fact]
+    public void A_vnode_that_has_lost_its_log_and_its_store_is_reported_and_begins_empty()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+        _node.Files.DeleteDirectory(LoneNode.StoreOf(LoneNode.VNode));
+
+        var report = new NodeRepair(_node.Files, LoneNode.Options with { VNodeCount = 1 }).Run();
+
+        Assert.Null(report.Groups.Single(static group => group.Group == LoneNode.VNode).UnnamedLostCountMax);
+        Assert.Equal(0, _node.OpenJobs().LiveCount);
+    }
+
     private static JobState? StateOf(JobStateMachine jobs, string id) => jobs.Get(LoneNode.KeyOf(id))?.State;
 
     private static void ShouldBeInDoubt(JobStateMachine jobs, string id)
