@@ -1,6 +1,5 @@
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
-using TimeMachine.Core.Node;
 using TimeMachine.Core.Tests.Node;
 using static TimeMachine.Core.Tests.Recovery.LoopCluster;
 

@@ -1,4 +1,3 @@
-using TimeMachine.Core.Jobs;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.Repair;
 
