@@ -123,7 +123,7 @@ public sealed class BackupDirectory
             .OrderByDescending(static name => name.Position),
     ];
 
-    /// <summary>Leaves out the files that are kept. A file with a later name is left out too, because one of two
+    /// <summary>Skips the files that have a .keep marker. A file with a later name is left out too, because one of two
     /// clocks was wrong.</summary>
     private List<BackupName> ListBefore(string limit, BackupState state)
     {

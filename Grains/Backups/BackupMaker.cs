@@ -5,7 +5,7 @@ namespace TimeMachine.Grains.Backups;
 
 /// <summary>Writes the jobs, schedules, routes, API keys and database limits of a running cluster. It holds one page
 /// in memory.</summary>
-/// <param name="source">The cluster. Each method passes on the exception that makes it give up.</param>
+/// <param name="source">The cluster. Each method rethrows its final error.</param>
 /// <param name="time">The clock for the times in the file, and for waits.</param>
 public sealed class BackupMaker(IBackupSource source, TimeProvider time)
 {

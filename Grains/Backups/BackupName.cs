@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace TimeMachine.Grains.Backups;
 
-/// <summary>What the name of a file says that belongs to a series of backups.</summary>
+/// <summary>The parsed name of a file in a series of backups.</summary>
 /// <param name="Text">The name.</param>
 /// <param name="Series">The name of the series.</param>
 /// <param name="Number">The position in a numbered series, from 1; otherwise 0.</param>
 /// <param name="Time">When the backup began, by the clock of its writer.</param>
-/// <param name="State">How far the backup has come.</param>
+/// <param name="State">Whether the backup is a draft, partial or complete.</param>
 internal sealed partial record BackupName(
     string Text, string Series, int Number, DateTimeOffset Time, BackupState State)
 {

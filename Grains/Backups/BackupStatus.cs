@@ -30,7 +30,7 @@ internal sealed class BackupStatus(NodeServiceOptions options, TimeProvider time
 
     public void NoteLast(DateTimeOffset begunAt) => _age = new Age(begunAt, HasBackup: true);
 
-    /// <summary>Notes that no backup is known, although backups were wanted since a time.</summary>
+    /// <summary>Notes that no backup is known, and when backups were enabled.</summary>
     public void NoteNone(DateTimeOffset since) => _age = new Age(since, HasBackup: false);
 
     public void AddMetrics(Meter meter) => meter.CreateObservableGauge<int>(

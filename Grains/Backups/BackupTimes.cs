@@ -24,7 +24,7 @@ internal sealed class BackupTimes(TimeSpan interval)
 
     public bool IsDue(DateTimeOffset now) => Last is not { } last || now - last >= interval || last - now > SkewMax;
 
-    /// <summary>Returns whether the pause after the last attempt lasts. A clock that is set back ends it.</summary>
+    /// <summary>Returns whether the retry delay is still running. A clock that is set back ends it.</summary>
     public bool IsPaused(DateTimeOffset now) => now >= _pausedAt && now - _pausedAt < _pause;
 
     /// <summary>A pause follows a success too, because another program may move each new file away.</summary>

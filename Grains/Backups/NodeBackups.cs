@@ -9,7 +9,6 @@ internal sealed partial class NodeBackups(
     NodeServiceOptions options, IOwnCluster cluster, BackupStatus status, TimeProvider time, ILogger<NodeBackups> log)
 {
     private const int ReasonLengthMax = 300;
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly BackupTimes _times = new(options.Backup.Interval);
 
@@ -18,7 +17,10 @@ internal sealed partial class NodeBackups(
 
     private string Folder => field ??= Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Backup.Directory));
 
-    private BackupDirectory Series => field ??= BackupDirectory.OfNodes(Folder, options.ClusterIdentity);
+    private BackupDirectory Series => field ??= BackupDirectory.OfNodes(Folder, options.ClusterIdentity + Place);
+
+    /// <summary>A copy of a local node has the same identity, and must not displace the original's backups.</summary>
+    private string Place => options.Use == NodeUse.Alone ? BackupFolder.WithoutLinks(options.Node.DataDirectory) : "";
 
     /// <summary>Makes a backup if one is due. A failure goes to the log and to the health.</summary>
     /// <returns>The time until the next check.</returns>
@@ -26,7 +28,7 @@ internal sealed partial class NodeBackups(
     {
         try
         {
-            EnsureFolder();
+            BackupFolder.Ensure(Folder, options.Node.DataDirectory);
             using var held = SeriesLock.TryTake(Series.LockFile);
             var last = ReadLast(held);
             if (held is not null)
@@ -41,25 +43,6 @@ internal sealed partial class NodeBackups(
         }
 
         return _times.UntilNextCheck(time.GetUtcNow());
-    }
-
-    /// <summary>A missing parent is usually a disk that is not mounted, so the node does not create it.</summary>
-    private void EnsureFolder()
-    {
-        if (Directory.Exists(Folder))
-        {
-            return;
-        }
-
-        if (Path.GetDirectoryName(Folder) is not { } parent || !Directory.Exists(parent))
-        {
-            throw new IOException($"'{Folder}' and its parent do not exist. Mount the disk, or create the directory.");
-        }
-
-        _ = OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(Folder)
-            : Directory.CreateDirectory(Folder, OwnerOnly);
-        DiskNames.Sync(parent);
     }
 
     private BackupName? ReadLast(SeriesLock? held)
@@ -183,7 +166,7 @@ internal sealed partial class NodeBackups(
 
     private void NoteFailure(Exception error)
     {
-        // The health needs no key, so it does not show the path.
+        // The health endpoint is unauthenticated, so it does not show the path.
         var reason = error.Message.Replace(Folder, "{Backup:Directory}", StringComparison.Ordinal);
         reason = reason[..Math.Min(reason.Length, ReasonLengthMax)].TrimEnd('.');
         var failure = new BackupFailure($"the last backup has failed: {reason}", IsPartial: false);

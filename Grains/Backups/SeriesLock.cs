@@ -13,7 +13,7 @@ internal sealed class SeriesLock(FileStream file) : IDisposable
     /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
     private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
 
-    /// <summary>When the series began, or last noted a recovery.</summary>
+    /// <summary>The lock file's modification time: that of the series' start, or of its last recovery.</summary>
     public DateTimeOffset WrittenAt => File.GetLastWriteTimeUtc(file.SafeFileHandle);
 
     /// <returns>Null if another node has the lock.</returns>

@@ -37,7 +37,7 @@ internal sealed class BackupLoop(
     }
 
     /// <summary>A backup would skip the vnodes that wait for other starting nodes. A node with damage never becomes
-    /// ready, and its intact vnodes need a backup all the more.</summary>
+    /// ready, and its intact vnodes still need a backup.</summary>
     private async Task WaitForStartAsync(NodeHost host, CancellationToken stopping)
     {
         var begun = time.GetTimestamp();

@@ -58,7 +58,8 @@ internal sealed partial class EncryptionLoop(RouteSeal seal, TimeProvider time, 
     [LoggerMessage(
         LogLevel.Error,
         "The encryption key is damaged or was replaced, so the jobs of routes with credentials wait. Add the saved key "
-        + "to the key file as a new line and restart, or store the credentials again. The first such routes: {Routes}")]
+        + "to the key file as its first line and restart, or store the credentials again. The first such routes: "
+        + "{Routes}")]
     private partial void LogUnreadable(string routes);
 
     [LoggerMessage(LogLevel.Information, "The credentials of {Count} routes are now encrypted with the first key")]

@@ -56,7 +56,7 @@ public sealed class BackupLoopTests : IDisposable
 
     private bool IsUnlocked()
     {
-        using var held = SeriesLock.TryTake(BackupDirectory.OfNodes(_root, clusterIdentity: "").LockFile);
+        using var held = SeriesLock.TryTake(Assert.Single(Directory.GetFiles(_root, ".*.lock")));
         return held is not null;
     }
 

@@ -294,12 +294,39 @@ public sealed class NodeBackupsTests : IDisposable
         Assert.Equal(["000001", "000001", "000004", "000005", "000006"], Numbers());
     }
 
+    [Fact]
+    public async Task A_directory_that_has_disappeared_is_not_created_again_on_another_disk()
+    {
+        await CheckEachAsync(Day, count: 1);
+        Directory.Delete(Folder, recursive: true);
+
+        Start();
+        await CheckEachAsync(Day, count: 1);
+
+        Assert.Contains("has disappeared", _status.Problem, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Folder));
+    }
+
+    [Fact]
+    public async Task A_copy_of_a_local_node_displaces_no_backup_of_the_original()
+    {
+        Start(localData: Directory.CreateDirectory(Path.Combine(_root, "original")).FullName);
+        await CheckEachAsync(Day, count: 1);
+        var original = Assert.Single(Directory.GetFiles(Folder, "*.backup"));
+
+        Start(localData: Directory.CreateDirectory(Path.Combine(_root, "copy")).FullName);
+        await CheckEachAsync(Day, count: 4);
+
+        Assert.True(File.Exists(original));
+    }
+
     /// <summary>Begins a new run of the node, which remembers nothing.</summary>
-    private void Start(string identity = "this cluster")
+    private void Start(string identity = "this cluster", string? localData = null)
     {
         var options = new NodeServiceOptions
         {
-            Node = new NodeSettings { DataDirectory = _root },
+            Node = new NodeSettings { DataDirectory = localData ?? _root },
+            Use = localData is null ? NodeUse.Cluster : NodeUse.Alone,
             Backup = new BackupSettings { Directory = Folder, Keep = 3 },
             ClusterIdentity = identity,
         };

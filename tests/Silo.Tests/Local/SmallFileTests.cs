@@ -57,6 +57,34 @@ public sealed class SmallFileTests : IDisposable
         Assert.Equal(key, File.ReadAllText($"{_path}/encryption.key"));
     }
 
+    [Fact]
+    public void A_link_to_an_empty_secret_is_not_replaced_by_a_new_encryption_key()
+    {
+        Suite.Require(!OperatingSystem.IsWindows(), "Links need a privilege on Windows.");
+        File.Delete($"{_path}/encryption.key");
+        File.WriteAllText($"{_path}/secret", "");
+        File.CreateSymbolicLink($"{_path}/encryption.key", $"{_path}/secret");
+
+        Assert.Throws<IOException>(() => _directory.Prepare(_warnings.Add));
+
+        Assert.NotNull(new FileInfo($"{_path}/encryption.key").LinkTarget);
+    }
+
+    [Fact]
+    public void The_saved_settings_have_none_that_an_older_tm_would_refuse()
+    {
+        var saved = new SavedSettings(_directory);
+
+        saved.Write(new Dictionary<string, string>
+        {
+            ["Backup:Directory"] = "/backups",
+            ["Node:AllowUnsafeDisk"] = "true",
+            ["Node:VNodes"] = "8",
+        });
+
+        Assert.Equal(["Node:VNodes"], saved.Read().Keys);
+    }
+
     [Theory]
     [MemberData(nameof(Damages))]
     public void The_settings_survive_the_damage_of_one_file(string damage)

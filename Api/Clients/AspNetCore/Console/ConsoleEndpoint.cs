@@ -97,7 +97,7 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
             return refusal;
         }
 
-        // A node knows only the application's key. The line comes first, because the browser may not wait for the end.
+        // A node knows only the application's key. Log before sending, because the browser may disconnect.
         if (operation.IsChange)
         {
             var user = NameOf(http.User);

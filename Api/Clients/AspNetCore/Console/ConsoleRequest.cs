@@ -12,7 +12,7 @@ internal static class ConsoleRequest
     /// <summary>The limit of a node for each allowed operation. A larger body is refused with status 413.</summary>
     private const int BodyBytesMax = 512 * 1024;
 
-    /// <summary>With the client's default for a try, this makes a minute. The console waits a little longer.</summary>
+    /// <summary>This extends the default timeout to one minute. The console waits a little longer.</summary>
     private static readonly TimeSpan SlowExtraTime = TimeSpan.FromSeconds(50);
 
     /// <summary>Returns either the request, or the reason why there is none.</summary>

@@ -45,7 +45,7 @@ internal sealed class NodeStatus
         }
     }
 
-    /// <summary>The reason replaces that of an earlier failure.</summary>
+    /// <summary>Marks the node as paused, and clears the last failure.</summary>
     public void SetPaused(string reason)
     {
         _lastFailure = null;

@@ -16,7 +16,7 @@ internal sealed class DirectoryOwner(string path, int user, int group)
     private const int ReadOnlyFileSystem = 30;
 
     /// <summary>Returns null unless this process is root's, and the node is another user's.</summary>
-    /// <exception cref="IOException">The node has files outside its directory.</exception>
+    /// <exception cref="IOException">The directory contains a link.</exception>
     public static DirectoryOwner? FindIfOther(LocalDirectory directory)
     {
         if (OperatingSystem.IsWindows() || !Environment.IsPrivilegedProcess)
@@ -31,8 +31,8 @@ internal sealed class DirectoryOwner(string path, int user, int group)
             return null;
         }
 
-        // Root must not give away the files to which another user's link leads.
-        return List(directory.FullPath).FirstOrDefault(IsLinkToDirectory) is { } link
+        // Root must not read, write or give away the target of another user's link.
+        return List(directory.FullPath).FirstOrDefault(IsLink) is { } link
             ? throw new IOException($"'{link}' is a link. Run this program as the user {user}, not as root.")
             : new DirectoryOwner(directory.FullPath, user, group);
     }
@@ -53,6 +53,8 @@ internal sealed class DirectoryOwner(string path, int user, int group)
             return "";
         }
     }
+
+    public static bool IsLink(string entry) => new FileInfo(entry).LinkTarget is not null;
 
     /// <summary>Gives the owner everything in the directory, including what a killed process of root has left.
     /// </summary>
@@ -86,9 +88,6 @@ internal sealed class DirectoryOwner(string path, int user, int group)
                 entry.FileName is not "lost+found" && !entry.Attributes.HasFlag(FileAttributes.ReparsePoint),
         };
     }
-
-    private static bool IsLinkToDirectory(string entry) =>
-        new DirectoryInfo(entry) is { Exists: true, LinkTarget: not null };
 
     private static bool IsForbidden(string entry) =>
         Access(Native(entry), ReadAndWrite) != 0 && Marshal.GetLastPInvokeError() == AccessDenied;

@@ -25,7 +25,7 @@ internal sealed class DirectoryReservation : IDisposable
     public string LogDirectory => NodeFolder.SettingsOf(_directory.FullPath)["Node:LogDirectory"];
 
     /// <summary>Waits for up to a minute until the node has stopped.</summary>
-    /// <exception cref="IOException">The directory has no node, or another process keeps it.</exception>
+    /// <exception cref="IOException">The directory has no node, or another process holds its lock.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not use the directory.</exception>
     public static async Task<DirectoryReservation> TakeAsync(LocalDirectory directory, CancellationToken token)
     {
@@ -84,7 +84,7 @@ internal sealed class DirectoryReservation : IDisposable
     {
         const string Reserved = "Another tm has reserved the directory. Wait until it has ended.";
         const string Running = "The node has not stopped within a minute. Stop the application or the tm that runs it. "
-            + "An application with version 0.4 of the package does not stop its node on request.";
+            + "An application with version 0.4.0 of the package does not stop its node on request.";
         _request = await WaitAsync(_directory.TryReserve, Reserved, token).ConfigureAwait(false);
         _owner?.Return(_directory.ReservationFile);
         _lock = await WaitAsync(_directory.TryLockReserved, Running, token).ConfigureAwait(false);

@@ -38,7 +38,7 @@ internal sealed class KeyFiles(LocalDirectory directory)
 
         if (File.Exists(directory.KeyFile))
         {
-            warn($"'{directory.KeyFile}' was damaged, and has got a new API key.");
+            warn($"'{directory.KeyFile}' was damaged. A new API key was generated.");
         }
 
         key = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(KeyBytes));
@@ -61,6 +61,11 @@ internal sealed class KeyFiles(LocalDirectory directory)
             return;
         }
 
+        if (isLink)
+        {
+            throw new IOException($"'{EncryptionFile}' links to a file that is empty or damaged. Restore it.");
+        }
+
         var loss = "was missing";
         if (text is not null)
         {
@@ -74,7 +79,7 @@ internal sealed class KeyFiles(LocalDirectory directory)
         if (directory.IsUsed)
         {
             warn($"'{EncryptionFile}' {loss}. It has been written again, and no job is lost. If webhook routes have "
-                + "credentials, add your saved key to the file as a new line, and restart the application.");
+                + "credentials, add your saved key to the file as its first line, and restart the application.");
         }
     }
 }

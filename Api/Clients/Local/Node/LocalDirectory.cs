@@ -16,6 +16,8 @@ internal sealed class LocalDirectory(string path)
 
     public string FullPath => path;
 
+    public string LockFile => PathOf(LockName);
+
     public string KeyFile => PathOf("key");
 
     /// <summary>Whether a node has been started on the directory.</summary>
@@ -26,8 +28,8 @@ internal sealed class LocalDirectory(string path)
     /// <summary>Whether a <see cref="DirectoryReservation"/> has the directory or waits for it.</summary>
     public bool IsReserved => IsLocked(ReservationFile);
 
-    /// <summary>Whether a process has the lock, which may be this one.</summary>
-    public bool HasHolder => IsLocked(PathOf(LockName));
+    /// <summary>Whether any process holds the lock.</summary>
+    public bool HasHolder => IsLocked(LockFile);
 
     private string AddressFile => PathOf("address");
 
@@ -63,7 +65,7 @@ internal sealed class LocalDirectory(string path)
     public IDisposable? TryLock() => IsReserved ? null : TryLockReserved();
 
     /// <summary>Takes the lock for the process that has reserved the directory.</summary>
-    public IDisposable? TryLockReserved() => TryLock(PathOf(LockName));
+    public IDisposable? TryLockReserved() => TryLock(LockFile);
 
     public IDisposable? TryReserve() => TryLock(ReservationFile, FileOptions.DeleteOnClose);
 
@@ -154,7 +156,7 @@ internal sealed class LocalDirectory(string path)
     {
         try
         {
-            var isFound = File.Exists(PathOf(LockName))
+            var isFound = File.Exists(LockFile)
                 && ReadPublished() is { } published && published.Url == node.Url && published.Key == node.Key;
 
             // A new node would not find the jobs of a directory that was moved or deleted.

@@ -43,7 +43,7 @@ internal sealed class NodeAccess(string url, string key)
         }
         catch (Exception error) when (error is IOException or SocketException)
         {
-            return $"Another instance has the directory, but its node cannot be reached. {error.Message}";
+            return $"Another instance has locked the directory, but its node cannot be reached. {error.Message}";
         }
     }
 

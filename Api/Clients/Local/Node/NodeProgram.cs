@@ -71,8 +71,8 @@ internal static class NodeProgram
         }
     }
 
-    /// <summary>A zip file or an artifact of a build can lose the modes of its files. The user then restores only that
-    /// of the application.</summary>
+    /// <summary>A zip file or an artifact of a build can lose the modes of its files. Users usually make only the
+    /// application executable again.</summary>
     private static string MakeExecutable(string program)
     {
         if (OperatingSystem.IsWindows() || File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))

@@ -26,6 +26,12 @@ internal sealed class NodeVisit : IAsyncDisposable
     public async Task OpenAsync(LocalDirectory directory, CancellationToken token)
     {
         directory.CheckUsed();
+        if (DirectoryOwner.IsLink(directory.LockFile))
+        {
+            // Taking the lock would create the link's target, possibly as root.
+            throw new IOException($"'{directory.LockFile}' is a link. Delete it.");
+        }
+
         var waited = Stopwatch.StartNew();
         var failedCount = 0;
         while ((_lock = directory.TryLock()) is null)

@@ -36,7 +36,11 @@ internal sealed class SavedSettings(LocalDirectory directory)
 
     public void Write(IReadOnlyDictionary<string, string> settings)
     {
-        var lines = settings.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}");
+        // A node that tm starts needs none of the left-out settings, and that of an older tm would refuse them.
+        var lines = settings
+            .Where(static one => !one.Key.StartsWith("Backup:", StringComparison.OrdinalIgnoreCase))
+            .Where(static one => !one.Key.Equals("Node:AllowUnsafeDisk", StringComparison.OrdinalIgnoreCase))
+            .Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}");
         var text = string.Join('\n', lines);
         NodeFolder.WriteFile(CheckedFile, $"{SumOf(text)}\n{text}");
         NodeFolder.WriteFile(PlainFile, text);

@@ -21,7 +21,7 @@ internal sealed partial class DiskWarning(string directory, IServiceProvider ser
         }
     }
 
-    /// <summary>Returns a check that adds the warning to another one. It is then degraded at best.</summary>
+    /// <summary>Returns a check that adds the warning to another one. A healthy result becomes degraded.</summary>
     public IHealthCheck AddTo(IHealthCheck check) => _text.Value is { } text ? new WarningCheck(check, text) : check;
 
     /// <summary>The jobs of a test need not last. The node itself refuses a malformed value of the setting.</summary>

@@ -37,7 +37,7 @@ internal static class RepairCommands
         using var reservation = await DirectoryReservation.TakeAsync(directory, token);
         var settings = reservation.ReadSettings();
 
-        // The settings of a node must have a key. Nothing listens here, so it opens nothing.
+        // The settings of a node must have a key. The repair opens no port, so this key is unused.
         LocalSettings.AddKey(settings, "repair", Guid.NewGuid().ToString());
         return repair.RunLocal(settings);
     }

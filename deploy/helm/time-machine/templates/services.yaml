@@ -6,6 +6,10 @@ metadata:
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if .Values.singleNode }}
+  # A node with a damaged vnode is not ready, but it still serves the other vnodes.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector: {{- include "time-machine.nodeLabels" . | nindent 4 }}
   ports:
     - { name: rest, port: 8001, targetPort: rest }
