@@ -47,7 +47,9 @@ public sealed class IncomingSnapshotTests
         CreateLargeJobs(count: 10);
         Follower.HeldLane = BackgroundLane.Snapshots;
         Follower.Loop.LoseRows(VNode);
-        _cluster.RunUntil(() => Follower.HeldCount > 0);
+
+        // The note of the damage waits first, and then one part of the snapshot.
+        _cluster.RunUntil(() => Follower.HeldCount > 1);
 
         for (var change = 0; change < 4; change++)
         {
@@ -55,7 +57,7 @@ public sealed class IncomingSnapshotTests
             _cluster.Run(2_000);
         }
 
-        Assert.Equal(1, Follower.HeldCount);
+        Assert.Equal(2, Follower.HeldCount);
         Follower.ReleaseHeld();
         _cluster.RunUntil(() => Follower.Loop.DamagedCount == 0);
     }
