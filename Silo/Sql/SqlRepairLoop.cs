@@ -8,7 +8,7 @@ namespace TimeMachine.Silo.Sql;
 /// <summary>Compares the SQL database with the knowledge of a running node, and writes back what it has lost.</summary>
 internal sealed partial class SqlRepairLoop : BackgroundService
 {
-    /// <summary>After so many failed checks in a row, a local node gives up its file, and writes a new one.</summary>
+    /// <summary>After this many consecutive failed checks, a local node replaces its file.</summary>
     private const int LocalFailuresMax = 3;
 
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(2);

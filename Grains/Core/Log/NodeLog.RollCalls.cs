@@ -11,7 +11,7 @@ public sealed partial class NodeLog
 
     private bool IsIdle => _open.RecordCount == 0 && _inFlight.Count == 0 && !_isMarkerWanted;
 
-    /// <summary>Ends the log with so many roll calls that one of them survives any damaged page. Call it after each
+    /// <summary>Ends the log with enough roll calls that one of them survives any damaged page. Call it after each
     /// turn of a node that is about to stop.</summary>
     /// <returns>Whether they are synced, or cannot be written.</returns>
     public bool TryClose()

@@ -95,7 +95,7 @@ internal sealed class StorePaths
         return reader.AtEnd ? generation : null;
     }
 
-    /// <summary>The current generation is never deleted, so an only one is the current one.</summary>
+    /// <summary>The current generation is never deleted, so a single generation must be the current one.</summary>
     private static uint OnlyGenerationOf(IFileSystem files, string directory) =>
         files.Directories(directory) is [var only]
         && Path.GetFileName(only).Split(RowsPrefix) is ["", var number]

@@ -17,8 +17,8 @@ public enum FillPart : byte
     /// <summary>The fixed limits of the key's lane.</summary>
     Lane = 3,
 
-    /// <summary>Nothing: the fill is complete. Its backup writes no row again, so a job that its owner has ended stays
-    /// gone after its retention.</summary>
+    /// <summary>The end of the fill. A later fill from the same backup writes nothing, so it cannot undo the
+    /// decisions of the owner.</summary>
     End = 4,
 }
 

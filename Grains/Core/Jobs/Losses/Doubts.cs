@@ -23,7 +23,7 @@ internal static class Doubts
     /// since, and the next bulk redrive would send it again.</summary>
     public static bool CanApplyTo(JobRow row) => row.IsUnfinished || (row.KeepsBody && !IsInDoubt(row));
 
-    /// <summary>Returns a job as a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
+    /// <summary>Returns the row of a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
     /// debounced job, only the newest version remains.</summary>
     /// <param name="row">The row as a store or a backup has it.</param>
     /// <param name="time">The time of the repair or the restore.</param>

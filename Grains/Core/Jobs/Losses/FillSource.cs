@@ -9,7 +9,7 @@ public readonly record struct FillSource(UnixMs BegunAt, string Database)
 {
     internal static FillSource Read(ref ByteReader reader) => new(reader.Time(), reader.Name(mayBeEmpty: true));
 
-    /// <summary>Returns whether a fill from this source does all that a fill from another one would.</summary>
+    /// <summary>Returns whether a fill from this source includes a fill from another one.</summary>
     internal bool Covers(FillSource other) =>
         BegunAt == other.BegunAt && (Database.Length == 0 || Database == other.Database);
 

@@ -45,7 +45,7 @@ internal sealed record Loss(UnixMs Time, List<KeyRange> Ranges, List<FillSource>
     public Loss ClosedTo(FillSource source) =>
         IsOpenTo(source) ? this with { Fills = [.. Fills[Math.Max(0, Fills.Count + 1 - FillsMax)..], source] } : this;
 
-    /// <summary>Returns one loss that is open wherever one of the two is.</summary>
+    /// <summary>Returns the union of two losses.</summary>
     public Loss JoinedWith(Loss other) => new(
         UnixMs.Max(Time, other.Time),
         KeyRange.Cover([.. Ranges, .. other.Ranges], LossList.RangesMax),

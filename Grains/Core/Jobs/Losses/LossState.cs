@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Jobs.Losses;
 
-/// <summary>What a backup can do for the losses of a group. Numbers are stable and append-only.</summary>
+/// <summary>Whether a backup can fill the losses of a group. Numbers are stable and append-only.</summary>
 public enum LossState : byte
 {
     /// <summary>The group has lost nothing.</summary>

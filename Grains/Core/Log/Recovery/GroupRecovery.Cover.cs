@@ -22,7 +22,7 @@ internal sealed partial class GroupRecovery
             return false;
         }
 
-        // An only voter votes for nobody else, and no other leader replaces its entries.
+        // The only voter of a group always votes for itself, and no other leader replaces its entries.
         var isAlone = IsAloneSince(checkpoint, checkpoints);
         if (!isAlone && (_isVoteUnknown || !AreCurrentAfter(checkpoint.Index)))
         {

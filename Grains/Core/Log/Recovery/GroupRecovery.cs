@@ -32,7 +32,7 @@ internal sealed partial class GroupRecovery(GroupId group)
 
     private RecoveredGroup Facts { get; set; } = new(group, ReplicaId.None, GroupCondition.Ok);
 
-    /// <summary>Records that the replica is damaged for good. Only a new replica repairs that.</summary>
+    /// <summary>Marks the replica as permanently damaged. Only a new replica repairs that.</summary>
     public void MarkDamaged() => _isDamaged = true;
 
     /// <summary>Records were lost that may be this group's. The number of its next record shows whether they were.

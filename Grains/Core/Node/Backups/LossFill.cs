@@ -11,7 +11,7 @@ namespace TimeMachine.Core.Node;
 /// <summary>Prepares the parts of a backup that can fill losses. Since the backup, a job may have been cancelled or
 /// delivered, and a schedule may have been deleted. So unfinished jobs come back in doubt, and schedules paused.
 /// </summary>
-/// <remarks>The vnodes decide what they take. Reading their losses first only keeps the rest out of their logs.
+/// <remarks>Each vnode checks the rows itself. Reading its losses first only keeps other rows out of its log.
 /// </remarks>
 /// <param name="restore">The cluster, and the database to restore.</param>
 /// <param name="begunAt">When the backup began.</param>

@@ -19,7 +19,7 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
     public const int ContentBytes = PageBytes - CrcBytes;
 
     private const int CrcBytes = 4;
-    /// <summary>So many pages at the end of a file may be garbage that was appended to it.</summary>
+    /// <summary>The maximum number of pages of appended garbage that is ignored.</summary>
     private const int GarbagePagesMax = 256;
 
     private const int ReadTriesMax = 3;

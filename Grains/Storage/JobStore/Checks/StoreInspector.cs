@@ -53,7 +53,8 @@ public static class StoreInspector
     }
 
     /// <summary>Reads ZoneTree's catalogue. Opening the tree would delete the files of an unfinished merge.</summary>
-    private static List<long> SegmentsOf(byte[]? manifest)
+    /// <returns>The ids of the segments, newest first.</returns>
+    internal static List<long> SegmentsOf(byte[]? manifest)
     {
         if (manifest is null)
         {

@@ -7,8 +7,6 @@ namespace TimeMachine.Storage.JobStore;
 /// <summary>Opens the segments of a tree. A filter or an index that is missing or damaged is built again.</summary>
 internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, StoreResources shared)
 {
-    private const int HeadEntryBytes = 32;
-
     /// <summary>Saves the filter of a segment that a merge has just written, and opens the segment.</summary>
     public Segment OpenNew(DiskRows rows, KeyFilter keys, long bytes)
     {
@@ -126,11 +124,9 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
         using var keys = new MergeDevice(files, rows.SegmentId, Segment.DataCategory);
         for (var row = 0L; row < rows.Length; row++)
         {
-            // Each length is an i32 with four bytes of padding.
-            var entry = new ByteReader(head.GetBytes(row * HeadEntryBytes, HeadEntryBytes).Span);
-            var keyBytes = (int)entry.I64();
-            var keyOffset = entry.I64();
-            index.Add(keys.GetBytes(keyOffset, keyBytes).Span, valueBytes: (int)entry.I64());
+            var span = RowSpan.FromHead(head.GetBytes(row * RowSpan.HeadBytes, RowSpan.HeadBytes).Span)
+                ?? throw new StoreDamagedException($"the head of segment {rows.SegmentId} has a malformed entry");
+            index.Add(keys.GetBytes(span.Offset, span.KeyBytes).Span, span.StoredBytes);
         }
 
         index.Finish(rows.SegmentId);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.JobStore;
 
@@ -26,21 +25,9 @@ internal sealed class ReadableStore(IFileSystem files, string directory)
     {
         try
         {
-            if (tree.ReadManifest() is not { } manifest)
-            {
-                return [];
-            }
-
-            using var catalogue = JsonDocument.Parse(manifest);
-            var bottom = catalogue.RootElement.GetProperty("BottomSegments");
-            List<long> ids = [catalogue.RootElement.GetProperty("DiskSegment").GetInt64()];
-            if (bottom.ValueKind == JsonValueKind.Array)
-            {
-                ids.AddRange(bottom.EnumerateArray().Select(static id => id.GetInt64()));
-            }
-
+            var ids = StoreInspector.SegmentsOf(tree.ReadManifest());
             ids.Reverse();
-            return ids.FindAll(static id => id != 0).ConvertAll(id => new ReadableSegment(tree, id));
+            return ids.ConvertAll(id => new ReadableSegment(tree, id));
         }
         catch (Exception error) when (error is StoreDamagedException or IOException)
         {

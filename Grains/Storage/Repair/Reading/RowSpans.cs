@@ -3,36 +3,17 @@ using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Storage.Repair;
 
-/// <summary>The position of a row in a segment's data. <paramref name="StoredBytes"/> is 0 for a tombstone.</summary>
-internal readonly record struct RowSpan(long Offset, int KeyBytes, int StoredBytes)
-{
-    public long End => Offset + KeyBytes + StoredBytes;
-}
-
 /// <summary>Lists the positions of a segment's rows, in order. The index and the head file each have all of them, so
 /// one of the two may be lost.</summary>
 /// <remarks>Format: docs/formats/job-store.md.</remarks>
 internal sealed class RowSpans(TreeFiles tree, long segment)
 {
-    private const string HeadCategory = ".head";
-    private const int HeadEntryBytes = 32;
     private const int IndexEndBytes = sizeof(byte) + (4 * sizeof(long));
 
     /// <summary>Returns the positions. A null stands for any number of rows whose positions are lost.</summary>
     public IEnumerable<RowSpan?> Read() => FromHead().Contains(null) && !FromIndex().Contains(null)
         ? FromIndex()
         : FromHead();
-
-    private static RowSpan? DecodeHead(byte[]? bytes)
-    {
-        var reader = new ByteReader(bytes);
-        var keyBytes = (int)reader.I64();
-        var keyOffset = reader.I64();
-        var storedBytes = (int)reader.I64();
-        var valueOffset = reader.I64();
-        var isRow = !reader.Failed && keyBytes > 0 && storedBytes >= 0 && valueOffset == keyOffset + keyBytes;
-        return isRow ? new RowSpan(keyOffset, keyBytes, storedBytes) : null;
-    }
 
     private static List<RowSpan?> DecodeLeaf(byte[]? bytes)
     {
@@ -56,11 +37,11 @@ internal sealed class RowSpans(TreeFiles tree, long segment)
 
     private IEnumerable<RowSpan?> FromHead()
     {
-        using var head = new ReadableBlocks(tree, segment, HeadCategory);
+        using var head = new ReadableBlocks(tree, segment, Segment.HeadCategory);
         var end = 0L;
-        for (var at = 0L; at < (head.Length ?? long.MaxValue); at += HeadEntryBytes)
+        for (var at = 0L; at < (head.Length ?? long.MaxValue); at += RowSpan.HeadBytes)
         {
-            var span = DecodeHead(head.Read(at, HeadEntryBytes));
+            var span = RowSpan.FromHead(head.Read(at, RowSpan.HeadBytes));
 
             // A page of another segment's file has valid entries, but they do not continue these.
             yield return span?.Offset >= end ? span : null;
