@@ -29,8 +29,8 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
             ReplicaRepair.FromLog => "Its rows are set aside, and rebuilt from the log.",
             ReplicaRepair.FromSnapshot => "It goes on voting, and keeps its rows until the leader has sent new ones.",
             ReplicaRepair.FromPeers => "Its rows are kept until the other nodes have rebuilt it.",
-            ReplicaRepair.None => "It may be the only copy, so it is stopped and its files are kept. If no other "
-                + $"node has a copy, stop the node and run: {repairCommand}",
+            ReplicaRepair.None => $"It may be the only copy of {NameOf(loss.Group)}, so it is stopped and its files "
+                + $"are kept. If no other node has a copy, run: {repairCommand}",
             _ => throw new ArgumentOutOfRangeException(nameof(loss), loss.Repair, "not a known repair"),
         };
         LogLost(loss.Replica.Value, loss.Group.Value, loss.Reason, repair);
@@ -81,6 +81,8 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
         loggedAt = time.GetTimestamp();
         return true;
     }
+
+    private static string NameOf(GroupId group) => group.IsSystem ? "the system group" : $"vnode {group.VNode.Value}";
 
     [LoggerMessage(LogLevel.Error, "The indexes of the job stores fill their part of the memory, so the node refuses "
         + "new jobs. Raise its memory limit, or add nodes. See docs/capacity.md.")]

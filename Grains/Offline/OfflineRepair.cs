@@ -40,6 +40,11 @@ public static class OfflineRepair
                 "--last-copy needs the node's copy of the plan, which is lost. Use another node.");
         }
 
+        if (groups.Exists(group => group.Value > plan!.VNodeCount))
+        {
+            throw new FormatException($"--last-copy takes the number of a vnode, from 0 to {plan!.VNodeCount - 1}.");
+        }
+
         CheckLevel(plan);
         var known = plan?.Find(node.Node.Name);
         var report = new NodeRepair(RealFileSystem.EndingTheProcess(), new RepairOptions

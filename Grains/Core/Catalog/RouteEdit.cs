@@ -18,7 +18,8 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
         if (old.IsStandIn)
         {
             // The first edit defines the route. It is still older than the jobs that have waited for it.
-            old = blank with { Revision = old.Revision, Created = Route.CreatedBeforeAll, IsPaused = old.IsPaused };
+            var ofType = Values.IsPull ? old : blank with { Revision = old.Revision, IsPaused = old.IsPaused };
+            old = ofType with { Created = Route.CreatedBeforeAll };
         }
 
         edited = RouteFieldTable.Copy(Fields, Values, old);

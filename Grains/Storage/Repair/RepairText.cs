@@ -38,6 +38,7 @@ internal sealed class RepairText(int namesMax)
         if (hasLoss)
         {
             Line("To get lost data back from a backup, run: tm backup restore FILE --fill");
+            Line("For a local node, add --local and its directory to each command.");
             Line("No job in doubt is sent or deleted until you decide. See docs/repair.md.");
         }
 
@@ -74,9 +75,9 @@ internal sealed class RepairText(int namesMax)
 
     private void AddSystem(SalvageResult system)
     {
-        Line($"  routes kept: {system.KeptCount}");
+        Line($"  routes kept as they were: {system.KeptCount}");
         AddList("routes that are paused, because they may have been changed. Check and resume them:", system.Paused);
-        AddList("lost routes, whose jobs wait. Define them again, and resume them:", system.LostRoutes);
+        AddList("lost routes, whose jobs wait. Fill them from a backup or define them, and resume them:", system.LostRoutes);
         if (system.MayHaveLostDefinitions)
         {
             Line("  Other routes, databases and API keys may be lost. A revoked key may be valid again.");

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using TimeMachine.Silo.Tests.Cli;
 using TimeMachine.Silo.Tests.Hosting;
@@ -27,7 +28,8 @@ public sealed class LocalRepairTests : IDisposable
         FlipBitOf("guest-0\""u8);
         await using var application = new LocalApplication(Data);
         await application.StartAsync();
-        await application.Log.SeenAsync($"tm node repair --local {Data}");
+        await application.Log.SeenAsync("tm node repair --local ");
+        Assert.Matches($@"tm node repair --local {Regex.Escape(Data)}(\s|$)", application.Log.All);
 
         var output = await RepairAsync();
 

@@ -213,7 +213,7 @@ public sealed class RepairTests : IDisposable
 
         var route = Assert.Single(system.Routes.List());
         Assert.Equal(["shop/hook"], Assert.Single(report.Groups).LostRoutes);
-        Assert.True(standIn is { IsStandIn: true, IsPaused: true });
+        Assert.True(standIn is { IsStandIn: true, IsPaused: true, TimeoutMs: 3_600_000 });
         Assert.True(route is { IsStandIn: false, IsPull: false, WebhookUrl: "http://recipient.test/new" });
         Assert.True(route.Created < CommandNumber.At(new LogIndex(1), 0));
         Assert.Equal(JobCount, _node.OpenJobs().LiveCount);

@@ -56,7 +56,7 @@ internal sealed class LocalDirectory(string path)
         RefuseCluster(ListNames());
         if (!IsUsed)
         {
-            throw new IOException("No node has run in this directory.");
+            throw new IOException($"No node has run in this directory. Check the path '{FullPath}'.");
         }
     }
 

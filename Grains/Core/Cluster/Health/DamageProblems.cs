@@ -24,7 +24,7 @@ internal static class DamageProblems
 
     private static string RemedyFor(List<KeeperNode> nodes, ClusterReports reports)
     {
-        const string Repair = "the node that has the damage, and run 'tm node repair': see docs/repair.md.";
+        const string Repair = "'tm node repair' for the node that has the damage: see docs/repair.md.";
         var intact = reports.All.SelectMany(
             static report => report.Replicas.Select(static replica => replica.Group).Except(report.Damaged));
         var lone = reports.All.SelectMany(static report => report.Damaged).Except(intact).ToList();
@@ -35,8 +35,8 @@ internal static class DamageProblems
 
         return nodes.Exists(node => reports.Of(node.Node) is null)
             ? $"No running node has an intact replica of {NamesOf(lone)}. Start the other nodes. If that does not "
-                + $"help, stop {Repair}"
-            : $"No intact replica of {NamesOf(lone)} is left. Stop {Repair}";
+                + $"help, run {Repair}"
+            : $"No intact replica of {NamesOf(lone)} is left. Run {Repair}";
     }
 
     private static string NamesOf(IReadOnlyList<GroupId> groups)

@@ -12,8 +12,9 @@ namespace TimeMachine.Core.Node.Salvage;
 /// all vnodes. Instead, each route that may have changed is paused, and counts as older than all jobs.</remarks>
 internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOptions options, UnixMs now)
 {
-    /// <summary>The lease of a route that stands in for a lost one. A pull route needs no address.</summary>
+    // A route that stands in for a lost one has the defaults of a pull route, which needs no address.
     private const int LeaseMs = 5_000;
+    private const int TimeoutMs = 3_600_000;
 
     /// <summary>Writes the state into an empty store, and adds the losses to the result.</summary>
     public SystemStateMachine Run(IRowStore store, Func<UsedRoutes> findUsed, SalvageResult result)
@@ -68,8 +69,8 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
 
         foreach (var key in used.Keys.Where(key => system.FindRoute(key) is null).Order())
         {
-            var standIn = new Route { Key = key, WebhookUrl = "", LeaseMs = LeaseMs, Created = Route.CreatedAsStandIn };
-            Replace(system, standIn);
+            var standIn = new Route { Key = key, WebhookUrl = "", LeaseMs = LeaseMs, TimeoutMs = TimeoutMs };
+            Replace(system, standIn with { Created = Route.CreatedAsStandIn });
             result.AddLostRoute(key.ToString());
         }
 

@@ -18,6 +18,11 @@ internal static class RepairCommands
             [config, lastCopies],
             async directory =>
             {
+                if (session.Given.Urls.Count > 0)
+                {
+                    throw new FormatException("A repair works on the files of a node, so it takes no --url.");
+                }
+
                 var repair = new NodeRepairCommand(session.Get(lastCopies) ?? [], session.Terminal.Out);
                 var file = session.Get(config);
                 if (directory is null)
