@@ -15,7 +15,7 @@ internal static class FrontMutants
         },
         new("edit-revives-a-cancelled-job", "EditJob.cs", ": vnode.Refused(ErrorCode.Finished, Key, row);",
             ": Store(vnode, row);") { Rule = "front-edit" },
-        new("restore-gives-new-versions", "RestoreJobs.cs", "old is null ? row :", "count < 0 ? row :")
+        new("restore-gives-new-versions", "RestoreJobs.cs", "old is null || isOlder ? row :", "count < 0 ? row :")
         {
             Rule = "front-restore",
         },

@@ -77,7 +77,7 @@ internal static class NodeMutants
         new("pause-answered-before-it-is-in-force", "SystemCalls.cs",
             "if (!isHeldKind || !answer.IsOk)", "if (isHeldKind || !answer.IsOk)") { Rule = "in-force" },
         new("put-of-a-route-answered-before-it-is-in-force", "SystemCalls.cs",
-            "|| (kind == SystemCommandKind.PutRoute && !answer.IsNew);", ";") { Rule = "in-force" },
+            "|| (kind == SystemCommandKind.PutRoute && !answer.IsNew)", "") { Rule = "in-force" },
         new("paused-route-sends", Gate,
             "if (!IsConfirmed(now) || route.IsPaused)\n        {\n            return false;",
             "if (!IsConfirmed(now))\n        {\n            return false;")
