@@ -64,8 +64,10 @@ public sealed class LostDatabaseTests : IDisposable
         Assert.Equal(("aWQ=", 4, 9L), (copy.Identity, copy.Plan.Revision, copy.MembershipVersion));
         Assert.Equal(("a2V5", 7L, 1), (copy.DefaultKey.KeyId, copy.DefaultKey.Revision, copy.DefaultKey.RouteCount));
         Assert.Equal(["shop/hook"], copy.DefaultKey.Routes);
-        await File.AppendAllTextAsync(
-            Path.Combine(_place.DataDirectory, "cluster"), "damage", TestContext.Current.CancellationToken);
+        var file = Path.Combine(_place.DataDirectory, "cluster");
+        var bytes = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
+        bytes[bytes.Length / 2] ^= 1;
+        await File.WriteAllBytesAsync(file, bytes, TestContext.Current.CancellationToken);
         Assert.Null(ClusterCopy.Read(_place.DataDirectory));
     }
 
