@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Cli;
@@ -15,7 +16,7 @@ internal static class LostRows
     {
         var meta = $"\"{new string('x', 100_000)}\"";
         var log = Path.Combine(place.Path, place.Name, "raft");
-        while (Directory.GetFiles(log, "*.log").Any(HasEarlyJob))
+        while (HasEarlyJob(log))
         {
             // A log that is full until the next checkpoint refuses the job.
             var created = await tm.RunAsync($"job create shop filler --route hook --in 1h --meta {meta}");
@@ -23,12 +24,13 @@ internal static class LostRows
         }
     }
 
-    private static bool HasEarlyJob(string path)
+    /// <summary>Returns whether a batch that the log still needs has such a job. Bytes of earlier segments can stay in
+    /// a slot for ever. The offsets are those of docs/formats/node-log.md.</summary>
+    public static bool HasEarlyJob(string log)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var bytes = new MemoryStream();
-        file.CopyTo(bytes);
-        return bytes.GetBuffer().AsSpan().IndexOf("early"u8) >= 0;
+        var batches = Directory.GetFiles(log, "*.log").SelectMany(BatchesOf).ToList();
+        var oldestEpoch = batches.Max(static batch => NumberAt(batch, 52));
+        return batches.Exists(batch => NumberAt(batch, 4) >= oldestEpoch && batch.Span.IndexOf("early"u8) >= 0);
     }
 
     public static void DamageFirstVNode(NodePlace place)
@@ -37,6 +39,25 @@ internal static class LostRows
         foreach (var path in Directory.GetFiles(store, "*.data.z", SearchOption.AllDirectories))
         {
             File.WriteAllBytes(path, Array.ConvertAll(File.ReadAllBytes(path), static one => (byte)(one ^ 0x10)));
+        }
+    }
+
+    private static int NumberAt(ReadOnlyMemory<byte> batch, int offset) =>
+        BinaryPrimitives.ReadInt32LittleEndian(batch.Span[offset..]);
+
+    private static IEnumerable<ReadOnlyMemory<byte>> BatchesOf(string slot)
+    {
+        const int BlockBytes = 512;
+        using var file = new FileStream(slot, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var bytes = new byte[file.Length];
+        file.ReadExactly(bytes);
+        for (var at = BlockBytes; at < bytes.Length; at += BlockBytes)
+        {
+            var rest = bytes.AsMemory(at);
+            if (rest.Span[1..].StartsWith("TMB"u8))
+            {
+                yield return rest[..Math.Min(NumberAt(rest, 28), rest.Length)];
+            }
         }
     }
 }

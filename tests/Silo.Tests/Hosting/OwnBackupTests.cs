@@ -89,7 +89,7 @@ public sealed class OwnBackupTests : IDisposable
 
         var meta = $"\"{new string('x', 100_000)}\"";
         var log = Path.Combine(_place.Path, _place.Name, "raft");
-        while (recyclesLog && Directory.GetFiles(log, "*.log").Any(HasEarlyJob))
+        while (recyclesLog && LostRows.HasEarlyJob(log))
         {
             // A log that is full until the next checkpoint refuses the job.
             var put = await _tm.RunAsync($"job create shop filler --route work --in 1d --meta {meta}");
@@ -98,14 +98,6 @@ public sealed class OwnBackupTests : IDisposable
         }
 
         return jobCount;
-    }
-
-    private static bool HasEarlyJob(string path)
-    {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var bytes = new MemoryStream();
-        file.CopyTo(bytes);
-        return bytes.GetBuffer().AsSpan().IndexOf("early"u8) >= 0;
     }
 
     private void DamageFirstVNode()
