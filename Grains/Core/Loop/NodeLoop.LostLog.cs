@@ -75,8 +75,8 @@ public sealed partial class NodeLoop
             throw new InvalidDataException(
                 $"The log in '{_options.LogDirectory}' is not the one that belongs to '{_options.DataDirectory}', it "
                 + $"has lost records, or both are an older copy. {alone.Count} groups may have no other copy. Nothing "
-                + "was changed. Restore the log directory and start again. Only in a cluster whose other nodes have all "
-                + "data, remove both directories instead. "
+                + "was changed. Restore the log directory and start again. Only in a cluster whose other nodes have "
+                + "all data, remove both directories instead. "
                 + $"If no copy exists, keep what can still be read: {_options.RepairCommand}");
         }
 

@@ -77,7 +77,7 @@ internal sealed class RepairText(int namesMax)
     {
         Line($"  routes kept as they were: {system.KeptCount}");
         AddList("routes that are paused, because they may have been changed. Check and resume them:", system.Paused);
-        AddList("lost routes, whose jobs wait. Fill them from a backup or define them, and resume them:", system.LostRoutes);
+        AddList("lost routes, whose jobs wait. Fill or define them, and then resume them:", system.LostRoutes);
         if (system.MayHaveLostDefinitions)
         {
             Line("  Other routes, databases and API keys may be lost. A revoked key may be valid again.");

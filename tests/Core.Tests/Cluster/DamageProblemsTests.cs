@@ -5,9 +5,9 @@ namespace TimeMachine.Core.Tests.Cluster;
 public sealed class DamageProblemsTests
 {
     [Theory]
-    [InlineData(1, 1, 0, "No intact replica of vnode 0 is left. Stop the node that has the damage, and run 'tm node")]
+    [InlineData(1, 1, 0, "No intact replica of vnode 0 is left. Run 'tm node repair'")]
     [InlineData(3, 3, 0, "No intact replica of vnode 0 is left.")]
-    [InlineData(3, 2, 3, "Start the other nodes. If that does not help, stop the node")]
+    [InlineData(3, 2, 3, "Start the other nodes. If that does not help, run 'tm node repair'")]
     [InlineData(3, 2, 0, "An intact replica repairs them.")]
     public void The_repair_is_named_only_if_no_replica_is_intact(int nodeCount, int damagedCount, int down, string part)
     {

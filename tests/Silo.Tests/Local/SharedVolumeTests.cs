@@ -65,7 +65,8 @@ public sealed class SharedVolumeTests : IDisposable
         await using var newer = new LocalApplication(Volume);
         var start = newer.StartAsync();
         var refusal = await _tm.RunAsync($"route list default --local '{Volume}'");
-        await newer.Log.SeenAsync("Warning: Another instance has locked the directory, but its node cannot be reached.");
+        await newer.Log.SeenAsync(
+            "Warning: Another instance has locked the directory, but its node cannot be reached.");
 
         Assert.Equal(address, newer.Url);
         Assert.Contains("runs in another container", refusal.Errors);

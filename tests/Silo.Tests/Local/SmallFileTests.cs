@@ -57,7 +57,7 @@ public sealed class SmallFileTests : IDisposable
         Assert.Equal(key, File.ReadAllText($"{_path}/encryption.key"));
     }
 
-    [Fact]
+    [Fact, Extended]
     public void A_link_to_an_empty_secret_is_not_replaced_by_a_new_encryption_key()
     {
         Suite.Require(!OperatingSystem.IsWindows(), "Links need a privilege on Windows.");
