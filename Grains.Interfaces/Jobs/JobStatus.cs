@@ -23,7 +23,7 @@ public enum JobStatus
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead = 5,
 
-    /// <summary>The job may or may not have arrived: it is at most once, or in doubt. It can be redriven.</summary>
+    /// <summary>An at-most-once job, or a job in doubt, may or may not have arrived. It can be redriven.</summary>
     Unknown = 6,
 
     /// <summary>The job was deleted before it was delivered.</summary>

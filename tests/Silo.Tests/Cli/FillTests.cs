@@ -129,7 +129,7 @@ public sealed class FillTests : IAsyncDisposable
         await RunAllAsync("waiting");
     }
 
-    /// <summary>A bulk run that the lost vnode has forgotten would block other operations for two minutes.</summary>
+    /// <summary>Runs each job singly. A bulk run just before a loss blocks other operations for two minutes.</summary>
     private async Task RunAllAsync(string prefix)
     {
         for (var number = 0; number < JobsEach; number++)

@@ -19,7 +19,7 @@ public enum JobState
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead,
 
-    /// <summary>The job may or may not have arrived: it is at most once, or in doubt. It can be redriven.</summary>
+    /// <summary>An at-most-once job, or a job in doubt, may or may not have arrived. It can be redriven.</summary>
     Unknown,
 
     /// <summary>The job was cancelled.</summary>
