@@ -7,7 +7,7 @@ namespace TimeMachine.Grains.Hosting;
 public interface IPeerLinks
 {
     /// <summary>Sends a batch. The caller may reuse the bytes after this call returns.</summary>
-    public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes);
+    public void SendBatch(NodeId peer, PeerChannel channel, ReadOnlySpan<byte> bytes);
 
     public void SendMessage(NodeId node, byte[] bytes);
 

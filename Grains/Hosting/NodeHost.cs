@@ -139,7 +139,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <summary>Queues another node's message. The caller must not use the bytes again.</summary>
     public void TakeMessage(ReadOnlyMemory<byte> bytes) => _machine.Post(loop => loop.TakeMessage(bytes));
 
-    void ILoopOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Lane, batch.Bytes.Span);
+    void ILoopOutlets.SendBatch(in PeerBatch batch) => _peers.SendBatch(batch.Peer, batch.Channel, batch.Bytes.Span);
 
     void ILoopOutlets.SendMessage(in NodeEnvelope message) => _peers.SendMessage(message.To, message.Bytes);
 

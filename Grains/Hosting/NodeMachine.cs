@@ -185,12 +185,12 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     public void OnFailed(Exception error) => _fail(error);
 
-    void IBackground.Run(BackgroundLane lane, Action work) =>
-        (lane switch
+    void IBackground.Run(BackgroundQueue queue, Action work) =>
+        (queue switch
         {
-            BackgroundLane.Snapshots => _snapshots,
-            BackgroundLane.Notes => _notes,
-            BackgroundLane.Merges => _merges,
+            BackgroundQueue.Snapshots => _snapshots,
+            BackgroundQueue.Notes => _notes,
+            BackgroundQueue.Merges => _merges,
             _ => _checkpoints,
         }).Run(work);
 

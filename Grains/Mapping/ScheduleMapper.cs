@@ -43,7 +43,7 @@ internal static class ScheduleMapper
         var (row, id) = (new SchedulePlanner(zones).AfterSkips(view.Key, view.Row), view.Key.Id);
         var timeline = Timeline.Of(row.Definition.Timetable, zones, row.CreatedAt);
         var isPaused = row.State == ScheduleState.Paused;
-        var next = isPaused || row.IsHeld || timeline is null ? null : NextOf(row, timeline, nextCount);
+        var next = isPaused || row.IsSuspended || timeline is null ? null : NextOf(row, timeline, nextCount);
         var state = isPaused ? ScheduleStatus.Paused : next is [] ? ScheduleStatus.Finished : ScheduleStatus.Active;
         var isAhead = state == ScheduleStatus.Active && row.Cursor.Reached > now + AheadMsMax;
         return new Schedule
@@ -51,7 +51,7 @@ internal static class ScheduleMapper
             Collection = view.Key.Collection,
             Spec = SpecOf(id, row.Definition),
             State = state,
-            WaitingFor = isAhead ? "clock" : row.IsHeld ? "route" : row.IsWaiting ? "job" : null,
+            WaitingFor = isAhead ? "clock" : row.IsSuspended ? "route" : row.IsWaiting ? "job" : null,
             Description = TimingDescription.Of(row.Definition.Timetable),
             Warning = TimingWarnings.Join(
                 isAhead ? AheadWarningOf(row) : null, TimingWarnings.Of(row.Definition.Timetable, zones, now)),

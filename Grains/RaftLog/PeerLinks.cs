@@ -82,7 +82,7 @@ internal sealed partial class PeerLinks(
             ? _listener?.Offer(node, frames => TryTake(node, peer, silo, frames))
             : null;
 
-    public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes)
+    public void SendBatch(NodeId peer, PeerChannel channel, ReadOnlySpan<byte> bytes)
     {
         if (FindActive(peer) is not { } found)
         {
@@ -90,7 +90,7 @@ internal sealed partial class PeerLinks(
         }
 
         var link = found.LinkFor(bytes.Length);
-        if (lane == Lane.Data)
+        if (channel == PeerChannel.Data)
         {
             if (link is null)
             {

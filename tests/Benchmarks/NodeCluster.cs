@@ -201,7 +201,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
         {
         }
 
-        public void SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes) =>
+        public void SendBatch(NodeId peer, PeerChannel channel, ReadOnlySpan<byte> bytes) =>
             nodes[peer.Value - 1]?.TakeBatch(bytes.ToArray());
 
         public void SendMessage(NodeId node, byte[] bytes) => nodes[node.Value - 1]?.TakeMessage(bytes);

@@ -145,8 +145,8 @@ internal sealed class GroupPlan(ClusterView view, GroupStatus group, TargetNodes
 
         var candidates = group.Replicas.Where(replica => isWanted(replica) && replica.IsVoter && IsCaughtUp(replica))
             .Select(replica => new Candidate(replica.Replica, StandingOf(replica.Node), replica.LagEntries));
-        var successor = Successor.Choose(group.Group, candidates, required: Standing.Reluctant);
-        var taker = Find(replica => replica.Replica == successor);
+        var nextLeader = NextLeader.Choose(group.Group, candidates, required: Standing.Reluctant);
+        var taker = Find(replica => replica.Replica == nextLeader);
         return taker is null ? null : Step(ReconcileKind.TransferLeadership, taker.Value);
     }
 

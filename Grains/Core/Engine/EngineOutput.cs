@@ -4,7 +4,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Engine;
 
 /// <summary>A message batch that may be sent now. <paramref name="Bytes"/> is valid until the next turn.</summary>
-public readonly record struct PeerBatch(NodeId Peer, Lane Lane, ReadOnlyMemory<byte> Bytes);
+public readonly record struct PeerBatch(NodeId Peer, PeerChannel Channel, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>An inclusive range of one replica's entries to apply in order. The host may delay them, and the replica may
 /// end in the meantime.</summary>

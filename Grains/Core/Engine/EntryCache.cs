@@ -9,7 +9,7 @@ public sealed class EntryCache
     private readonly EngineOptions _options;
     private readonly PayloadArena _arena;
     private readonly List<GroupSlot> _open;
-    private long _copiedAtSweep;
+    private long _copiedAtTrim;
 
     internal EntryCache(EngineOptions options, PayloadArena arena, List<GroupSlot> open)
     {
@@ -37,20 +37,20 @@ public sealed class EntryCache
     }
 
     /// <summary>Evicts old entries, even unapplied ones. Each time that half of the limit has been appended, it evicts
-    /// those that the previous sweep has seen. Age counts, not size, because one small entry keeps a slab alive.
+    /// those that the previous call has seen. Age counts, not size, because one small entry keeps a slab alive.
     /// </summary>
-    internal void Sweep()
+    internal void Trim()
     {
-        if (!IsFull && _arena.CopiedBytes - _copiedAtSweep < _options.EntryBytesMax / 2)
+        if (!IsFull && _arena.CopiedBytes - _copiedAtTrim < _options.EntryBytesMax / 2)
         {
             return;
         }
 
-        _copiedAtSweep = _arena.CopiedBytes;
+        _copiedAtTrim = _arena.CopiedBytes;
         foreach (var slot in _open)
         {
             var core = slot.Core;
-            var through = Math.Min(slot.LastAtSweep.Value, core.PersistedIndex.Value);
+            var through = Math.Min(slot.LastAtTrim.Value, core.PersistedIndex.Value);
             if (core.Role == RaftRole.Leader)
             {
                 // A leader counts its uncommitted bytes by the entries in memory.
@@ -58,7 +58,7 @@ public sealed class EntryCache
             }
 
             core.Log.EvictThrough(new LogIndex(through));
-            slot.LastAtSweep = core.Log.LastIndex;
+            slot.LastAtTrim = core.Log.LastIndex;
             Recount(slot);
         }
     }

@@ -34,8 +34,8 @@ internal sealed class GroupSlot(RaftCore core)
     /// <summary>The bytes of the group's entries in memory, as last added to the engine's total.</summary>
     public long HeldBytes { get; set; }
 
-    /// <summary>The last index of the log at the last <see cref="EntryCache.Sweep"/>.</summary>
-    public LogIndex LastAtSweep { get; set; }
+    /// <summary>The last index of the log at the last <see cref="EntryCache.Trim"/>.</summary>
+    public LogIndex LastAtTrim { get; set; }
 
     /// <summary>The nodes of replicas that sent messages to this one; used if the configuration lacks them.</summary>
     public Dictionary<ReplicaId, NodeId> Senders { get; } = [];

@@ -35,7 +35,7 @@ public sealed partial class MultiRaft
     /// <summary>Whether the next completed sync need not wake the node's thread: it covers only an idle marker, and no
     /// message waits for it.</summary>
     public bool MaySyncWait =>
-        _unsynced.Count == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasHeld);
+        _unsynced.Count == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasDeferred);
 
     /// <summary>How long the oldest unsynced batch has been waiting, in ms; 0 if all batches are synced.</summary>
     public long UnsyncedMs(MonoMs now) => _unsynced.TryPeek(out var oldest) ? now - oldest.SealedAt : 0;

@@ -4,7 +4,7 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <content>Messages to peers: lanes, flow control, and messages that wait for a sync.</content>
+/// <content>Messages to peers: channels, flow control, and messages that wait for a sync.</content>
 public sealed partial class MultiRaft
 {
     private void Send(GroupSlot slot)
@@ -39,7 +39,7 @@ public sealed partial class MultiRaft
         if (TryFindNode(slot, message.To, out var node))
         {
             var link = Link(node);
-            var target = HasUnsynced ? link.HeldFor(NewestBatch) : link.Control;
+            var target = HasUnsynced ? link.DeferredFor(NewestBatch) : link.Control;
             RaftMessageCodec.Write(target, message, slot.Core.Log);
         }
     }
@@ -63,8 +63,8 @@ public sealed partial class MultiRaft
             if (link.HasOutgoing(_options.PeerUnseenBytesMax))
             {
                 FillData(link, output, turn);
-                FlushLane(link, Lane.Data, output, turn);
-                FlushLane(link, Lane.Control, output, turn);
+                FlushChannel(link, PeerChannel.Data, output, turn);
+                FlushChannel(link, PeerChannel.Control, output, turn);
                 link.DeferredBytes = 0;
             }
         }
@@ -87,7 +87,7 @@ public sealed partial class MultiRaft
             if (before > 0 && link.Data.Length > _options.BatchBytesMax)
             {
                 link.Data.Truncate(before);
-                FlushLane(link, Lane.Data, output, turn);
+                FlushChannel(link, PeerChannel.Data, output, turn);
                 RaftMessageCodec.Write(link.Data, message, slot.Core.Log);
             }
         }
@@ -107,15 +107,15 @@ public sealed partial class MultiRaft
             || (message.EntriesFirst >= core.Log.WindowFirst && message.EntriesLast <= core.Log.LastIndex);
     }
 
-    private void FlushLane(PeerLink link, Lane lane, EngineOutput output, in TurnContext turn)
+    private void FlushChannel(PeerLink link, PeerChannel channel, EngineOutput output, in TurnContext turn)
     {
-        var body = lane == Lane.Data ? link.Data : link.Control;
+        var body = channel == PeerChannel.Data ? link.Data : link.Control;
         if (body.Length == 0)
         {
             return;
         }
 
-        if (lane == Lane.Data)
+        if (channel == PeerChannel.Data)
         {
             link.SentBytes += body.Length;
         }
@@ -123,7 +123,7 @@ public sealed partial class MultiRaft
         var header = new PeerBatchHeader(
             Self,
             link.Peer,
-            lane,
+            channel,
             _session,
             link.SentBytes,
             link.PeerSession,
@@ -134,7 +134,7 @@ public sealed partial class MultiRaft
         {
             Level = Level,
         };
-        output.Batches.Add(new PeerBatch(link.Peer, lane, Frame(header, body)));
+        output.Batches.Add(new PeerBatch(link.Peer, channel, Frame(header, body)));
         body.Clear();
     }
 

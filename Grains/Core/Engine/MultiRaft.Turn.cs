@@ -80,7 +80,7 @@ public sealed partial class MultiRaft
         SendHeartbeats(turn.Now, turn.DueNow);
         HastenReads(turn.Now);
         Compact(turn.Now);
-        Entries.Sweep();
+        Entries.Trim();
         MoveNoted(output);
         EndRetired();
         RequestWaitingReads(output);

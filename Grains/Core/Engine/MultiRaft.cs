@@ -6,10 +6,10 @@ namespace TimeMachine.Core.Engine;
 
 /// <summary>
 /// Runs all Raft groups of a node on one log. Inputs are method calls between turns. <see cref="Advance"/> runs a turn
-/// and returns the records to write with one sync, the message batches for each peer and lane, and the entries to
+/// and returns the records to write with one sync, the message batches for each peer and channel, and the entries to
 /// apply. Not thread-safe. It has no clock and does no I/O: the host supplies the time and acts on the output.
 /// </summary>
-/// <remarks>Acknowledgements and votes are held until the host reports that all state they refer to is synced. A
+/// <remarks>Acknowledgements and votes are deferred until the host reports that all state they refer to is synced. A
 /// leader's appends are sent at once.</remarks>
 public sealed partial class MultiRaft
 {

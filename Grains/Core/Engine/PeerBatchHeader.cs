@@ -2,8 +2,8 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>One of the two streams to a peer. Control messages never wait for data.</summary>
-public enum Lane : byte
+/// <summary>One of the two channels to a peer. Control messages never wait for data.</summary>
+public enum PeerChannel : byte
 {
     /// <summary>Votes, heartbeats and responses.</summary>
     Control = 1,
@@ -15,7 +15,7 @@ public enum Lane : byte
 /// <summary>The header of every batch to a peer.</summary>
 /// <param name="From">The sending node.</param>
 /// <param name="To">The destination node.</param>
-/// <param name="Lane">The stream.</param>
+/// <param name="Channel">The channel that carries the batch.</param>
 /// <param name="Session">Identifies one run of the sender's process. Byte counts restart with each session.</param>
 /// <param name="SentBytes">Data bytes sent to this peer in the session, this batch included.</param>
 /// <param name="SeenSession">The destination's session that <paramref name="SeenBytes"/> refers to.</param>
@@ -27,7 +27,7 @@ public enum Lane : byte
 public readonly record struct PeerBatchHeader(
     NodeId From,
     NodeId To,
-    Lane Lane,
+    PeerChannel Channel,
     ulong Session,
     long SentBytes,
     ulong SeenSession,
@@ -50,7 +50,7 @@ public readonly record struct PeerBatchHeader(
     public void Write(ByteWriter writer)
     {
         writer.U8(Version);
-        writer.U8((byte)Lane);
+        writer.U8((byte)Channel);
         writer.U16((ushort)From.Value);
         writer.U16((ushort)To.Value);
         writer.U64(Session);
@@ -88,13 +88,13 @@ public readonly record struct PeerBatchHeader(
         }
 
         header = ReadFields(ref reader);
-        var isKnownLane = header.Lane is Lane.Control or Lane.Data;
-        return reader.Failed || !isKnownLane ? ErrorCode.MalformedFormat : ErrorCode.None;
+        var isKnownChannel = header.Channel is PeerChannel.Control or PeerChannel.Data;
+        return reader.Failed || !isKnownChannel ? ErrorCode.MalformedFormat : ErrorCode.None;
     }
 
     private static PeerBatchHeader ReadFields(ref ByteReader reader)
     {
-        var lane = (Lane)reader.U8();
+        var channel = (PeerChannel)reader.U8();
         var from = new NodeId(reader.U16());
         var to = new NodeId(reader.U16());
         var session = reader.U64();
@@ -103,7 +103,7 @@ public readonly record struct PeerBatchHeader(
         var seen = reader.I64();
         var dueNow = new UnixMs(reader.I64());
         var wallNow = new UnixMs(reader.I64());
-        return new PeerBatchHeader(from, to, lane, session, sent, seenSession, seen, dueNow, wallNow, reader.Bool())
+        return new PeerBatchHeader(from, to, channel, session, sent, seenSession, seen, dueNow, wallNow, reader.Bool())
         {
             Level = new FeatureLevel(reader.U16()),
         };

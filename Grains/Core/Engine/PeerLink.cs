@@ -4,10 +4,10 @@ using TimeMachine.Core.Raft;
 
 namespace TimeMachine.Core.Engine;
 
-/// <summary>The outgoing state for one peer: two lanes, messages that wait for a sync, and the send window.</summary>
+/// <summary>The outgoing state for one peer: two channels, the deferred messages, and the send window.</summary>
 internal sealed class PeerLink(NodeId peer)
 {
-    private readonly Queue<HeldMessages> _held = new();
+    private readonly Queue<DeferredMessages> _deferred = new();
     private readonly Stack<ByteWriter> _spare = new();
     private MonoMs _reopenedAt;
 
@@ -38,7 +38,7 @@ internal sealed class PeerLink(NodeId peer)
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
     /// <summary>Whether messages wait for a sync.</summary>
-    public bool HasHeld => _held.Count > 0;
+    public bool HasDeferred => _deferred.Count > 0;
 
     public bool HasOutgoing(long unseenBytesMax) =>
         Control.Length > DeferredBytes || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
@@ -71,32 +71,32 @@ internal sealed class PeerLink(NodeId peer)
     }
 
     /// <summary>Returns the buffer for messages that are sent once <paramref name="batch"/> is synced.</summary>
-    public ByteWriter HeldFor(long batch)
+    public ByteWriter DeferredFor(long batch)
     {
-        if (_held.Count > 0 && _lastHeld.Batch == batch)
+        if (_deferred.Count > 0 && _lastDeferred.Batch == batch)
         {
-            return _lastHeld.Writer;
+            return _lastDeferred.Writer;
         }
 
         var writer = _spare.Count > 0 ? _spare.Pop() : new ByteWriter();
         writer.Clear();
-        _lastHeld = new HeldMessages(batch, writer);
-        _held.Enqueue(_lastHeld);
+        _lastDeferred = new DeferredMessages(batch, writer);
+        _deferred.Enqueue(_lastDeferred);
         return writer;
     }
 
-    private HeldMessages _lastHeld;
+    private DeferredMessages _lastDeferred;
 
-    /// <summary>Moves the messages that waited for this batch or an earlier one to the control lane.</summary>
+    /// <summary>Moves the messages that waited for this batch or an earlier one to the control channel.</summary>
     public void Release(long batch)
     {
-        while (_held.Count > 0 && _held.Peek().Batch <= batch)
+        while (_deferred.Count > 0 && _deferred.Peek().Batch <= batch)
         {
-            var held = _held.Dequeue();
-            Control.Raw(held.Writer.Written);
-            _spare.Push(held.Writer);
+            var deferred = _deferred.Dequeue();
+            Control.Raw(deferred.Writer.Written);
+            _spare.Push(deferred.Writer);
         }
     }
 
-    private readonly record struct HeldMessages(long Batch, ByteWriter Writer);
+    private readonly record struct DeferredMessages(long Batch, ByteWriter Writer);
 }

@@ -28,7 +28,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public LaneWrites LaneWrites => field ??= new LaneWrites(this);
 
-    public LaneHolds Holds => field ??= new LaneHolds(this);
+    public LaneBarriers Barriers => field ??= new LaneBarriers(this);
 
     public LossTable Losses => field ??= new LossTable(this);
 
@@ -131,7 +131,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
         if (IsTakenBack(next.ArmedAt) && next.TriggerTime < old?.TriggerTime)
         {
-            // A sweep has deferred this wait until the old trigger time, so the leader must begin another one.
+            // A rewind has deferred this wait until the old trigger time, so the leader must begin another one.
             Jobs.Waits.Clock.Raise(next.ArmedAt);
         }
 

@@ -43,9 +43,9 @@ public enum JobCommandKind : byte
     GiveUp = 35,
     Debounce = 36,
     FixLane = 37,
-    SweepLanes = 38,
+    RewindLanes = 38,
     RunIdleSchedule = 39,
-    SweepWaits = 40,
+    RewindWaits = 40,
     FillLoss = 41,
 }
 
@@ -136,8 +136,8 @@ public abstract record JobCommand
             JobCommandKind.GiveUp => GiveUpJob.Read(head, ref reader),
             JobCommandKind.Debounce => DebounceJob.Read(head, payload, ref reader),
             JobCommandKind.FixLane => FixLane.Read(head, ref reader),
-            JobCommandKind.SweepLanes => SweepLanes.Read(head, ref reader),
-            JobCommandKind.SweepWaits => SweepWaits.Read(head, ref reader),
+            JobCommandKind.RewindLanes => RewindLanes.Read(head, ref reader),
+            JobCommandKind.RewindWaits => RewindWaits.Read(head, ref reader),
             JobCommandKind.FillLoss => FillLoss.Read(head, payload, ref reader),
             _ => null,
         };

@@ -96,7 +96,7 @@ internal sealed class RowAudit(ApplyContext vnode)
         var entryCount = Jobs.Lanes.Refills.Count + Jobs.Lanes.Removals.Count + Jobs.Lanes.Waits.Count;
         foreach (var operation in vnode.Operations.All)
         {
-            entryCount += operation.HeldLaneCount;
+            entryCount += operation.BarrierCount;
         }
 
         foreach (var stored in AllRows(RowSpace.Lanes))

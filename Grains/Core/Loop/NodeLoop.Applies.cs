@@ -22,7 +22,7 @@ public sealed partial class NodeLoop
 
     private readonly ApplyQueue _toApply = new();
 
-    private bool MayApply => !_toApply.IsEmpty && !Core.IsApplyHeld;
+    private bool MayApply => !_toApply.IsEmpty && !Core.IsApplyBlocked;
 
     private void Apply(EngineOutput engine, MonoMs endAt)
     {
@@ -78,7 +78,7 @@ public sealed partial class NodeLoop
     /// <summary>A replica that waits for the disk gets no turns until its read or write has ended.</summary>
     private void PauseIfCold(GroupReplica replica, RaftLog log)
     {
-        if (replica.ApplyRows.IsWaiting || Core.Fitness.DataDisk.Holds(replica.Group))
+        if (replica.ApplyRows.IsWaiting || Core.Fitness.DataDisk.Blocks(replica.Group))
         {
             _toApply.Pause(replica.Group);
         }

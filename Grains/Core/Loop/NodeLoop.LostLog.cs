@@ -13,7 +13,7 @@ namespace TimeMachine.Core.Loop;
 /// </content>
 public sealed partial class NodeLoop
 {
-    private readonly List<int> _heldSlots = [];
+    private readonly List<int> _deferredSlots = [];
 
     /// <summary>
     /// Whether the node runs without replicas because its log is lost. Nothing on its disks is changed until the leader
@@ -113,8 +113,8 @@ public sealed partial class NodeLoop
 
         IsLogLost = false;
         _orphans.ForEach(found => NoteLoss(found.Group, found.Replica, ReplicaRepair.FromPeers, "the log is lost"));
-        _heldSlots.ForEach(_disk.Prepare);
-        _heldSlots.Clear();
+        _deferredSlots.ForEach(_disk.Prepare);
+        _deferredSlots.Clear();
         return true;
     }
 
@@ -129,7 +129,7 @@ public sealed partial class NodeLoop
         if (noted != Identity && !_isNoting)
         {
             _isNoting = true;
-            _background.Run(BackgroundLane.Notes, () => WriteNote(noted));
+            _background.Run(BackgroundQueue.Notes, () => WriteNote(noted));
         }
     }
 

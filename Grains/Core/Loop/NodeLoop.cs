@@ -202,7 +202,7 @@ public sealed partial class NodeLoop : IDisposable
         {
             if (IsLogLost)
             {
-                _heldSlots.Add(prepare.Slot);
+                _deferredSlots.Add(prepare.Slot);
             }
             else
             {

@@ -110,7 +110,7 @@ public sealed partial class NodeCore
             return false;
         }
 
-        Checkpoints.Hold(arrival.Group, arrival.SnapshotId);
+        Checkpoints.Reserve(arrival.Group, arrival.SnapshotId);
         return true;
     }
 

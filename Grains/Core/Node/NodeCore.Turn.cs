@@ -13,7 +13,7 @@ public sealed partial class NodeCore
     private MonoMs _nextCheckpointSearch;
 
     /// <summary>Whether rows use so much memory that the host must stop applying until a checkpoint ends.</summary>
-    public bool IsApplyHeld => Checkpoints.IsFull;
+    public bool IsApplyBlocked => Checkpoints.IsFull;
 
     /// <summary>Whether the stores have no memory to grow. The node then refuses new jobs, as on a full disk.</summary>
     public bool IsIndexFull { get; set; }

@@ -54,15 +54,15 @@ public sealed partial class NodeCore
         _memoryWaits = new MemoryWaits(_node);
         _blockedLanes = new BlockedLanes(_node);
         _comparisons = new Comparisons(_node);
-        var waitSweeps = new WaitSweeps(_node);
-        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitSweeps);
+        var waitRewinds = new WaitRewinds(_node);
+        _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitRewinds);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
 
         // The duties get each event in this order.
         _duties.Start(
             new Schedules(_node),
             new LaneRounds(_node),
-            waitSweeps,
+            waitRewinds,
             _blockedLanes,
             _triggers,
             new LeasePauses(_node, _leases),

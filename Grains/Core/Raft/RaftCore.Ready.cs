@@ -2,7 +2,7 @@ namespace TimeMachine.Core.Raft;
 
 public sealed partial class RaftCore
 {
-    private const int HeldMessagesMax = 32;
+    private const int QueuedMessagesMax = 32;
     private readonly List<ReadResult> _reads = [];
     private readonly List<EntryRead> _entryReads = [];
     private readonly List<SnapshotNeed> _snapshotNeeds = [];
@@ -73,8 +73,8 @@ public sealed partial class RaftCore
     /// heartbeats and their responses pile up without a limit, and later leave at once.</summary>
     public void DropOldMessages()
     {
-        _messages.RemoveRange(0, Math.Max(0, _messages.Count - HeldMessagesMax));
-        _afterPersist.RemoveRange(0, Math.Max(0, _afterPersist.Count - HeldMessagesMax));
+        _messages.RemoveRange(0, Math.Max(0, _messages.Count - QueuedMessagesMax));
+        _afterPersist.RemoveRange(0, Math.Max(0, _afterPersist.Count - QueuedMessagesMax));
     }
 
     /// <summary>Reports that the writes of an earlier Ready, and of all before it, are durable.</summary>

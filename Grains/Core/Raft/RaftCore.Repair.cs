@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Raft;
 /// <content>A replica whose rows are damaged. See docs/adr/0052-a-damaged-replica-keeps-voting.md.</content>
 public sealed partial class RaftCore
 {
-    private int _successorIndex;
+    private int _candidateIndex;
 
     /// <summary>Whether the replica waits for a snapshot in place of damaged rows. It votes and acknowledges entries.
     /// It leads only to pass its entries on, and then accepts no command.</summary>
@@ -29,22 +29,22 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The successors take turns, because one of them may be unable to campaign.</summary>
+    /// <summary>The candidates take turns, because one of them may be unable to campaign.</summary>
     private void PassLeadership(MonoMs now)
     {
-        var successors = Succession.Of(_peers, Log, now - _options.ElectionMinMs);
-        if (TransferTarget != ReplicaId.None || successors.Count == 0)
+        var candidates = RepairLeaders.Of(_peers, Log, now - _options.ElectionMinMs);
+        if (TransferTarget != ReplicaId.None || candidates.Count == 0)
         {
             return;
         }
 
-        _successorIndex = (_successorIndex + 1) % successors.Count;
-        var successor = successors[_successorIndex];
-        if (successor.IsVoter)
+        _candidateIndex = (_candidateIndex + 1) % candidates.Count;
+        var candidate = candidates[_candidateIndex];
+        if (candidate.IsVoter)
         {
-            TransferLeadership(successor.Replica, now);
+            TransferLeadership(candidate.Replica, now);
         }
-        else if (Configuration.TryGet(successor.Replica, out var learner))
+        else if (Configuration.TryGet(candidate.Replica, out var learner))
         {
             ProposeConfiguration(new(ConfigurationChangeKind.Promote, learner.Replica, learner.Node), out _);
         }

@@ -20,7 +20,7 @@ public sealed class CorrectedRetryTests
     [InlineData(YearMs)]
     public void Each_retry_waits_for_its_backoff_after_a_correction(long stepMs)
     {
-        var ids = Enumerable.Range(0, 3 * SweepWaits.KeysMax).Select(static i => $"job-{i}").ToList();
+        var ids = Enumerable.Range(0, 3 * RewindWaits.KeysMax).Select(static i => $"job-{i}").ToList();
         ids.ForEach(id => _vnode.Create(id));
         _vnode.Now += stepMs;
         ids.ForEach(id => _vnode.Run(id, OutcomeKind.Retry));
@@ -67,7 +67,7 @@ public sealed class CorrectedRetryTests
         Assert.InRange(WaitMs, HourMs, long.MaxValue);
 
         _vnode.Now += HourMs;
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
         Assert.Equal(BackoffMs, WaitMs);
     }
 
@@ -82,11 +82,11 @@ public sealed class CorrectedRetryTests
         _vnode.Apply(_vnode.OutcomeOf(id, _vnode.Claim(id), OutcomeKind.Postpone) with { Due = due });
 
         _vnode.SetBack(YearMs);
-        _vnode.Sweep();
+        _vnode.Rewind();
         _vnode.Enter("{lane}b");
         _vnode.Now += YearMs;
-        _vnode.SweepWaits();
-        _vnode.Sweep();
+        _vnode.RewindWaits();
+        _vnode.Rewind();
 
         Assert.Equal(due, _vnode.Get(id)!.Due);
     }
@@ -118,7 +118,7 @@ public sealed class CorrectedRetryTests
     [Theory]
     [InlineData(OutcomeKind.Retry)]
     [InlineData(OutcomeKind.Release)]
-    public void A_job_that_is_claimed_during_the_sweep_is_corrected_afterwards(OutcomeKind outcome)
+    public void A_job_that_is_claimed_during_the_rewind_is_corrected_afterwards(OutcomeKind outcome)
     {
         FailAhead();
         _vnode.Now += BackoffMs;
@@ -126,7 +126,7 @@ public sealed class CorrectedRetryTests
         _vnode.SetBack(YearMs);
 
         _vnode.Resolve("a", claim, outcome);
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
 
         Assert.Equal(BackoffMs, WaitMs);
     }
@@ -153,7 +153,7 @@ public sealed class CorrectedRetryTests
         _vnode.SetBack(YearMs);
 
         _vnode.Debounce("corrected");
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
 
         Assert.Equal(BackoffMs, WaitMs);
     }
@@ -171,13 +171,13 @@ public sealed class CorrectedRetryTests
     }
 
     [Fact]
-    public void A_command_that_has_waited_causes_no_sweep()
+    public void A_command_that_has_waited_causes_no_rewind()
     {
         _vnode.Create("a");
 
         _vnode.Apply(_vnode.CreateOf("b") with { Time = _vnode.Now - HourMs });
 
-        Assert.False(new WaitSweeper(_vnode.Machine.VNode).IsNeeded(_vnode.Now));
+        Assert.False(new WaitRewinder(_vnode.Machine.VNode).IsNeeded(_vnode.Now));
     }
 
     private void FailAhead()

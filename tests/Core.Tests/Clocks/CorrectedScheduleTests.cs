@@ -86,7 +86,7 @@ public sealed partial class CorrectedScheduleTests
         Pass(2);
 
         _vnode.Now = At(100);
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
         Pass(2);
 
         Assert.Equal([101, 102], Minutes);
@@ -115,7 +115,7 @@ public sealed partial class CorrectedScheduleTests
         RunRounds();
 
         _vnode.Now = At(0);
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
         Pass(2);
 
         Assert.Equal([Year, 1, 2], Minutes);
@@ -316,7 +316,7 @@ public sealed partial class CorrectedScheduleTests
 
         _vnode.Level = FeatureLevel.Corrections;
         _vnode.Create("any");
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
         RunRounds();
 
         Assert.Equal([Year, 1], Minutes);
@@ -360,7 +360,7 @@ public sealed partial class CorrectedScheduleTests
         Pass(minutes);
         _vnode.Restart();
         _vnode.Now += step * MinuteMs;
-        _vnode.SweepWaits();
+        _vnode.RewindWaits();
     }
 
     private void Pass(int minutes, bool delivers = true)

@@ -9,20 +9,20 @@ internal static class CorrectionSteps
     public const long HourMs = 3_600_000;
     public const long YearMs = 365 * 24 * HourMs;
 
-    /// <summary>Sets the clock back while the vnode is stopped, and lets a new leader sweep it.</summary>
+    /// <summary>Sets the clock back while the vnode is stopped, and lets a new leader rewind it.</summary>
     public static void SetBack(this AVnode vnode, long stepMs)
     {
         vnode.Restart();
         vnode.Now -= stepMs;
-        vnode.SweepWaits();
+        vnode.RewindWaits();
     }
 
-    public static void SweepWaits(this AVnode vnode)
+    public static void RewindWaits(this AVnode vnode)
     {
-        var sweeper = new WaitSweeper(vnode.Machine.VNode);
-        while (sweeper.IsNeeded(vnode.Now))
+        var rewinder = new WaitRewinder(vnode.Machine.VNode);
+        while (rewinder.IsNeeded(vnode.Now))
         {
-            if (sweeper.Plan(vnode.Now) is { } command)
+            if (rewinder.Plan(vnode.Now) is { } command)
             {
                 Assert.True(vnode.Apply(command).IsOk);
             }

@@ -11,7 +11,7 @@ namespace TimeMachine.Core.Tests.Clocks;
 /// <summary>The bytes of docs/formats that corrections of the clock need.</summary>
 public sealed class WaitCodecTests
 {
-    public static SweepWaits Sample =>
+    public static RewindWaits Sample =>
         new() { Schedules = [JobKey.Of("d", "c", "s")], Jobs = [JobKey.Of("d", "c", "j")], Ends = new(3) };
 
     [Fact]

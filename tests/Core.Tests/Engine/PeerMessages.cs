@@ -44,9 +44,10 @@ internal static class PeerMessages
     /// <summary>Hands a message to node 2 as its peer would send it.</summary>
     public static void Deliver(EngineNode node, in RaftMessage message, NodeId from, MonoMs now)
     {
-        var lane = message.Kind == RaftMessageKind.AppendEntries ? Lane.Data : Lane.Control;
+        var channel = message.Kind == RaftMessageKind.AppendEntries ? PeerChannel.Data : PeerChannel.Control;
         var writer = new ByteWriter();
-        var header = new PeerBatchHeader(from, new NodeId(2), lane, 1, 0, 0, 0, default, default, IsStorageFull: false);
+        var header = new PeerBatchHeader(
+            from, new NodeId(2), channel, 1, 0, 0, 0, default, default, IsStorageFull: false);
         header.Write(writer);
         RaftMessageCodec.Write(writer, message, log: null);
         writer.U32(Crc32C.Of(writer.Written));

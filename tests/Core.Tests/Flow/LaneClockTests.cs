@@ -7,7 +7,7 @@ using TimeMachine.Core.Tests.Jobs;
 
 namespace TimeMachine.Core.Tests.Flow;
 
-/// <summary>Lanes while the clock falls or steps back, and the sweep of their rows.</summary>
+/// <summary>Lanes while the clock falls or steps back, and the rewind of their rows.</summary>
 public sealed class LaneClockTests
 {
     private const string A = "{k}a";
@@ -120,7 +120,7 @@ public sealed class LaneClockTests
         _vnode.Restart();
 
         _vnode.Now -= HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal(_vnode.Now + waitMs, _vnode.Get(B)!.Due);
         Assert.Equal([B], _vnode.Due());
@@ -152,7 +152,7 @@ public sealed class LaneClockTests
         _vnode.Run(A, OutcomeKind.Retry);
 
         _vnode.Now -= HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
     }
@@ -164,10 +164,10 @@ public sealed class LaneClockTests
         _vnode.Now += HourMs;
         _vnode.Run(A, OutcomeKind.Retry);
         _vnode.Now -= 3 * HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         _vnode.Now += 2 * HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
     }
@@ -185,9 +185,9 @@ public sealed class LaneClockTests
         }
 
         _vnode.Now -= 24 * HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
         _vnode.Now += 24 * HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
         _vnode.Enter(C, gapMs: HourMs);
 
         Assert.Equal(_vnode.Now + HourMs, _vnode.Get(isEmpty ? C : B)!.Due);
@@ -225,7 +225,7 @@ public sealed class LaneClockTests
     [Theory]
     [InlineData(false, 5_000)]
     [InlineData(true, 4_000)]
-    public void The_backoff_of_a_parked_job_begins_again_after_a_step_back(bool isSwept, long waitMs)
+    public void The_backoff_of_a_parked_job_begins_again_after_a_step_back(bool isRewound, long waitMs)
     {
         _vnode.Enter(A, places: 2);
         _vnode.Enter(B, places: 2);
@@ -236,10 +236,10 @@ public sealed class LaneClockTests
         _vnode.Restart();
 
         _vnode.Now -= HourMs;
-        _vnode.Sweep();
-        if (isSwept)
+        _vnode.Rewind();
+        if (isRewound)
         {
-            _vnode.SweepWaits();
+            _vnode.RewindWaits();
         }
 
         Assert.Empty(_vnode.Due());
@@ -260,7 +260,7 @@ public sealed class LaneClockTests
         _vnode.Run(A, OutcomeKind.Retry);
         _vnode.Apply(_vnode.DebounceOf("ahead", delayMs) with { Key = entry.Key, Content = entry.Content });
         _vnode.Now -= HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         _vnode.Apply(_vnode.DebounceOf("corrected") with { Key = entry.Key, Content = entry.Content });
 
@@ -283,7 +283,7 @@ public sealed class LaneClockTests
             _vnode.Enter(B);
         }
 
-        _vnode.Sweep();
+        _vnode.Rewind();
         _vnode.Apply(_vnode.DebounceOf("corrected", 10_000) with { Key = entry.Key, Content = entry.Content });
         if (isParked)
         {
@@ -292,7 +292,7 @@ public sealed class LaneClockTests
 
         _vnode.Restart();
         _vnode.Now += 10_000;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal(_vnode.Now + 5_000, _vnode.Get(A)!.Due);
     }
@@ -305,7 +305,7 @@ public sealed class LaneClockTests
         var before = _vnode.Get(A)!.TriggerTime;
 
         _vnode.Now -= HourMs;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal((before, before), (_vnode.Get(A)!.TriggerTime, _vnode.Get(A)!.Due));
     }
@@ -321,11 +321,11 @@ public sealed class LaneClockTests
         _vnode.Now -= 3_000;
         _vnode.Enter(C, HourMs, gapMs: 10_000);
 
-        Assert.Equal((0, due), (_vnode.Sweep(), _vnode.Get(B)!.Due));
+        Assert.Equal((0, due), (_vnode.Rewind(), _vnode.Get(B)!.Due));
     }
 
     [Fact]
-    public void After_an_upgrade_one_sweep_lets_a_short_blocked_lane_come_before_long_ones()
+    public void After_an_upgrade_one_rewind_lets_a_short_blocked_lane_come_before_long_ones()
     {
         _vnode.Level = FeatureLevel.Lanes;
         var later = Enumerable.Range(0, 600).Select(i => _vnode.EntryOf($"{{{i % 150}}}{i}", HourMs));
@@ -335,13 +335,13 @@ public sealed class LaneClockTests
         _vnode.Restart();
 
         _vnode.Level = FeatureLevel.Newest;
-        var commandCount = _vnode.Sweep();
+        var commandCount = _vnode.Rewind();
         _vnode.Restart();
 
         var call = new ListLanes("shop", Limit: 2);
         var found = call.Read(_vnode.Machine).Last()!.Value.BodyOf(call)!.Items;
         var lanes = ListLanes.MostUrgent([.. found], call.Limit, _vnode.Now);
         Assert.Equal([("k", true), ("0", false)], lanes.Select(lane => (lane.Key.Id, lane.IsBlockedAt(_vnode.Now))));
-        Assert.Equal((6, 0), (commandCount, _vnode.Sweep()));
+        Assert.Equal((6, 0), (commandCount, _vnode.Rewind()));
     }
 }

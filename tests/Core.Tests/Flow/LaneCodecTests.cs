@@ -37,7 +37,7 @@ public sealed class LaneCodecTests
     public static JobCommand[] Samples =>
     [
         new FixLane { Key = Lane, Limits = new(1, GapMs: 2), IfUnset = true },
-        new SweepLanes { Lanes = [Lane], Ends = new(3) },
+        new RewindLanes { Lanes = [Lane], Ends = new(3) },
         new CreateJob
         {
             Key = JobKey.Of("d", "c", "{k}i"),
@@ -75,7 +75,7 @@ public sealed class LaneCodecTests
 
         var texts = rows.Where(static row => !row.IsDeleted)
             .Select(static row => $"{Convert.ToHexString(row.Key.Span)}={Convert.ToHexString(row.Value.Span)}");
-        Assert.Equal(1, vnode.Machine.AllOperations.Single().HeldLaneCount);
+        Assert.Equal(1, vnode.Machine.AllOperations.Single().BarrierCount);
         AssertPinned(RowBytes, string.Join(';', texts));
     }
 

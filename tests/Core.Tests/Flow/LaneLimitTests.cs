@@ -104,7 +104,7 @@ public sealed class LaneLimitTests
         Assert.Equal(_vnode.Now + HourMs, _vnode.Get(B)!.Due);
 
         _vnode.Level = FeatureLevel.Newest;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Equal(_vnode.Now + 10, _vnode.Get(B)!.Due);
     }

@@ -166,7 +166,7 @@ public sealed class LaneOperationTests
         _vnode.Restart();
 
         _vnode.Level = FeatureLevel.Newest;
-        _vnode.Sweep();
+        _vnode.Rewind();
 
         Assert.Empty(RunToEnd());
         Assert.Equal((Ids.Count, true), (Operation.ChangedCount, Operation.IsFinished));

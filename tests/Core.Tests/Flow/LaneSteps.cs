@@ -7,7 +7,7 @@ using TimeMachine.Core.Tests.Jobs;
 
 namespace TimeMachine.Core.Tests.Flow;
 
-/// <summary>The steps of operators and leaders with the limits, sweeps and bulk operations of lanes.</summary>
+/// <summary>The steps of operators and leaders with the limits, rewinds and bulk operations of lanes.</summary>
 internal static class LaneSteps
 {
     public static readonly JobFilter Shop = new() { Database = "shop" };
@@ -23,15 +23,15 @@ internal static class LaneSteps
         vnode.Apply(vnode.EntryOf(id, delayMs) with { HasDelay = vnode.Level >= FeatureLevel.LaneOrder });
 
     /// <returns>The number of commands.</returns>
-    public static int Sweep(this AVnode vnode)
+    public static int Rewind(this AVnode vnode)
     {
-        var sweeper = new LaneSweeper(vnode.Machine.VNode);
+        var rewinder = new LaneRewinder(vnode.Machine.VNode);
         var entryCount = vnode.Log.Count;
-        while (vnode.Level >= FeatureLevel.LaneOrder && sweeper.IsNeeded(vnode.Now))
+        while (vnode.Level >= FeatureLevel.LaneOrder && rewinder.IsNeeded(vnode.Now))
         {
-            if (sweeper.Plan(vnode.Now) is { } sweep)
+            if (rewinder.Plan(vnode.Now) is { } rewind)
             {
-                vnode.Apply(sweep);
+                vnode.Apply(rewind);
             }
         }
 

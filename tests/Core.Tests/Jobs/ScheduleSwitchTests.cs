@@ -7,7 +7,7 @@ using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Tests.Jobs;
 
-/// <summary>Updates that race with the leader's steps, and held schedules. The time begins at 08:00.</summary>
+/// <summary>Updates that race with the leader's steps, and suspended schedules. The time begins at 08:00.</summary>
 public sealed class ScheduleSwitchTests
 {
     private const int HourMs = 3_600_000;
@@ -87,7 +87,7 @@ public sealed class ScheduleSwitchTests
         _vnode.Now += HourMs;
 
         Run(rounds, lostCount: 0);
-        Assert.Equal((false, 0), (Row.IsHeld, Row.HandledCount));
+        Assert.Equal((false, 0), (Row.IsSuspended, Row.HandledCount));
 
         routes.Put(route with { Revision = new(3) });
         rounds.AreRoutesUnproven = false;

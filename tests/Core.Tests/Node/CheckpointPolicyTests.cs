@@ -91,12 +91,12 @@ public sealed class CheckpointPolicyTests
     public void While_a_snapshot_becomes_the_durable_state_no_checkpoint_begins()
     {
         _policy.Add(Group, new LogIndex(5));
-        _policy.Hold(Group, snapshotId: 1);
+        _policy.Reserve(Group, snapshotId: 1);
 
         Applied(40);
         Assert.Empty(_taken);
 
-        _policy.Hold(Group, snapshotId: 2);
+        _policy.Reserve(Group, snapshotId: 2);
         _policy.Release(Group, snapshotId: 1);
         Applied(41);
         Assert.Empty(_taken);

@@ -29,8 +29,8 @@ public sealed partial class LevelGateTests
           AdvanceDueFloor AdvanceFinishedFloor FenceRoute Move Restore PutSchedule=1 DeleteSchedule=1 PauseSchedule=1
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
-          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 SweepLanes=5 RunIdleSchedule=5
-          SweepWaits=5 FillLoss=6
+          Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 RewindLanes=5 RunIdleSchedule=5
+          RewindWaits=5 FillLoss=6
         JobCommand: Time RequestId Terms HasDelay=5
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -49,8 +49,8 @@ public sealed partial class LevelGateTests
         RefileJob: ToBacklog
         AdvanceLane: Step Found End
         FixLane: Limits IfUnset
-        SweepLanes: Lanes Ends
-        SweepWaits: Schedules Jobs Ends
+        RewindLanes: Lanes Ends
+        RewindWaits: Schedules Jobs Ends
         ChangeLane: Terms=5 IsRestore
         LanePosition: TriggerTime Version Job
         LaneTerms: Concurrency GapMs
@@ -94,7 +94,7 @@ public sealed partial class LevelGateTests
         AdvanceOperation: Operation Step Cursor Items Salt RouteRevision
         OperationSpec: Id Action Filter ByMs Limit Quotas ExpectedCount CreatedAt StartedBy=4
         OperationRow: Spec Start Quota Cursor StepCount ChangedCount SkippedCount MarkCount IsStopped FinishedAt
-          HeldLaneCount HasSkippedLane ReplayTime
+          BarrierCount HasSkippedLane ReplayTime
         BulkAction: Cancel Run Redrive Move Delete Replay=3
         JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3 Reason=4 LaneId=5
         QueryKind: Jobs Count Histogram Collections Routes Operations Reasons=4
@@ -199,9 +199,9 @@ public sealed partial class LevelGateTests
         ContactList: Session TakesLeaders Heard
         PullSupply: Route Waiting Session Grant LeftCount Handed
         PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From LapseCount IsSuspect
-        PeerBatchHeader: From To Lane Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
+        PeerBatchHeader: From To Channel Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
-        Lane: Control Data
+        PeerChannel: Control Data
         RaftMessageKind: RequestPreVote PreVoteResponse RequestVote VoteResponse AppendEntries AppendResponse
           Heartbeat HeartbeatResponse InstallSnapshot InstallSnapshotResponse TimeoutNow RowsWanted=5
         RaftMessage: Kind Group From To Term Index LogTerm Commit IsRejected HintIndex HintTerm IsForced
@@ -227,7 +227,7 @@ public sealed partial class LevelGateTests
         typeof(AttemptError), typeof(CancelResult), typeof(SystemCommandKind),
         typeof(PermitChange), typeof(Route), typeof(RouteFields), typeof(Database), typeof(ApiKey), typeof(NodeRecord),
         typeof(NodeMessageKind), typeof(NodeMessage), typeof(PermitRequest), typeof(PermitDemand), typeof(PermitGrant),
-        typeof(PermitResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(Lane),
+        typeof(PermitResponse), typeof(RouteFence), typeof(DatabaseUse), typeof(PeerBatchHeader), typeof(PeerChannel),
         typeof(RaftMessageKind), typeof(RaftMessage), typeof(EntryKind), typeof(ConfigurationChangeKind),
         typeof(MemberKind), typeof(LogRecordKind), typeof(ScheduleDefinition), typeof(Timetable), typeof(ScheduleRow),
         typeof(AlertTerms), typeof(SuccessWatch), typeof(ClosedTime),

@@ -114,8 +114,8 @@ public sealed partial class LevelGateTests
         ["JobRequestKind.Replay"] = new JobRequest { Kind = JobRequestKind.Replay, Key = default }.LevelNeeded,
         ["JobCommandKind.AdvanceLane"] = new AdvanceLane().LevelNeeded,
         ["JobCommandKind.FixLane"] = new FixLane().LevelNeeded,
-        ["JobCommandKind.SweepLanes"] = new SweepLanes().LevelNeeded,
-        ["JobCommandKind.SweepWaits"] = new SweepWaits().LevelNeeded,
+        ["JobCommandKind.RewindLanes"] = new RewindLanes().LevelNeeded,
+        ["JobCommandKind.RewindWaits"] = new RewindWaits().LevelNeeded,
         ["JobCommand.HasDelay"] = new ClientCommand[]
         {
             new CreateJob(), new EditJob(), new DebounceJob(), new MoveJob(), new RunJobNow(), new ReplayJob(),

@@ -26,8 +26,8 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
 
     public MonoMs Now => _cluster.Now;
 
-    /// <summary>The work of this lane waits for <see cref="ReleaseHeld"/>.</summary>
-    public BackgroundLane? HeldLane { get; set; }
+    /// <summary>The work of this queue waits for <see cref="ReleaseHeld"/>.</summary>
+    public BackgroundQueue? HeldLane { get; set; }
 
     /// <summary>How many pieces of work are held.</summary>
     public int HeldCount => _held.Count;
@@ -54,7 +54,7 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
 
     public (MonoMs Mono, UnixMs Wall) Sample() => (Now, _cluster.Wall);
 
-    public void Run(BackgroundLane lane, Action work) => (lane == HeldLane ? _held : _inputs).Enqueue(work);
+    public void Run(BackgroundQueue queue, Action work) => (queue == HeldLane ? _held : _inputs).Enqueue(work);
 
     public void Fetch(FetchPriority priority, Action read) => Post(read);
 

@@ -31,7 +31,7 @@ public sealed class IntakeBytesTests
         _intake.TryTake(out var node, out var request);
         _intake.OnSent(node, request, default);
 
-        _intake.Sweep(new MonoMs(5_000), []);
+        _intake.Expire(new MonoMs(5_000), []);
         Assert.Equal(Large, _intake.Bytes);
 
         _intake.OnEnded(request.Token, new MonoMs(5_000));

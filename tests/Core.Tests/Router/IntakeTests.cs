@@ -99,7 +99,7 @@ public sealed class IntakeTests
         SendAll(intake);
 
         _now += new IntakeOptions().PlaceMsMax;
-        intake.Sweep(_now, _expired);
+        intake.Expire(_now, _expired);
 
         Assert.NotEmpty(SendAll(intake));
         Assert.Empty(_expired);
@@ -113,7 +113,7 @@ public sealed class IntakeTests
         SendAll(intake);
 
         _now += 10_000;
-        intake.Sweep(_now, _expired);
+        intake.Expire(_now, _expired);
 
         Assert.Equal([5UL], _expired.Select(request => request.Token));
         Assert.Equal(0, intake.WaitingCount);

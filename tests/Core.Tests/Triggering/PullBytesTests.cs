@@ -61,8 +61,8 @@ public sealed class PullBytesTests
         var route = new RoutePolls(RouteKey.Of(database, "r"), _memory) { WantedCount = pollCount * 1_000 };
         for (var i = 0; i < 30; i++)
         {
-            route.Hold(new HeldJob(JobOf(metaBytes), default));
-            route.TakeHeld();
+            route.Buffer(new BufferedJob(JobOf(metaBytes), default));
+            route.TakeBuffered();
             route.OnSupply(new NodeId(1 + (i % 3)), new Supply(10_000, default), default);
         }
 

@@ -91,7 +91,7 @@ public sealed class DamagedVNodeTests
         cluster.RunUntil(() => MachineCluster.Groups.All(group => cluster.HasCaughtUp(2, group)));
         using var gate = disk.HoldAt(DiskOperation.Rename, name: "manifest");
         var number = 0;
-        while (!node.Core.IsApplyHeld)
+        while (!node.Core.IsApplyBlocked)
         {
             cluster.Create(0, $"{++number}", delayMs: 3_600_000, metaBytes: 1_000);
         }

@@ -157,7 +157,7 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
         ? _host.AskLoopAsync(static loop => loop.Core.Self)
         : _host.CallAsync(new GroupId(1), new GetJob { Key = Key });
 
-    void IPeerLinks.SendBatch(NodeId peer, Lane lane, ReadOnlySpan<byte> bytes) => Assert.Fail("it is alone");
+    void IPeerLinks.SendBatch(NodeId peer, PeerChannel channel, ReadOnlySpan<byte> bytes) => Assert.Fail("it is alone");
 
     void IPeerLinks.Flush()
     {

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 internal static class Scanner
 {
     private static readonly TimeSpan Hold = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan SweepPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RewindPause = TimeSpan.FromMilliseconds(50);
     private static FileSystemWatcher? _watcher;
 
     [ModuleInitializer]
@@ -28,7 +28,7 @@ internal static class Scanner
     private static async Task SweepAsync(string folder)
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true };
-        using var timer = new PeriodicTimer(SweepPause);
+        using var timer = new PeriodicTimer(RewindPause);
         string[] known = [];
         while (await timer.WaitForNextTickAsync())
         {

@@ -58,11 +58,11 @@ internal sealed class LaneChecker(FlowChecker flow)
         flow.Require(++lane.RefillCount <= RefillsMax, "lane-stuck", $"{name} is refilled again and again");
     }
 
-    public void Swept(SweepLanes sweep)
+    public void Rewound(RewindLanes rewind)
     {
-        foreach (var key in sweep.Lanes.Where(FlowPlan.Has))
+        foreach (var key in rewind.Lanes.Where(FlowPlan.Has))
         {
-            NoteTime(_lanes[key.Id], sweep.Time.Value, sweep.Time.Value);
+            NoteTime(_lanes[key.Id], rewind.Time.Value, rewind.Time.Value);
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class TimedWorker : ISimProcess
     private const int JobsMax = 16;
     private const int WaitMs = 1_000;
     private const long PollUsMax = 1_500_000;
-    private const long WorkUs = 1_500L * PullTiming.HoldMs;
+    private const long WorkUs = 1_500L * PullTiming.BufferMs;
     private const long AgainUs = 20_000;
     private readonly TimedCluster _cluster;
     private readonly Target _target;

@@ -44,7 +44,7 @@ internal static class DiskMutants
         {
             Rule = "dead-forgotten",
         },
-        new("slots-of-a-new-log-never-prepared", LostLog, "_heldSlots.ForEach(_disk.Prepare);", "")
+        new("slots-of-a-new-log-never-prepared", LostLog, "_deferredSlots.ForEach(_disk.Prepare);", "")
         {
             Rule = "not-as-planned",
         },

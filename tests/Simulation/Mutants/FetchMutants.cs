@@ -22,7 +22,8 @@ internal static class FetchMutants
         {
             Rule = "search-rows",
         },
-        new("fetch-keeps-its-key", "ColdCalls.cs", "_held.Remove(key, out var calls);", "var calls = _held[key];",
+        new("fetch-keeps-its-key", "ColdCalls.cs",
+            "_deferred.Remove(key, out var calls);", "var calls = _deferred[key];",
             "Later calls for the job wait forever.") { Rule = "not-answered" },
         new("short-page-ends-its-range", "JobStateMachine.Reads.cs", "toExclusive, rowsMax, rows);",
             "toExclusive, rowsMax, rows) && rows.Count == rowsMax;") { Rule = "wheel-missed" },
@@ -31,7 +32,7 @@ internal static class FetchMutants
             "if (store.Cache?.Has(RowKeys.WriteJob(_keyWriter, key), out _) == false"
                 + " || !store.TryGet(RowKeys.WriteJob(_keyWriter, key), out var value))") { Rule = "content-hash" },
         new("entry-evicted-before-it-is-written", "EntryCache.cs",
-            "Math.Min(slot.LastAtSweep.Value, core.PersistedIndex.Value);", "core.Log.LastIndex.Value;")
+            "Math.Min(slot.LastAtTrim.Value, core.PersistedIndex.Value);", "core.Log.LastIndex.Value;")
         {
             Rule = "invariant: isThere",
         },

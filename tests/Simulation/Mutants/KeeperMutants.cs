@@ -57,11 +57,11 @@ internal static class KeeperMutants
         new("stopping-node-may-lead", Reports, MayLead, "core.MayLead(now) && !engine.IsStorageFullOn(core.Self),")
             { Rule = "unfit-leader" },
         new("node-with-a-bad-clock-or-disk-may-lead", Reports, MayLead, "!isStopping,") { Rule = "unfit-leader" },
-        new("handover-to-a-shorter-log", "Peers/Successor.cs",
+        new("handover-to-a-shorter-log", "Peers/NextLeader.cs",
             "left.RemoveAll(candidate => candidate.LagEntries > leastLag);", "") { Rule = "handover-target" },
-        new("handover-to-a-node-that-just-started", "Peers/Successor.cs",
+        new("handover-to-a-node-that-just-started", "Peers/NextLeader.cs",
             "candidate.LeaderCount * WarmFactor < mostLeaders", "mostLeaders < 0") { Rule = "handover-target" },
-        new("handover-to-a-reluctant-node", "Peers/Successor.cs",
+        new("handover-to-a-reluctant-node", "Peers/NextLeader.cs",
             "left.RemoveAll(candidate => StandingOf(candidate) < bestStanding);", "") { Rule = "handover-target" },
     ];
 }

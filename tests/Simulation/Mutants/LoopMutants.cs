@@ -49,7 +49,7 @@ internal static class LoopMutants
             "progress.DirtySince = progress.Applied > progress.Checkpoint ? now : null;", "progress.DirtySince = now;",
             "A second checkpoint has nothing to write, and counts as failed.") { Rule = "checkpoint-repeated" },
         new("checkpoint-while-a-snapshot-is-installed", "NodeCore.Replicas.cs",
-            "Checkpoints.Hold(arrival.Group, arrival.SnapshotId);", "_ = arrival;",
+            "Checkpoints.Reserve(arrival.Group, arrival.SnapshotId);", "_ = arrival;",
             "An older state takes the place of the snapshot after the log counts on it.")
         {
             Rule = "checkpoint-in-install",

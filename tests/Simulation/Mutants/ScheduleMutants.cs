@@ -90,7 +90,7 @@ internal static class ScheduleMutants
             Rule = "schedule-stuck",
         },
         new("schedule-hold-misses-nothing", Planner,
-            "row.IsHeld ? new MissedTimes(now, SkipReason.Paused) : row.Missed", "row.Missed")
+            "row.IsSuspended ? new MissedTimes(now, SkipReason.Paused) : row.Missed", "row.Missed")
         {
             Rule = "schedule-missed",
         },

@@ -5,7 +5,7 @@ internal static class TogetherMutants
 {
     public static IReadOnlyList<Mutant> All { get; } =
     [
-        new("bulk-redrive-gives-places-in-steps", "LaneHolds.cs", "=> WasRedriven(operation, row),", "=> false,")
+        new("bulk-redrive-gives-places-in-steps", "LaneBarriers.cs", "=> WasRedriven(operation, row),", "=> false,")
         {
             Rule = "together-order",
         },
@@ -18,7 +18,7 @@ internal static class TogetherMutants
         {
             Rule = "together-places",
         },
-        new("bulk-cancel-gives-places-in-steps", "LaneHolds.cs",
+        new("bulk-cancel-gives-places-in-steps", "LaneBarriers.cs",
             "BulkAction.Delete => IsOwed(operation, job, row),", "BulkAction.Delete => false,")
         {
             Rule = "together-covered",

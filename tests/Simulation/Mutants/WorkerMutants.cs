@@ -10,7 +10,7 @@ internal static class WorkerMutants
     public static IReadOnlyList<Mutant> All { get; } =
     [
         new("first-lease-without-time-to-arrive", "Workers/Leases.cs",
-            "Waited(PullTiming.ArrivalMs + claim.LeaseMs)", "Waited(claim.LeaseMs - PullTiming.HoldMs)")
+            "Waited(PullTiming.ArrivalMs + claim.LeaseMs)", "Waited(claim.LeaseMs - PullTiming.BufferMs)")
         {
             Rule = Broken,
         },

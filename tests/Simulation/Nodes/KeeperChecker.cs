@@ -115,7 +115,7 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
 
         var fit = VotersOf(raft).Where(voter => voter.Replica != raft.Self && raft.IsHeard(voter.Replica, node.Now)
             && node.Core!.Clock.MayLead(voter.Node, node.Now)).Select(static voter => voter.Replica).ToList();
-        var near = fit.FindAll(voter => fit.All(other => MatchOf(other) - MatchOf(voter) <= Successor.NearEntriesMax));
+        var near = fit.FindAll(voter => fit.All(other => MatchOf(other) - MatchOf(voter) <= NextLeader.NearEntriesMax));
         var healthiest = near.FindAll(voter => near.All(other => HealthOf(other) <= HealthOf(voter)));
         var isBest = healthiest.Contains(raft.TransferTarget) && !IsCold(raft.TransferTarget)
             && healthiest.All(voter => MatchOf(voter) <= MatchOf(raft.TransferTarget) || IsCold(voter));
@@ -136,12 +136,12 @@ internal sealed class KeeperChecker(World world, IReadOnlyList<SimNode> nodes, C
                 return 0;
             }
 
-            var isCaughtUp = raft.CommitIndex.Value - MatchOf(replica) <= Successor.NearEntriesMax;
+            var isCaughtUp = raft.CommitIndex.Value - MatchOf(replica) <= NextLeader.NearEntriesMax;
             return isCaughtUp && node.Core.Engine.Peers.TakesLeaders(NodeOf(replica), node.Now) ? 2 : 1;
         }
 
         bool IsCold(ReplicaId replica) =>
-            healthiest.Exists(other => LedBy(other) > Successor.WarmFactor * LedBy(replica));
+            healthiest.Exists(other => LedBy(other) > NextLeader.WarmFactor * LedBy(replica));
 
         int LedBy(ReplicaId replica) => node.Core!.Engine.Groups.Count(group =>
             group.Configuration.TryGet(group.Leader, out var leader) && leader.Node == NodeOf(replica));

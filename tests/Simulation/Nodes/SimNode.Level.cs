@@ -186,7 +186,7 @@ public sealed partial class SimNode
     private static bool IsOfLevel6(JobCommand command) => command is PutSchedule { Definition.ReplacesRetries: true };
 
     private bool IsOfLanes(JobCommand command) =>
-        command is { HasDelay: true } or WriteJob { Content.KeepsLaneLimits: true } or FixLane or SweepLanes
+        command is { HasDelay: true } or WriteJob { Content.KeepsLaneLimits: true } or FixLane or RewindLanes
         || (LevelMax.Value < 4
             && command is AdvanceLane or GiveUpJob or DebounceJob or WriteJob { Content.Lane.IsSet: true });
 

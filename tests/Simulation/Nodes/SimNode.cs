@@ -217,7 +217,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
     public void SendBatch(in PeerBatch batch)
     {
         CheckLeaving(batch);
-        _run.Network.Send(Host, batch.Peer.Value, (int)batch.Lane - 1, batch.Bytes.Span);
+        _run.Network.Send(Host, batch.Peer.Value, (int)batch.Channel - 1, batch.Bytes.Span);
         CrashIf(CrashPoint.WithinSend);
     }
 

@@ -2,7 +2,7 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Notices from the times of commands that the clock has stepped back. The leader then sweeps the rows
+/// <summary>Notices from the times of commands that the clock has stepped back. The leader then rewinds the rows
 /// whose waits may have been computed from the wrong time. A vnode has one instance for its lanes, and one in its
 /// <see cref="WaitTable"/>.</summary>
 internal sealed class ClockSteps
@@ -15,49 +15,49 @@ internal sealed class ClockSteps
     /// <summary>The latest time that was noted since the last step; 0 below feature level 5.</summary>
     public UnixMs Latest { get; private set; }
 
-    /// <summary>The command since which the rows need a sweep; none if they do not.</summary>
-    public CommandNumber Sweep { get; private set; }
+    /// <summary>The command since which the rows need a rewind; none if they do not.</summary>
+    public CommandNumber Rewind { get; private set; }
 
     public bool IsWatching => Latest != default;
 
     public static bool IsTakenBack(UnixMs earlier, UnixMs now) => earlier - now > ToleranceMs;
 
-    /// <summary>Returns whether the leader has to begin or continue a sweep.</summary>
-    public bool NeedsSweep(UnixMs now) => !IsWatching || Sweep != CommandNumber.None || IsTakenBack(Latest, now);
+    /// <summary>Returns whether the leader has to begin or continue a rewind.</summary>
+    public bool NeedsRewind(UnixMs now) => !IsWatching || Rewind != CommandNumber.None || IsTakenBack(Latest, now);
 
-    /// <summary>Records a command's time. The first command starts a sweep if there are older rows.</summary>
+    /// <summary>Records a command's time. The first command starts a rewind if there are older rows.</summary>
     public void Note(CommandNumber command, UnixMs time, bool hasOldRows)
     {
         if (IsWatching ? IsTakenBack(Latest, time) : hasOldRows)
         {
-            Sweep = command;
+            Rewind = command;
             Latest = time;
         }
 
         Raise(time);
     }
 
-    /// <summary>Records a time without starting a sweep.</summary>
+    /// <summary>Records a time without starting a rewind.</summary>
     public void Raise(UnixMs time) => Latest = new UnixMs(Math.Max(1, Math.Max(Latest.Value, time.Value)));
 
-    /// <summary>A sweep does not count if the clock has stepped back again meanwhile.</summary>
-    public void EndSweep(CommandNumber sweep)
+    /// <summary>A rewind does not count if the clock has stepped back again meanwhile.</summary>
+    public void EndRewind(CommandNumber rewind)
     {
-        if (sweep == Sweep)
+        if (rewind == Rewind)
         {
-            Sweep = CommandNumber.None;
+            Rewind = CommandNumber.None;
         }
     }
 
     public void Write(ByteWriter writer)
     {
         writer.VarI64(Latest.Value);
-        writer.VarI64(Sweep.Value);
+        writer.VarI64(Rewind.Value);
     }
 
     public void Read(ref ByteReader reader)
     {
         Latest = reader.Time();
-        Sweep = reader.Number();
+        Rewind = reader.Number();
     }
 }

@@ -16,7 +16,7 @@ internal sealed class WaitTable(IRowStore store)
     public static byte[] KeyOf(JobKey job, UnixMs armedAt) =>
         [RowSpace.Waits, .. RowKeys.Ordered(armedAt), .. job.Bytes];
 
-    /// <summary>Notes a command's time. A command may have waited, so a fall does not start a sweep: the leader
+    /// <summary>Notes a command's time. A command may have waited, so a fall does not start a rewind: the leader
     /// compares its clock. But the first command does, because a schedule may have been ahead before the upgrade.
     /// </summary>
     public void NoteTime(CommandNumber command, UnixMs time, bool hasSchedules)

@@ -29,7 +29,7 @@ public sealed record AdvanceOperation : JobCommand
     public JobPosition Cursor { get; init; }
 
     /// <summary>The jobs that the search has found; after the end of the search, marked jobs; and finally the
-    /// lanes that the operation has held.</summary>
+    /// lanes that the operation has blocked.</summary>
     public IReadOnlyList<OperationItem> Items { get; init; } = [];
 
     /// <summary>The salts of new versions are derived from it.</summary>
@@ -108,8 +108,8 @@ public sealed record AdvanceOperation : JobCommand
 
     private JobAnswer ReleaseLanes(ApplyContext vnode, OperationRow operation)
     {
-        var released = new List<OperationItem>(Items).FindAll(item => vnode.Holds.Release(operation, item.Key));
-        var next = operation with { StepCount = Step + 1, HeldLaneCount = operation.HeldLaneCount - released.Count };
+        var released = new List<OperationItem>(Items).FindAll(item => vnode.Barriers.Release(operation, item.Key));
+        var next = operation with { StepCount = Step + 1, BarrierCount = operation.BarrierCount - released.Count };
         vnode.Operations.Put(next.Settled(Time));
         return vnode.Done();
     }

@@ -191,7 +191,7 @@ public record RecordOutcome : VersionCommand
 
         if (vnode.IsTakenBack(row.ArmedAt))
         {
-            // A sweep may have passed the claimed job too, so the leader must begin another one.
+            // A rewind may have passed the claimed job too, so the leader must begin another one.
             vnode.Jobs.Waits.Clock.Raise(row.ArmedAt);
         }
 

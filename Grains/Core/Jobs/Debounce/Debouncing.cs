@@ -8,7 +8,7 @@ internal static class Debouncing
 {
     /// <summary>Returns whether a job's attempt is open, or is about to be claimed.</summary>
     public static bool IsUnderWay(ApplyContext vnode, JobKey key, JobRow row) =>
-        vnode.Jobs.IsClaimed(key) || Pins.Holds(vnode, row);
+        vnode.Jobs.IsClaimed(key) || Pins.IsPinned(vnode, row);
 
     /// <summary>Returns whether a successor replaces a version that is not claimed. It always replaces a finished
     /// version. It replaces an unfinished one that has no attempt before the successor is due, unless the successor
@@ -29,7 +29,7 @@ internal static class Debouncing
     public static bool GivesWay(ApplyContext vnode, JobRow row) =>
         vnode.Rules >= FeatureLevel.KeptWork
         && row.Successor is { } successor
-        && !Pins.Holds(vnode, row)
+        && !Pins.IsPinned(vnode, row)
         && (TakesOver(vnode, row, successor) || (Pins.IsLeftOver(vnode, row) && !vnode.IsExpired(successor)));
 
     /// <summary>Returns the state that a report shows for a job whose claim has just ended. A version that its

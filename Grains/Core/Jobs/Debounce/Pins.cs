@@ -11,7 +11,7 @@ internal static class Pins
 
     private const long FirstMs = 1_000;
 
-    public static bool Holds(ApplyContext vnode, JobRow row)
+    public static bool IsPinned(ApplyContext vnode, JobRow row)
     {
         if (row is not { State: JobState.Scheduled, Debounce: { IsPinned: true } state })
         {
@@ -28,7 +28,7 @@ internal static class Pins
     public static void PinIfDue(ApplyContext vnode, JobKey key, JobRow? row)
     {
         if (row is not { State: JobState.Scheduled, IsParked: false, Debounce: { Successor: null } state }
-            || row.Due > vnode.Time + vnode.Options.ClaimLeadMs || vnode.Jobs.IsClaimed(key) || Holds(vnode, row))
+            || row.Due > vnode.Time + vnode.Options.ClaimLeadMs || vnode.Jobs.IsClaimed(key) || IsPinned(vnode, row))
         {
             return;
         }
@@ -47,7 +47,7 @@ internal static class Pins
     public static bool IsLeftOver(ApplyContext vnode, JobRow row) =>
         row is { State: JobState.Scheduled, Debounce: { IsPinned: true, WaitEnd.Value: 0 } }
         && row.Successor is { Debounce: null or { WaitEnd.Value: 0 } }
-        && !Holds(vnode, row);
+        && !IsPinned(vnode, row);
 
     /// <summary>Returns the row of a version that has had its claim.</summary>
     public static JobRow Unpinned(JobRow row) =>

@@ -98,7 +98,7 @@ internal sealed class ComingDueTimes(JobStateMachine vnode, ForecastQuery query,
     private IEnumerable<JobAnswer?> AddTimes(JobKey key, ScheduleRow row)
     {
         var definition = row.Definition;
-        if (row.State != ScheduleState.Active || row.IsHeld)
+        if (row.State != ScheduleState.Active || row.IsSuspended)
         {
             yield break;
         }

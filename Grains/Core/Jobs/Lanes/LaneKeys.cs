@@ -10,7 +10,7 @@ internal static class LaneKeys
     public const byte Removals = 2;
     public const byte Sizes = 3;
     public const byte Waits = 4;
-    public const byte Holds = 5;
+    public const byte Barriers = 5;
 
     /// <summary>The value of all index entries. An empty value would look like a missing row.</summary>
     public static readonly byte[] Present = [1];

@@ -33,7 +33,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         // A new version can take over the place of an old one that was never sent.
         var takenCount = lane.Holders.FindAll(holder => holder.HasBegun || holder.Position.Job != job).Count;
         var hasPlace = takenCount < terms.Concurrency && lane.IsFirst(LanePosition.Of(job, next))
-            && vnode.Holds.FindHolding(job, next) is null;
+            && vnode.Barriers.FindBlocking(job, next) is null;
         var gapEnd = lane.GapEndUnder(terms, vnode.Time);
         return hasPlace ? Holding(next, gapEnd) : Parked(lane, next);
     }
@@ -47,12 +47,12 @@ internal sealed class LanePlaces(ApplyContext vnode)
             return;
         }
 
-        // The backoff began before the clock stepped back. A sweep corrects it at the job's trigger time.
+        // The backoff began before the clock stepped back. A rewind corrects it at the job's trigger time.
         var lane = Lanes.Open(LaneRow.KeyOf(job));
         var index = lane.IndexOfHolder(job);
         lane.Holders[index] = lane.Holders[index] with { ArmedAt = next.ArmedAt };
-        var isSweptInTime = old is { IsInLane: true, IsParked: false } && old.TriggerTime <= next.TriggerTime;
-        if (!isSweptInTime)
+        var isRewoundInTime = old is { IsInLane: true, IsParked: false } && old.TriggerTime <= next.TriggerTime;
+        if (!isRewoundInTime)
         {
             Lanes.Clock.Raise(next.ArmedAt);
         }
@@ -120,7 +120,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         return row with { IsParked = true, InBacklog = false, Due = due, ArmedAt = hasBackoff ? armedAt : default };
     }
 
-    /// <summary>Restarts a job's backoff if the clock has stepped back, and no sweep has corrected it yet.</summary>
+    /// <summary>Restarts a job's backoff if the clock has stepped back, and no rewind has corrected it yet.</summary>
     private JobRow Corrected(JobRow row) =>
         vnode.IsTakenBack(row.ArmedAt) && !vnode.IsTakenBack(row.TriggerTime) ? row.RearmedAt(vnode.Time) : row;
 
@@ -134,7 +134,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var job = lane.Listed[0].Job;
         var row = vnode.Jobs.Find(job);
         Invariant.Require(row is { IsParked: true });
-        if (vnode.Holds.TryHold(job, row))
+        if (vnode.Barriers.TryBlock(job, row))
         {
             return false;
         }

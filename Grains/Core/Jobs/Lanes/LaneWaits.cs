@@ -19,7 +19,7 @@ internal static class LaneWaits
             var isTakenBack = ClockSteps.IsTakenBack(holder.ArmedAt, vnode.Time);
             if (isTakenBack && ClockSteps.IsTakenBack(holder.Position.TriggerTime, vnode.Time))
             {
-                // The clock may be wrongly behind. The sweep returns at the trigger time; see SweepPause.
+                // The clock may be wrongly behind. The rewind returns at the trigger time; see RewindPause.
                 continue;
             }
 

@@ -32,7 +32,7 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     {
         var isAtEnd = operation switch
         {
-            { HasJobsLeft: false } => ReadHeldLanes(operation),
+            { HasJobsLeft: false } => ReadBarriers(operation),
             _ when operation.Cursor == JobPosition.End => ReadMarks(operation, hasRoute),
             _ => Search(hasRoute),
         };
@@ -82,10 +82,10 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
         return _marksAfter.IsEmpty;
     }
 
-    private bool ReadHeldLanes(OperationRow operation)
+    private bool ReadBarriers(OperationRow operation)
     {
         var notes = new List<JobKey>();
-        var reached = vnode.Holds.Scan(operation, _lanesAfter, MarksPerRead, notes);
+        var reached = vnode.Barriers.Scan(operation, _lanesAfter, MarksPerRead, notes);
         if (vnode.Jobs.Probe.HasMissed)
         {
             return false;

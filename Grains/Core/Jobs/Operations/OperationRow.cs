@@ -34,8 +34,8 @@ public sealed record OperationRow : IAnswerBody
     /// <summary>The number of its marks; see <see cref="OperationTable"/>.</summary>
     public long MarkCount { get; init; }
 
-    /// <summary>The number of lanes that wait for its end; see <see cref="LaneHolds"/>.</summary>
-    public long HeldLaneCount { get; init; }
+    /// <summary>The number of lanes that wait for its end; see <see cref="LaneBarriers"/>.</summary>
+    public long BarrierCount { get; init; }
 
     /// <summary>Whether a run has skipped a job because it waits in a lane.</summary>
     public bool HasSkippedLane { get; init; }
@@ -50,18 +50,18 @@ public sealed record OperationRow : IAnswerBody
     public UnixMs FinishedAt { get; init; }
 
     /// <summary>Whether the leader still has to propose steps. A finished operation may have marks to remove.</summary>
-    public bool NeedsSteps => HasJobsLeft || HeldLaneCount > 0;
+    public bool NeedsSteps => HasJobsLeft || BarrierCount > 0;
 
     public bool IsFinished => FinishedAt != default;
 
     internal long QuotaLeft => IsStopped ? 0 : Quota - ChangedCount - SkippedCount;
 
-    /// <summary>Whether its steps still contain jobs. Later ones contain the lanes that it has held.</summary>
+    /// <summary>Whether its steps still contain jobs. Later ones contain the lanes that it has blocked.</summary>
     internal bool HasJobsLeft => Cursor != JobPosition.End || MarkCount > 0;
 
     internal bool IsChanging => HasJobsLeft && QuotaLeft > 0;
 
-    private bool HasLanes => HeldLaneCount > 0 || HasSkippedLane || ReplayTime != default;
+    private bool HasLanes => BarrierCount > 0 || HasSkippedLane || ReplayTime != default;
 
     internal static OperationRow Read(ref ByteReader reader)
     {
@@ -78,7 +78,7 @@ public sealed record OperationRow : IAnswerBody
             MarkCount = reader.VarI64(),
             IsStopped = reader.Bool(),
             FinishedAt = reader.Time(),
-            HeldLaneCount = hasLanes ? reader.VarI64() : 0,
+            BarrierCount = hasLanes ? reader.VarI64() : 0,
             HasSkippedLane = hasLanes && reader.Bool(),
             ReplayTime = hasLanes ? reader.Time() : default,
         };
@@ -104,7 +104,7 @@ public sealed record OperationRow : IAnswerBody
         writer.VarI64(FinishedAt.Value);
         if (HasLanes)
         {
-            writer.VarI64(HeldLaneCount);
+            writer.VarI64(BarrierCount);
             writer.Bool(HasSkippedLane);
             writer.VarI64(ReplayTime.Value);
         }

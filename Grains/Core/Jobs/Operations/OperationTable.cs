@@ -160,9 +160,9 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
                 probe.Has(MarkKeyOf(start, key));
             }
 
-            if (_rows[start].HeldLaneCount > 0 && key.MayHaveLane)
+            if (_rows[start].BarrierCount > 0 && key.MayHaveLane)
             {
-                probe.Has(LaneHolds.KeyOf(_rows[start], LaneHolds.NoteOf(key)));
+                probe.Has(LaneBarriers.KeyOf(_rows[start], LaneBarriers.NoteOf(key)));
             }
         }
     }

@@ -117,11 +117,11 @@ internal sealed class JobProbe(JobTable jobs)
             case FixLane fix:
                 Lanes.VisitWhole(fix.Key);
                 break;
-            case SweepLanes sweep:
-                new List<JobKey>(sweep.Lanes).ForEach(Lanes.VisitWhole);
+            case RewindLanes rewind:
+                new List<JobKey>(rewind.Lanes).ForEach(Lanes.VisitWhole);
                 break;
-            case SweepWaits sweep:
-                VisitSwept(sweep);
+            case RewindWaits rewind:
+                VisitRewound(rewind);
                 break;
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
@@ -139,14 +139,14 @@ internal sealed class JobProbe(JobTable jobs)
             ? place.WriteKey(new ByteWriter(2 * key.Length), RowKeys.JobOf(key.AsSpan(1))).ToArray()
             : null;
 
-    private void VisitSwept(SweepWaits sweep)
+    private void VisitRewound(RewindWaits rewind)
     {
-        foreach (var key in sweep.Schedules)
+        foreach (var key in rewind.Schedules)
         {
             HasSchedule(key);
         }
 
-        foreach (var key in sweep.Jobs)
+        foreach (var key in rewind.Jobs)
         {
             HasJob(key);
             jobs.Operations.ProbeMarks(key);

@@ -3,7 +3,7 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs;
 
 /// <summary>The position of an unfinished job's row: in the due index, or in the backlog of a route. Jobs that are due
-/// together are stored together, so triggering reads them in one sweep.</summary>
+/// together are stored together, so triggering reads them in one scan.</summary>
 internal readonly record struct JobPlace(UnixMs Due, RouteKey Backlog)
 {
     /// <summary>Takes the place of the state, and so marks a pointer to a row.</summary>

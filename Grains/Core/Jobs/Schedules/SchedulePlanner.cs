@@ -31,7 +31,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
             Time = now,
             Step = row.Step,
             ZoneEdition = timetable.Zone == UtcOnly.Id ? 0 : Edition,
-            Missed = row.IsHeld ? new MissedTimes(now, SkipReason.Paused) : row.Missed,
+            Missed = row.IsSuspended ? new MissedTimes(now, SkipReason.Paused) : row.Missed,
             CutsDelay = Level >= FeatureLevel.ScheduleBounds && !HasSleptPastEnd(key, row),
         };
         if (row.State == ScheduleState.Deleted || row.CountLeft == 0)
@@ -46,14 +46,14 @@ public sealed class SchedulePlanner(ITimeZones zones)
 
         var delay = plan.DelayOf(row);
         var found = timeline.Next(row.Cursor);
-        if (found is not { } next || delay.CreationOf(next.Time) > now || (row.IsHeld && !isRoutePaused))
+        if (found is not { } next || delay.CreationOf(next.Time) > now || (row.IsSuspended && !isRoutePaused))
         {
             return plan with { Next = found?.Time ?? default };
         }
 
         if (isRoutePaused && row.Definition.PausesWithRoute)
         {
-            return plan with { Next = next.Time, ZoneEdition = ScheduleRow.HeldEdition };
+            return plan with { Next = next.Time, ZoneEdition = ScheduleRow.SuspendedEdition };
         }
 
         plan = plan with { Missed = MissedOf(row, delay, next.Time, now) };

@@ -39,9 +39,9 @@ public sealed record ScheduleRow
     /// <summary>The number of newest runs of skipped times that are listed.</summary>
     public const int SkipsMax = 10;
 
-    /// <summary>The <see cref="ZoneEdition"/> of a held schedule. No time-zone data has it. A vnode counts its
-    /// schedules by edition, so a new leader knows whether it must look for held ones.</summary>
-    public const ulong HeldEdition = ulong.MaxValue;
+    /// <summary>The <see cref="ZoneEdition"/> of a suspended schedule. No time-zone data has it. A vnode counts its
+    /// schedules by edition, so a new leader knows whether it must look for suspended ones.</summary>
+    public const ulong SuspendedEdition = ulong.MaxValue;
 
     public ScheduleState State { get; init; }
 
@@ -73,7 +73,7 @@ public sealed record ScheduleRow
     public bool IsWaiting { get; init; }
 
     /// <summary>Whether the next time has come, and the schedule sleeps until its route is resumed.</summary>
-    public bool IsHeld => ZoneEdition == HeldEdition;
+    public bool IsSuspended => ZoneEdition == SuspendedEdition;
 
     public MissedTimes Missed { get; init; }
 
@@ -254,7 +254,7 @@ public sealed record ScheduleRow
         Step = vnode.Number,
         WakeAt = State == ScheduleState.Active ? vnode.Time - LeadMs : default,
         ZoneEdition = 0,
-        Missed = IsHeld ? new MissedTimes(vnode.Time, SkipReason.Paused) : Missed,
+        Missed = IsSuspended ? new MissedTimes(vnode.Time, SkipReason.Paused) : Missed,
     };
 
     /// <summary>Makes the newest job final, so that no change withdraws it.</summary>

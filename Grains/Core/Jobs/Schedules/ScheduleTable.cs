@@ -52,7 +52,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     public UnixMs? NextWake => _floor[0] == RowSpace.Wakes ? RowKeys.ReadDue(_floor, 1) : null;
 
     /// <summary>Whether a schedule sleeps until its route is resumed.</summary>
-    public bool HasHeld => _byEdition.ContainsKey(ScheduleRow.HeldEdition);
+    public bool HasSuspended => _byEdition.ContainsKey(ScheduleRow.SuspendedEdition);
 
     public static ScheduleRow Decode(ReadOnlyMemory<byte> value)
     {
@@ -70,7 +70,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
     /// <summary>Returns whether a next time was computed from other time-zone data than the given one.</summary>
     public bool HasOtherEdition(ulong edition) =>
-        _byEdition.Count > (_byEdition.ContainsKey(edition) ? 1 : 0) + (HasHeld ? 1 : 0);
+        _byEdition.Count > (_byEdition.ContainsKey(edition) ? 1 : 0) + (HasSuspended ? 1 : 0);
 
     /// <summary>Replaces a row, or removes it if <paramref name="next"/> is null.</summary>
     public void Put(JobKey key, ScheduleRow? old, ScheduleRow? next)

@@ -9,7 +9,7 @@ public enum SkipReason : byte
     /// <summary>It passed while the vnode could not work.</summary>
     Outage = 0,
 
-    /// <summary>It passed while the schedule was paused, or held for its paused route.</summary>
+    /// <summary>It passed while the schedule was paused, or suspended for its paused route.</summary>
     Paused = 1,
 
     /// <summary>An earlier occurrence was unfinished.</summary>

@@ -48,7 +48,7 @@ internal sealed class LogRenewal(NodeLoop loop, LoopPorts ports, long checkpoint
         if (Log.TryTakeWipe(out var slot))
         {
             _isWiping = true;
-            ports.Background.Run(BackgroundLane.Merges, () => Wipe(slot));
+            ports.Background.Run(BackgroundQueue.Merges, () => Wipe(slot));
         }
         else if (now >= _giveUpAt)
         {

@@ -33,7 +33,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
 
         if (isNewWork && node.KnownRoutes.RefusalFor(group, request.Content.Route) != ErrorCode.None)
         {
-            routeWaits.Hold(new WriteCall(this, token, group, request), request.Content.Route, now, output);
+            routeWaits.Defer(new WriteCall(this, token, group, request), request.Content.Route, now, output);
             return;
         }
 
@@ -85,7 +85,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return true;
         }
 
-        routeWaits.Hold(new WriteCall(this, token, group, request), route, now, output);
+        routeWaits.Defer(new WriteCall(this, token, group, request), route, now, output);
         return false;
     }
 }

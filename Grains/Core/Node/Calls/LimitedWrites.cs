@@ -5,7 +5,7 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Reserves room in a database for clients' commands, and holds those that must wait for a verdict. A full
+/// <summary>Reserves room in a database for clients' commands, and defers those that must wait for a verdict. A full
 /// database refuses a command only when it is applied, because it may be a repeat, or may not grow anything.</summary>
 internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
 {
@@ -19,9 +19,9 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
     private bool _isResuming;
 
     /// <summary>Whether any call waits for room.</summary>
-    public bool HasHeld => _roomWaits.Count > 0;
+    public bool HasDeferred => _roomWaits.Count > 0;
 
-    /// <summary>Proposes the command of a client's request, or holds the request.</summary>
+    /// <summary>Proposes the command of a client's request, or defers the request.</summary>
     public void Add(in WriteCall call, KeyedCommand command, MonoMs now, NodeOutput output)
     {
         var (replica, reserved) = (node.Replicas[call.Group], default(Reservation));
@@ -31,7 +31,7 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
         {
             if (!isExempt && !TryAdmit((JobStateMachine)replica.Machine, ref command, now, out reserved))
             {
-                Hold(new RoomWait(call, reserved.Use, now + RoomWaitMs), reserved.Room!);
+                Defer(new RoomWait(call, reserved.Use, now + RoomWaitMs), reserved.Room!);
                 return;
             }
         }
@@ -55,7 +55,7 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
     }
 
     /// <summary>Serves the waiting calls of each database in their order.</summary>
-    public void ResumeHeld(MonoMs now, NodeOutput output)
+    public void ResumeDeferred(MonoMs now, NodeOutput output)
     {
         if (_roomWaits.Count == 0)
         {
@@ -145,7 +145,7 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
         return run with { Later = run.Later[..count] };
     }
 
-    private void Hold(in RoomWait wait, DatabaseRoom room)
+    private void Defer(in RoomWait wait, DatabaseRoom room)
     {
         if (!_roomWaits.TryGetValue(room, out var queue))
         {

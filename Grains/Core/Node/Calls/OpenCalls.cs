@@ -70,7 +70,7 @@ internal sealed class OpenCalls(MultiRaft engine, ReplicaSet replicas, int calls
         output.Answers.Add(new CallAnswer(token, answer, default));
     }
 
-    /// <summary>Serves an open call from the beginning, after it was held. It passes all checks again.</summary>
+    /// <summary>Serves an open call from the beginning, after it was deferred. It passes all checks again.</summary>
     public void Resume(in WriteCall call, MonoMs now, NodeOutput output)
     {
         Close();

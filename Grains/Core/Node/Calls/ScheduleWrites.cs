@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>Turns a client's change of a schedule into a timestamped command.</summary>
 internal sealed class ScheduleWrites(
-    NodeContext node, KeyReads reads, RouteWaits routeWaits, LimitedWrites limited, WaitSweeps sweeps) : IWriteOwner
+    NodeContext node, KeyReads reads, RouteWaits routeWaits, LimitedWrites limited, WaitRewinds rewinds) : IWriteOwner
 {
     public void Serve(ulong token, GroupId group, KeyedCall request, MonoMs now, NodeOutput output)
     {
@@ -15,7 +15,7 @@ internal sealed class ScheduleWrites(
         if (command is PutSchedule { Definition.Content.Route: var route }
             && node.KnownRoutes.RefusalFor(group, route) != ErrorCode.None)
         {
-            routeWaits.Hold(new WriteCall(this, token, group, request), route, now, output);
+            routeWaits.Defer(new WriteCall(this, token, group, request), route, now, output);
             return;
         }
 
@@ -41,7 +41,7 @@ internal sealed class ScheduleWrites(
             }
 
             var stored = found.Body as ScheduleView;
-            if (stored is not null && sweeps.WillRewind(group, stored.Row, time))
+            if (stored is not null && rewinds.WillRewind(group, stored.Row, time))
             {
                 // The cursor is still in the future, and a new timetable would begin there. The router retries.
                 OpenCalls.Refuse(token, ErrorCode.Overloaded, output);

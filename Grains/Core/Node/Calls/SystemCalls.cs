@@ -47,19 +47,19 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
     }
 
     /// <summary>
-    /// Holds the response to a route change, pause or deletion until no node can claim or send by the old revision. A
+    /// Defers the response to a route change, pause or deletion until no node can claim or send by the old revision. A
     /// deletion must also be decided. A new route has no old revision and a resume revokes nothing, so neither waits. A
     /// change of an API key waits until every node knows the new key, or no node accepts the deleted one.
     /// </summary>
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
         var (call, kind) = _proposed.Take(token);
-        var isHeldKind = kind is SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting
+        var isDeferredKind = kind is SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting
                 or SystemCommandKind.PatchRoute or SystemCommandKind.PutDatabase or SystemCommandKind.DeleteDatabase
                 or SystemCommandKind.RestoreRoute or SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey
             || (kind == SystemCommandKind.PutRoute && !answer.IsNew)
             || (kind == SystemCommandKind.FillCatalog && answer.IsNew);
-        if (!isHeldKind || !answer.IsOk)
+        if (!isDeferredKind || !answer.IsOk)
         {
             node.Calls.Answer(call, answer, output);
         }
@@ -67,7 +67,7 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
         {
             node.Calls.Answer(call, new JobAnswer(ErrorCode.OutcomeUnknown), output);
         }
-        else if (kind != SystemCommandKind.MarkRouteDeleting || !deletions.TryHold(call, answer.Version))
+        else if (kind != SystemCommandKind.MarkRouteDeleting || !deletions.TryDefer(call, answer.Version))
         {
             var isOfKeys = kind is SystemCommandKind.CreateKey or SystemCommandKind.DeleteKey;
             var fenceMs = isOfKeys ? PermitTiming.KeyFenceMs : PermitTiming.FenceMs;

@@ -24,7 +24,7 @@ internal sealed class VNodeCalls : IWriteOwner
         LimitedWrites limited,
         Leases leases,
         MemoryWaits memory,
-        WaitSweeps sweeps)
+        WaitRewinds rewinds)
     {
         _node = node;
         _memoryWaits = memory;
@@ -32,7 +32,7 @@ internal sealed class VNodeCalls : IWriteOwner
         _coldCalls = new ColdCalls(node, this);
         _keyReads = new KeyReads(node);
         _jobWrites = new JobWrites(node, _keyReads, routeWaits, limited);
-        _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited, sweeps);
+        _scheduleWrites = new ScheduleWrites(node, _keyReads, routeWaits, limited, rewinds);
         _operationWrites = new OperationWrites(node);
         _longReads = new LongReads(node);
         _restoreWrites = new RestoreWrites(node, limited);
@@ -51,7 +51,7 @@ internal sealed class VNodeCalls : IWriteOwner
             return;
         }
 
-        if (call is not KeyedCall keyed || !_coldCalls.TryHold(token, group, keyed, output))
+        if (call is not KeyedCall keyed || !_coldCalls.TryDefer(token, group, keyed, output))
         {
             Dispatch(token, group, call, now, output);
         }
@@ -71,8 +71,8 @@ internal sealed class VNodeCalls : IWriteOwner
             case KeyedCall { IsNewWork: true } when _node.Replicas[group].Store.IsBehind:
                 OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
                 break;
-            case KeyedCall { IsNewWork: true } work when _memoryWaits.MustHold:
-                _memoryWaits.Hold(new WriteCall(this, token, group, work), now);
+            case KeyedCall { IsNewWork: true } work when _memoryWaits.MustDefer:
+                _memoryWaits.Defer(new WriteCall(this, token, group, work), now);
                 break;
             case JobRequest request:
                 _jobWrites.Serve(token, group, request, now, output);

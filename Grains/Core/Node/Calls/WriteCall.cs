@@ -2,7 +2,7 @@ using TimeMachine.Core.Calls;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Serves a kind of write that may be held, and then served again.</summary>
+/// <summary>Serves a kind of write that may be deferred, and then served again.</summary>
 internal interface IWriteOwner
 {
     /// <summary>Serves a call that has passed <see cref="OpenCalls.MayServe"/>.</summary>

@@ -78,7 +78,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     public bool UsesHalf(GroupId group) => _byGroup.GetValueOrDefault(group)?.Bytes >= options.FreshBytesMax / 2;
 
     /// <summary>Returns whether a group must apply nothing more, because its store hangs.</summary>
-    public bool IsHeld(GroupId group) => group == Hanging && UsesHalf(group);
+    public bool IsBlocked(GroupId group) => group == Hanging && UsesHalf(group);
 
     /// <summary>Starts tracking a group whose last checkpoint is at <paramref name="checkpoint"/>.</summary>
     public void Add(GroupId group, LogIndex checkpoint) => _byGroup[group] = new Progress(group, checkpoint);
@@ -153,15 +153,15 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     }
 
     /// <summary>Blocks checkpoints during a snapshot installation; see <see cref="NodeCore.BeginInstall"/>.</summary>
-    public void Hold(GroupId group, ulong snapshotId) => Find(group).HeldFor = snapshotId;
+    public void Reserve(GroupId group, ulong snapshotId) => Find(group).ReservedFor = snapshotId;
 
-    /// <summary>Ends the hold for a snapshot. A hold for a newer snapshot stays.</summary>
+    /// <summary>Ends the reservation for a snapshot. A reservation for a newer snapshot stays.</summary>
     public void Release(GroupId group, ulong snapshotId)
     {
         var progress = _byGroup.GetValueOrDefault(group);
-        if (progress is not null && progress.HeldFor == snapshotId)
+        if (progress is not null && progress.ReservedFor == snapshotId)
         {
-            progress.HeldFor = null;
+            progress.ReservedFor = null;
         }
     }
 
@@ -170,7 +170,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     public void Take(MonoMs now, List<GroupId> into, Predicate<GroupId>? isReady = null)
     {
         HasNews = false;
-        if (_chosen is not { HeldFor: null } || _chosen == Hung)
+        if (_chosen is not { ReservedFor: null } || _chosen == Hung)
         {
             _chosen = null;
         }
@@ -242,7 +242,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
         isHalfFull ? progress.FreshBytes : progress.Behind;
 
     private bool IsFree(Progress progress, MonoMs now) =>
-        progress is { IsRunning: false, HeldFor: null } && now >= progress.NotBefore && progress.Group != Hanging;
+        progress is { IsRunning: false, ReservedFor: null } && now >= progress.NotBefore && progress.Group != Hanging;
 
     private bool IsDue(Progress progress, MonoMs now) =>
         progress.Behind >= options.EntriesMax
@@ -311,7 +311,7 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
 
         public bool HasFailed { get; set; }
 
-        public ulong? HeldFor { get; set; }
+        public ulong? ReservedFor { get; set; }
 
         public long FreshBytes { get; set; }
 

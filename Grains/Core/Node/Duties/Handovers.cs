@@ -50,16 +50,16 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
         return true;
     }
 
-    /// <summary>Hands over each group that has a successor with at least the required standing.</summary>
+    /// <summary>Hands over each group that has a candidate with at least the required standing.</summary>
     public void BeginAll(Standing required, MonoMs now)
     {
         var leaderCounts = CountLeaders();
         foreach (var core in node.Engine.Groups)
         {
             if (MayGiveAway(core, now) && core.TransferTarget == ReplicaId.None
-                && Successor.Choose(core.Group, CandidatesOf(core, leaderCounts, now), required) is { } successor)
+                && NextLeader.Choose(core.Group, CandidatesOf(core, leaderCounts, now), required) is { } nextLeader)
             {
-                Transfer(core, successor, now);
+                Transfer(core, nextLeader, now);
             }
         }
     }
@@ -136,9 +136,9 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
     private bool MayGiveAway(RaftCore core, MonoMs now) =>
         core.Role == RaftRole.Leader && now >= _keptUntil.GetValueOrDefault(core.Group, now);
 
-    private void Transfer(RaftCore core, ReplicaId successor, MonoMs now)
+    private void Transfer(RaftCore core, ReplicaId nextLeader, MonoMs now)
     {
-        node.Engine.TransferLeadership(core.Group, successor, now);
+        node.Engine.TransferLeadership(core.Group, nextLeader, now);
         Observer?.Invoke(core.Group, core.Term);
     }
 

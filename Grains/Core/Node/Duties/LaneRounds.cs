@@ -5,8 +5,8 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Proposes the commands that <see cref="LanePlanner"/> and <see cref="LaneSweeper"/> plan for the vnodes that
-/// this node leads. A vnode's next round begins when all commands of its last one have been applied or lost.</summary>
+/// <summary>Proposes the commands that <see cref="LanePlanner"/> and <see cref="LaneRewinder"/> plan for the vnodes
+/// that this node leads. A vnode's next round begins when all commands of its last one were applied or lost.</summary>
 internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
 {
     /// <summary>After this many vnodes, the others wait for the next turn.</summary>
@@ -79,7 +79,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         if (answer.Code is not (ErrorCode.None or ErrorCode.VersionMismatch))
         {
             led.HeldUntil = now + RetryMs;
-            led.Sweeper = new LaneSweeper(led.VNode);
+            led.Rewinder = new LaneRewinder(led.VNode);
         }
 
         SetTimer(led, now);
@@ -90,7 +90,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         _clockCheckAt = _led.Count > 0 ? now + ClockCheckEveryMs : MonoMs.Never;
         foreach (var led in _led.Values)
         {
-            if (node.Clock.TryNow(led.Replica.Group, now, out var time) && NeedsSweep(led, time))
+            if (node.Clock.TryNow(led.Replica.Group, now, out var time) && NeedsRewind(led, time))
             {
                 led.HasMore = true;
                 SetTimer(led, now);
@@ -98,8 +98,8 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         }
     }
 
-    private bool NeedsSweep(LedLanes led, UnixMs time) =>
-        node.Engine.Level >= FeatureLevel.LaneOrder && led.Sweeper.IsNeeded(time);
+    private bool NeedsRewind(LedLanes led, UnixMs time) =>
+        node.Engine.Level >= FeatureLevel.LaneOrder && led.Rewinder.IsNeeded(time);
 
     private void Watch(GroupReplica replica, MonoMs now)
     {
@@ -174,10 +174,10 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
         var probe = led.VNode.Jobs.Probe;
         led.Rows.Begin(probe);
         List<JobCommand> commands = [.. LanePlanner.Plan(led.VNode, time, out var hasMore)];
-        var needsSweep = NeedsSweep(led, time);
-        if (needsSweep && led.Sweeper.Plan(time) is { } sweep)
+        var needsRewind = NeedsRewind(led, time);
+        if (needsRewind && led.Rewinder.Plan(time) is { } rewind)
         {
-            commands.Add(sweep);
+            commands.Add(rewind);
         }
 
         if (led.Rows.End(probe, led.Replica.Group) is { } fetch)
@@ -187,7 +187,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
             return;
         }
 
-        led.HasMore = hasMore || needsSweep;
+        led.HasMore = hasMore || needsRewind;
         led.OpenCount = commands.Count;
         foreach (var command in commands)
         {
@@ -204,7 +204,7 @@ internal sealed class LaneRounds(NodeContext node) : Duty, IWaiterOwner
 
         public ApplyContext VNode => vnode;
 
-        public LaneSweeper Sweeper { get; set; } = new(vnode);
+        public LaneRewinder Rewinder { get; set; } = new(vnode);
 
         public RowWait Rows { get; } = new(FetchPriority.Due);
 

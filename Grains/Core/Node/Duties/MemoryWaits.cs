@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Holds new work while memtables or log entries are near their limits. The rest of that memory is for
+/// <summary>Defers new work while memtables or log entries are near their limits. The rest of that memory is for
 /// deliveries and cancels.</summary>
 internal sealed class MemoryWaits(NodeContext node) : Duty
 {
@@ -15,26 +15,26 @@ internal sealed class MemoryWaits(NodeContext node) : Duty
     /// <summary>Resumed calls use memory only later, so a turn resumes at most this many bytes of meta.</summary>
     private const int BytesPerTurn = 1 << 20;
 
-    private readonly Queue<(WriteCall Call, MonoMs Until)> _held = new();
+    private readonly Queue<(WriteCall Call, MonoMs Until)> _deferred = new();
     private bool _isResuming;
 
     /// <summary>How many calls have waited for memory.</summary>
     public long WaitCount { get; private set; }
 
-    /// <summary>Whether new work must be held. It also waits behind earlier work, which keeps the order.</summary>
-    public bool MustHold => !_isResuming && (IsShort || _held.Count > 0);
+    /// <summary>Whether new work must be deferred. It also waits behind earlier work, which keeps the order.</summary>
+    public bool MustDefer => !_isResuming && (IsShort || _deferred.Count > 0);
 
     private bool IsShort => node.Replicas.Checkpoints.IsShort || node.Engine.Entries.IsFull;
 
-    public override bool HasWork(MonoMs now) => _held.Count > 0 && !IsShort;
+    public override bool HasWork(MonoMs now) => _deferred.Count > 0 && !IsShort;
 
-    public override MonoMs NextDeadline(MonoMs now) => _held.TryPeek(out var first) ? first.Until : MonoMs.Never;
+    public override MonoMs NextDeadline(MonoMs now) => _deferred.TryPeek(out var first) ? first.Until : MonoMs.Never;
 
-    public void Hold(in WriteCall call, MonoMs now)
+    public void Defer(in WriteCall call, MonoMs now)
     {
         WaitCount++;
         node.Calls.Open();
-        _held.Enqueue((call, now + WaitMsMax));
+        _deferred.Enqueue((call, now + WaitMsMax));
     }
 
     public override void Advance(MonoMs now, NodeOutput output)
@@ -43,7 +43,7 @@ internal sealed class MemoryWaits(NodeContext node) : Duty
         var bytes = 0;
         for (var count = 0; count < CallsPerTurn && bytes < BytesPerTurn && HasWork(now); count++)
         {
-            var call = _held.Dequeue().Call;
+            var call = _deferred.Dequeue().Call;
             bytes += call.Request.PayloadBytes;
             node.Calls.Resume(call, now, output);
         }
@@ -51,7 +51,7 @@ internal sealed class MemoryWaits(NodeContext node) : Duty
         _isResuming = false;
         while (NextDeadline(now) <= now)
         {
-            node.Calls.Answer(_held.Dequeue().Call.Token, new JobAnswer(ErrorCode.Overloaded), output);
+            node.Calls.Answer(_deferred.Dequeue().Call.Token, new JobAnswer(ErrorCode.Overloaded), output);
         }
     }
 }

@@ -34,10 +34,10 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
     /// <summary>Returns the share of <see cref="UnfinishedCount"/> of one database, given its UTF-8 name.</summary>
     public long UnfinishedOf(byte[] name) => _counted.GetValueOrDefault(name).Jobs;
 
-    public override bool HasWork(MonoMs now) => _rounds.HasRequests || (_usage.HasNews && writes.HasHeld);
+    public override bool HasWork(MonoMs now) => _rounds.HasRequests || (_usage.HasNews && writes.HasDeferred);
 
     public override MonoMs NextDeadline(MonoMs now) =>
-        writes.HasHeld || !_rounds.IsIdle ? now + RoomPollMs : MonoMs.Never;
+        writes.HasDeferred || !_rounds.IsIdle ? now + RoomPollMs : MonoMs.Never;
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
@@ -46,7 +46,7 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
             Recount(now, output);
         }
 
-        writes.ResumeHeld(now, output);
+        writes.ResumeDeferred(now, output);
         if (_rounds.HasRequests && node.Engine.Level >= FeatureLevel.Contacts)
         {
             _rounds.NoteContacts(node.Peers, now);

@@ -34,9 +34,9 @@ internal sealed class RouteDeletions : Duty, IWaiterOwner
         _fences = new FenceRequests(node, TakeFenced);
     }
 
-    /// <summary>Holds the open call that marked a route until the deletion is decided.</summary>
+    /// <summary>Defers the open call that marked a route until the deletion is decided.</summary>
     /// <returns>False if no deletion with this mark is in progress.</returns>
-    public bool TryHold(ulong token, CommandNumber mark)
+    public bool TryDefer(ulong token, CommandNumber mark)
     {
         if (_deletions.Find(open => open.Mark == mark) is not { } found)
         {

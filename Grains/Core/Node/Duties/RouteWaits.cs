@@ -2,7 +2,7 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Holds new work for a route that this node does not know. Its route table may be stale, so the node checks
+/// <summary>Defers new work for a route that this node does not know. Its route table may be stale, so the node checks
 /// with the system group before it refuses. A redrive, a run-now and a move also count as new work.</summary>
 internal sealed class RouteWaits(NodeContext node) : Duty
 {
@@ -10,8 +10,8 @@ internal sealed class RouteWaits(NodeContext node) : Duty
     private long _lookedAtRequest;
     private CommandNumber _lookedAtRevision;
 
-    /// <summary>Holds a call until the route appears, or the route table is confirmed after the call arrived.</summary>
-    public void Hold(in WriteCall call, RouteKey route, MonoMs now, NodeOutput output)
+    /// <summary>Defers a call until the route appears, or the table is confirmed after the call arrived.</summary>
+    public void Defer(in WriteCall call, RouteKey route, MonoMs now, NodeOutput output)
     {
         if (_waits.Count >= node.Options.RouteWaitsMax)
         {

@@ -66,7 +66,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition)
         || (DependsOnRoutes && _checkedRevision != routes.Revision);
 
-    private bool DependsOnRoutes => vnode.Schedules.HasHeld || vnode.Schedules.FollowingHoursCount > 0;
+    private bool DependsOnRoutes => vnode.Schedules.HasSuspended || vnode.Schedules.FollowingHoursCount > 0;
 
     /// <summary>Returns whether a route table proves that a schedule's route was deleted. A newer route with the same
     /// name is a different route.</summary>
@@ -135,8 +135,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
                 Closed = planner.Level >= FeatureLevel.OpenAlerts ? _hours.Of(row, time) : default,
                 AwaitedSince = row.Watch.AwaitedSince,
             };
-            var isHeld = command.ZoneEdition == ScheduleRow.HeldEdition;
-            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsHeld || NeedsHours(row, time)))
+            var isHeld = command.ZoneEdition == ScheduleRow.SuspendedEdition;
+            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsSuspended || NeedsHours(row, time)))
             {
                 continue;
             }
@@ -171,11 +171,11 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     /// <summary>A table that is older than the schedule says nothing about its route.</summary>
     private bool IsRoutePaused(ScheduleRow row) => routes.Revision < row.RouteRevision
-        ? row.IsHeld
+        ? row.IsSuspended
         : routes.TryGet(row.Definition.Content.Route, out var route) && route.IsPaused;
 
-    /// <summary>New time-zone data may make a time earlier, new hours may move a deadline, and a held schedule has no
-    /// wake time. So the leader passes through all schedules, instead of waiting until they wake.</summary>
+    /// <summary>New time-zone data may make a time earlier, new hours may move a deadline, and a suspended schedule has
+    /// no wake time. So the leader passes through all schedules, instead of waiting until they wake.</summary>
     /// <returns>Null if the probe has missed.</returns>
     private List<JobKey>? FindOutdated(UnixMs time)
     {
@@ -209,5 +209,5 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     }
 
     private bool HasOldTimes(ScheduleRow row) =>
-        row.ZoneEdition != 0 && (row.IsHeld ? !IsRoutePaused(row) : row.ZoneEdition != planner.Edition);
+        row.ZoneEdition != 0 && (row.IsSuspended ? !IsRoutePaused(row) : row.ZoneEdition != planner.Edition);
 }

@@ -34,7 +34,7 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     private int _firstPlanned;
     private CommandNumber _routesSeen;
 
-    /// <summary>A change of the routes may release held schedules.</summary>
+    /// <summary>A change of the routes may resume suspended schedules.</summary>
     public override bool HasWork(MonoMs now) => _nextRoundAt <= now || _routesSeen != node.Routes.Revision;
 
     public override MonoMs NextDeadline(MonoMs now) => _nextRoundAt;

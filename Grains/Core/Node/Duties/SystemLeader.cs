@@ -77,9 +77,9 @@ internal sealed class SystemLeader(NodeContext node) : Duty, IWaiterOwner
 
         foreach (var token in _granted.InForce)
         {
-            if (_inForce.TryTake(token, out var held))
+            if (_inForce.TryTake(token, out var deferred))
             {
-                held.Waiter.Answer(held.Answer, now, output);
+                deferred.Waiter.Answer(deferred.Answer, now, output);
             }
         }
     }

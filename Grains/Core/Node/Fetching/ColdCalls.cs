@@ -3,16 +3,16 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Holds a client's call until its row is in the cache. Its command then waits for the disk outside the log,
+/// <summary>Defers a client's call until its row is in the cache. Its command then waits for the disk outside the log,
 /// where it delays no claim. Calls with the same key keep their order.</summary>
 internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
 {
-    private readonly Dictionary<JobKey, List<WriteCall>> _held = [];
+    private readonly Dictionary<JobKey, List<WriteCall>> _deferred = [];
 
     /// <returns>False if the call can be served now.</returns>
-    public bool TryHold(ulong token, GroupId group, KeyedCall call, NodeOutput output)
+    public bool TryDefer(ulong token, GroupId group, KeyedCall call, NodeOutput output)
     {
-        if (!_held.TryGetValue(call.Key, out var calls))
+        if (!_deferred.TryGetValue(call.Key, out var calls))
         {
             if (LoadsOf(group, call) is not { Length: > 0 } loads)
             {
@@ -20,7 +20,7 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
             }
 
             calls = [];
-            _held.Add(call.Key, calls);
+            _deferred.Add(call.Key, calls);
             output.Fetches.Add(FetchOf(group, call.Key, loads));
         }
 
@@ -71,7 +71,7 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
 
     private void Resume(JobKey key, MonoMs now, NodeOutput output)
     {
-        _held.Remove(key, out var calls);
+        _deferred.Remove(key, out var calls);
         foreach (var call in calls!)
         {
             node.Calls.Resume(call, now, output);

@@ -18,27 +18,27 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
     /// would count as catching up, and no leadership would move to it.</summary>
     public const int RoundEntriesMax = 256;
 
-    private readonly Dictionary<GroupId, (GroupReplica Replica, RowFetch Fetch)> _held = [];
+    private readonly Dictionary<GroupId, (GroupReplica Replica, RowFetch Fetch)> _deferred = [];
     private readonly List<RowFetch> _urgent = [];
     private MonoMs _nextRound;
     private long _entryCount;
 
     public override bool HasWork(MonoMs now) => _urgent.Count > 0 || _entryCount >= RoundEntriesMax;
 
-    public override MonoMs NextDeadline(MonoMs now) => _held.Count > 0 ? _nextRound : MonoMs.Never;
+    public override MonoMs NextDeadline(MonoMs now) => _deferred.Count > 0 ? _nextRound : MonoMs.Never;
 
-    /// <summary>Holds the fetch for a replica's next entry.</summary>
+    /// <summary>Defers the fetch for a replica's next entry.</summary>
     /// <returns>False if it must begin now.</returns>
-    public bool TryHold(GroupReplica replica, RaftCore core, RowFetch fetch)
+    public bool TryDefer(GroupReplica replica, RaftCore core, RowFetch fetch)
     {
-        if (replica.Point.Index < replica.HeldThrough || !MayWait(replica, core))
+        if (replica.Point.Index < replica.DeferredThrough || !MayWait(replica, core))
         {
             return false;
         }
 
-        replica.HeldThrough = core.CommitIndex;
+        replica.DeferredThrough = core.CommitIndex;
         _entryCount += core.CommitIndex - replica.Point.Index;
-        _held.Add(replica.Group, (replica, fetch));
+        _deferred.Add(replica.Group, (replica, fetch));
         return true;
     }
 
@@ -52,12 +52,12 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
         }
 
         // A higher priority would delay due jobs, and a lower one would delay a follower that becomes the leader.
-        foreach (var (_, fetch) in _held.Values)
+        foreach (var (_, fetch) in _deferred.Values)
         {
             output.Fetches.Add(fetch with { Priority = FetchPriority.Call });
         }
 
-        _held.Clear();
+        _deferred.Clear();
         _entryCount = 0;
         _nextRound = now + RoundMs;
     }
@@ -66,7 +66,7 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
     {
         foreach (var range in output.Applies)
         {
-            _entryCount += _held.ContainsKey(range.Group) ? range.Last - range.First + 1 : 0;
+            _entryCount += _deferred.ContainsKey(range.Group) ? range.Last - range.First + 1 : 0;
             ReleaseIfUrgent(range.Group);
         }
 
@@ -85,7 +85,7 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
 
     private void ReleaseIfUrgent(GroupId group)
     {
-        if (_held.TryGetValue(group, out var held) && !MayWait(held.Replica, engine.Find(group)))
+        if (_deferred.TryGetValue(group, out var deferred) && !MayWait(deferred.Replica, engine.Find(group)))
         {
             Release(group);
         }
@@ -93,9 +93,9 @@ internal sealed class FollowerFetches(MultiRaft engine) : Duty
 
     private void Release(GroupId group)
     {
-        if (_held.Remove(group, out var held))
+        if (_deferred.Remove(group, out var deferred))
         {
-            _urgent.Add(held.Fetch);
+            _urgent.Add(deferred.Fetch);
         }
     }
 }

@@ -29,10 +29,10 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
 
     /// <summary>Whether a stall keeps the node from applying the entries of the system group.</summary>
     public bool StopsSystemGroup(MonoMs now) =>
-        Holds(GroupId.System) || (Checkpoints.IsFull && AreCheckpointsStalled(now));
+        Blocks(GroupId.System) || (Checkpoints.IsFull && AreCheckpointsStalled(now));
 
-    /// <inheritdoc cref="CheckpointPolicy.IsHeld"/>
-    public bool Holds(GroupId group) => Checkpoints.IsHeld(group);
+    /// <inheritdoc cref="CheckpointPolicy.IsBlocked"/>
+    public bool Blocks(GroupId group) => Checkpoints.IsBlocked(group);
 
     public void Advance(MonoMs now)
     {

@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Node;
 /// <remarks>See docs/adr/0044-leaders-move-to-nodes-that-can-send.md.</remarks>
 internal sealed class Fitness : Duty
 {
-    private const int HoldMs = 5_000;
+    private const int LingerMs = 5_000;
     private readonly NodeContext _node;
     private readonly ByteWriter _writer = new();
     private readonly List<NodeId> _peers = [];
@@ -23,9 +23,9 @@ internal sealed class Fitness : Duty
         _node = node;
         var lastingMs = node.Peers.ListAgeMsMax;
         DataDisk = new DataDiskWatch(node.Replicas);
-        _cut = new Symptom(lastingMs, gapMs: 0, HoldMs);
-        _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, HoldMs);
-        _unconfirmed = new Symptom(lastingMs, gapMs: 0, holdMs: 0);
+        _cut = new Symptom(lastingMs, gapMs: 0, LingerMs);
+        _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, LingerMs);
+        _unconfirmed = new Symptom(lastingMs, gapMs: 0, lingerMs: 0);
     }
 
     public DataDiskWatch DataDisk { get; }

@@ -3,9 +3,9 @@ namespace TimeMachine.Core.Node;
 /// <summary>Decides from repeated observations whether a fault is lasting or only a brief disturbance.</summary>
 /// <param name="lastingMs">The fault is lasting once it has been seen over this time.</param>
 /// <param name="gapMs">It may be absent for this time in between.</param>
-/// <param name="holdMs">A lasting fault counts for this time after it was last seen, so that a fault that comes and
+/// <param name="lingerMs">A lasting fault counts for this time after it was last seen, so that a fault that comes and
 /// goes does not move leaders each time.</param>
-internal sealed class Symptom(int lastingMs, int gapMs, int holdMs)
+internal sealed class Symptom(int lastingMs, int gapMs, int lingerMs)
 {
     private MonoMs? _firstSeen;
     private MonoMs _lastSeen;
@@ -21,7 +21,7 @@ internal sealed class Symptom(int lastingMs, int gapMs, int holdMs)
             _firstSeen ??= now;
             _lastSeen = now;
         }
-        else if (now - _lastSeen >= (IsLasting ? holdMs : gapMs))
+        else if (now - _lastSeen >= (IsLasting ? lingerMs : gapMs))
         {
             _firstSeen = null;
         }

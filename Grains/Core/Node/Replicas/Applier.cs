@@ -62,7 +62,7 @@ internal sealed class Applier(NodeContext node, DutyList duties, FollowerFetches
                 continue;
             }
 
-            if (replica.ApplyRows.IsWaiting || node.Replicas.Checkpoints.IsHeld(range.Group)
+            if (replica.ApplyRows.IsWaiting || node.Replicas.Checkpoints.IsBlocked(range.Group)
                 || !replica.TryGetEntry(core.Log, index, out var entry))
             {
                 return;
@@ -116,7 +116,7 @@ internal sealed class Applier(NodeContext node, DutyList duties, FollowerFetches
 
         if (replica.ApplyRows.End(jobs.Probe, replica.Group) is { } fetch)
         {
-            if (!followers.TryHold(replica, core, fetch))
+            if (!followers.TryDefer(replica, core, fetch))
             {
                 output.Fetches.Add(fetch);
             }

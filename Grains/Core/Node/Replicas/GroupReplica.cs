@@ -51,8 +51,8 @@ public sealed class GroupReplica(
 
     internal RowWait ApplyRows { get; } = new(FetchPriority.Due);
 
-    /// <summary>The commit index when <see cref="FollowerFetches"/> last held a fetch of this replica.</summary>
-    internal LogIndex HeldThrough { get; set; }
+    /// <summary>The commit index when <see cref="FollowerFetches"/> last deferred a fetch of this replica.</summary>
+    internal LogIndex DeferredThrough { get; set; }
 
     internal RowWait CheckpointRows { get; } = new(FetchPriority.Due);
 

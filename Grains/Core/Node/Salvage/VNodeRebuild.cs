@@ -113,8 +113,8 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
         }
     }
 
-    /// <summary>The operations come last, so that they do not mark the jobs above as changed. Their holds on lanes are
-    /// not rebuilt.</summary>
+    /// <summary>The operations come last, so that they do not mark the jobs above as changed. Their barriers in lanes
+    /// are not rebuilt.</summary>
     private void AddOperations()
     {
         var markCounts = new Dictionary<long, long>();
@@ -129,7 +129,7 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
         foreach (var operation in saved.All)
         {
             var markCount = operation.HasJobsLeft ? markCounts.GetValueOrDefault(operation.Start.Value) : 0;
-            State.Operations.Put((operation with { MarkCount = markCount, HeldLaneCount = 0 }).Settled(_time));
+            State.Operations.Put((operation with { MarkCount = markCount, BarrierCount = 0 }).Settled(_time));
         }
 
         foreach (var mark in RowPages.Read(rows, RowSpace.Marks).Where(IsOfRunningOperation))

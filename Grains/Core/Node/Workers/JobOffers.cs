@@ -16,7 +16,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
     private readonly List<Offer> _offers = [];
     private readonly List<PulledJob> _handed = [];
     private MonoMs _next = MonoMs.Never;
-    private MonoMs _sweepAt;
+    private MonoMs _expireAt;
 
     private PullRoutes Routes => node.Trigger.Pull;
 
@@ -60,7 +60,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         }
 
         Routes.Supplied.Clear();
-        if (now >= _sweepAt)
+        if (now >= _expireAt)
         {
             ForgetWatchers(now);
         }
@@ -221,7 +221,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
     /// <summary>A watcher is remembered for longer than it gets announcements, to recognize its duplicates.</summary>
     private void ForgetWatchers(MonoMs now)
     {
-        _sweepAt = now + PullTiming.WatchMs;
+        _expireAt = now + PullTiming.WatchMs;
         foreach (var (route, watchers) in _watchers)
         {
             watchers.RemoveAll(watcher => now - watcher.Until >= OpenGrants.RememberedMs);

@@ -41,7 +41,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
         var leaseMs = Math.Min(extend.LeaseMs, RouteLimits.LeaseMsMax);
 
         // The lease must not lapse while the call waits. Only a leader that is confirmed afterwards may say whether it
-        // is held or lost, and its successor must find the receipt and the length in the log.
+        // is delayed or lost, and the next leader must find the receipt and the length in the log.
         var view = Renew(lease, now, time);
         var isReceipt = view is not null && leases.ClaimOf(lease!).AwaitsReceipt;
         var receipt = isReceipt ? lease : null;

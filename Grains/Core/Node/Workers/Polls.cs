@@ -24,7 +24,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     private readonly List<RoutePolls> _news = [];
     private readonly PullMemory _memory = new(node.Options.Trigger.PullBytesMax);
     private readonly List<RoutePolls> _waitingForMemory = [];
-    private readonly Queue<(RoutePolls Route, MonoMs Until)> _holds = new();
+    private readonly Queue<(RoutePolls Route, MonoMs Until)> _bufferEnds = new();
     private readonly Queue<(RoutePolls Route, MonoMs Until)> _gathering = new();
     private readonly List<(NodeId Node, int SlotCount)> _shares = [];
     private readonly List<NodeId> _peers = [];
@@ -34,7 +34,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     public long HeldBytes => _memory.Bytes;
 
     /// <summary>Whether a job waits for a poll, or an open grant may still bring one.</summary>
-    public bool HasJobsInTransit => _holds.Count > 0 || _grants.NextDeadline != MonoMs.Never;
+    public bool HasJobsInTransit => _bufferEnds.Count > 0 || _grants.NextDeadline != MonoMs.Never;
 
     private BriefPolls Brief => field ??= new(_waiting);
 
@@ -44,7 +44,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         MonoMs.Min(_watchAt, _watches.NextDeadline),
         MonoMs.Min(_waiting.NextDeadline, Brief.NextDeadline),
         _grants.NextDeadline,
-        MonoMs.Min(FirstOf(_holds), FirstOf(_gathering)));
+        MonoMs.Min(FirstOf(_bufferEnds), FirstOf(_gathering)));
 
     /// <summary>Begins a worker's poll. The response carries <paramref name="token"/>, and its body is a
     /// <see cref="PulledJobs"/>. A webhook route is refused with InvalidRequest.</summary>
@@ -128,9 +128,9 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
             Note(lapsed);
         }
 
-        while (_holds.TryPeek(out var hold) && (hold.Until <= now || node.IsLeaving))
+        while (_bufferEnds.TryPeek(out var end) && (end.Until <= now || node.IsLeaving))
         {
-            ReleaseHeld(_holds.Dequeue().Route, hold.Until, now, output);
+            ReleaseBuffered(_bufferEnds.Dequeue().Route, end.Until, now, output);
         }
 
         while (FirstOf(_gathering) <= now)
@@ -227,14 +227,14 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
                 continue;
             }
 
-            route.Hold(new HeldJob(job, now + PullTiming.HoldMs));
+            route.Buffer(new BufferedJob(job, now + PullTiming.BufferMs));
         }
 
         NoteSupply(route, from, supply, now);
         NoteSupply(_routes.GetValueOrDefault((supply.Route, !sendsReceipts)), from, supply, now);
         if (route is { Jobs.Count: > 0 } && supply.Handed.Jobs.Count > 0)
         {
-            _holds.Enqueue((route, now + PullTiming.HoldMs));
+            _bufferEnds.Enqueue((route, now + PullTiming.BufferMs));
         }
     }
 
@@ -247,7 +247,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         }
     }
 
-    /// <summary>Gives the held jobs to the oldest polls. A pause is in force once all nodes know it, so this node
+    /// <summary>Gives the buffered jobs to the oldest polls. A pause is in force once all nodes know it, so this node
     /// checks it again.</summary>
     private void HandOver(RoutePolls route, MonoMs now, NodeOutput output)
     {
@@ -265,7 +265,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
             var jobs = new List<PulledJob>(Math.Min(jobsMax, route.Jobs.Count));
             for (var bytes = 0; jobs.Count < jobsMax && bytes < ResponseBytesMax && route.Jobs.Count > 0;)
             {
-                jobs.Add(route.TakeHeld());
+                jobs.Add(route.TakeBuffered());
                 bytes += jobs[^1].Bytes;
             }
 
@@ -319,11 +319,11 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         _waitingForMemory.RemoveRange(keptCount, count - keptCount);
     }
 
-    private void ReleaseHeld(RoutePolls route, MonoMs until, MonoMs now, NodeOutput output)
+    private void ReleaseBuffered(RoutePolls route, MonoMs until, MonoMs now, NodeOutput output)
     {
-        while (route.Jobs.TryPeek(out var held) && held.Until <= until)
+        while (route.Jobs.TryPeek(out var buffered) && buffered.Until <= until)
         {
-            releases.Add(route.TakeHeld(), now, output);
+            releases.Add(route.TakeBuffered(), now, output);
             route.ReleasedAt = now;
             Note(route);
         }

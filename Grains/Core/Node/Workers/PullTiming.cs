@@ -20,7 +20,7 @@ public static class PullTiming
     public const int GrantMs = PermitTiming.SendWithinMs + 200;
 
     /// <summary>How long a job waits for a poll, if the one for which it was claimed has returned.</summary>
-    public const int HoldMs = 100;
+    public const int BufferMs = 100;
 
     /// <summary>How long a poll's first job may wait for the other open grants.</summary>
     public const int GatherMs = 50;
@@ -30,7 +30,7 @@ public static class PullTiming
 
     /// <summary>The time that a leader adds to a first lease. It covers the grant, the wait for a poll, and 200 ms for
     /// the response. So a worker may count the first lease from when it has the job.</summary>
-    public const int ArrivalMs = GrantMs + HoldMs + 200;
+    public const int ArrivalMs = GrantMs + BufferMs + 200;
 
     /// <summary>How long a leader waits for a job's receipt. It then releases the job, which no worker has begun.
     /// </summary>

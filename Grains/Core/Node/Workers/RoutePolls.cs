@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Node;
 internal sealed record Poll(ulong Token, RoutePolls Route, int JobsMax, MonoMs Deadline);
 
 /// <summary>A job that waits for a poll.</summary>
-internal readonly record struct HeldJob(PulledJob Job, MonoMs Until);
+internal readonly record struct BufferedJob(PulledJob Job, MonoMs Until);
 
 /// <summary>The polls of one route on this node, and the jobs that are announced or on their way to them.</summary>
 /// <remarks>A job is claimed for the route and not for one poll, because a poll returns with its first job.</remarks>
@@ -19,7 +19,7 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
     /// <summary>The expected size of a job. Announcements have no sizes, so it follows the jobs that arrive.</summary>
     private long _jobBytes = ClaimMemory.SmallBytesMax;
 
-    /// <summary>The bytes of the held jobs, and of those that the open grants are expected to bring.</summary>
+    /// <summary>The bytes of the buffered jobs, and of those that the open grants are expected to bring.</summary>
     private long _bytes;
 
     public RouteKey Key => key;
@@ -34,7 +34,7 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
     /// <summary>The tokens of the waiting watches that name the route.</summary>
     public SortedSet<ulong> Watches { get; } = [];
 
-    public Queue<HeldJob> Jobs { get; } = new();
+    public Queue<BufferedJob> Jobs { get; } = new();
 
     /// <summary>How many jobs the waiting polls would take.</summary>
     public int WantedCount { get; set; }
@@ -69,17 +69,17 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
         memory.Add(_database, change);
     }
 
-    public void Hold(in HeldJob held)
+    public void Buffer(in BufferedJob buffered)
     {
-        var bytes = held.Job.Bytes;
-        Jobs.Enqueue(held);
+        var bytes = buffered.Job.Bytes;
+        Jobs.Enqueue(buffered);
         AddBytes(bytes);
 
         // The estimate rises at once, and falls gradually.
         _jobBytes = Math.Max(bytes, _jobBytes - (_jobBytes / 8));
     }
 
-    public PulledJob TakeHeld()
+    public PulledJob TakeBuffered()
     {
         var job = Jobs.Dequeue().Job;
         AddBytes(-job.Bytes);
@@ -92,17 +92,17 @@ internal sealed class RoutePolls(RouteKey key, PullMemory memory)
     public bool IsGathering(Poll poll, MonoMs now) =>
         now - ReleasedAt < PullTiming.GathersForMs && GrantedCount > 0 && Jobs.Count < poll.JobsMax
         && poll.Deadline - now > PullTiming.GatherMs
-        && Jobs.Peek().Until - now > PullTiming.HoldMs - PullTiming.GatherMs;
+        && Jobs.Peek().Until - now > PullTiming.BufferMs - PullTiming.GatherMs;
 
-    /// <summary>Returns how many jobs the oldest poll may take: its part of the jobs that are held or on their way, by
-    /// its free slots. So a burst spreads over the idle workers.</summary>
+    /// <summary>Returns how many jobs the oldest poll may take: its part of the jobs that are buffered or on their way,
+    /// by its free slots. So a burst spreads over the idle workers.</summary>
     public int PartOf(Poll poll)
     {
         var count = Math.Min(Jobs.Count + GrantedCount, WantedCount);
         return (int)((((long)count * poll.JobsMax) + WantedCount - 1) / WantedCount);
     }
 
-    /// <summary>Returns whether jobs are held or announced for which no poll waits.</summary>
+    /// <summary>Returns whether jobs are buffered or announced for which no poll waits.</summary>
     public bool HasSpareJobs(MonoMs now) =>
         (Jobs.Count > 0 && Polls.Count == 0) || _supplies.Exists(known => now < known.Until && known.Supply.Count > 0);
 

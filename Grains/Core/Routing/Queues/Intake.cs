@@ -11,13 +11,13 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     private const int RequestBytes = 768;
 
     private readonly Dictionary<ulong, int> _largeInFlight = [];
-    private readonly Dictionary<NodeId, NodeLane> _lanes = [];
-    private readonly List<NodeLane> _order = [];
-    private readonly Dictionary<ulong, (NodeLane Lane, int Cost, MonoMs SentAt)> _open = [];
+    private readonly Dictionary<NodeId, Destination> _destinations = [];
+    private readonly List<Destination> _order = [];
+    private readonly Dictionary<ulong, (Destination Destination, int Cost, MonoMs SentAt)> _open = [];
     private readonly Queue<(ulong Token, MonoMs SentAt)> _sent = new();
     private readonly WaitEstimate _estimate = new();
     private readonly StandingQueues _standing = new(options);
-    private MonoMs _nextSweep;
+    private MonoMs _nextExpiry;
     private long _inFlightBytes;
 
     /// <summary>The memory of the waiting requests, and of the large ones that have no response yet.</summary>
@@ -30,8 +30,8 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     /// <summary>The number of requests that are queued and not yet sent.</summary>
     public int WaitingCount => _estimate.Count;
 
-    /// <summary>When to call <see cref="Sweep"/>, if nothing else happens.</summary>
-    public MonoMs NextDeadline => WaitingCount > 0 ? _nextSweep : MonoMs.Never;
+    /// <summary>When to call <see cref="Expire"/>, if nothing else happens.</summary>
+    public MonoMs NextDeadline => WaitingCount > 0 ? _nextExpiry : MonoMs.Never;
 
     /// <summary>How long a refused caller should wait, in ms.</summary>
     public long RetryAfterMs(string database) =>
@@ -50,8 +50,8 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     public bool TryAdd(ulong token, KeyedCall request, ulong batch, MonoMs now)
     {
         var queued = new QueuedRequest(token, request, batch, ShardMap.VNodeOf(request.Key, leaders.VNodeCount), now);
-        var lane = LaneOf(leaders.Expected(queued.VNode));
-        if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, lane))
+        var destination = DestinationOf(leaders.Expected(queued.VNode));
+        if (batch == 0 && WaitingCount > 0 && IsTooMuch(queued, destination))
         {
             return false;
         }
@@ -63,11 +63,11 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
 
         if (WaitingCount == 0)
         {
-            _nextSweep = now + options.SweepMs;
+            _nextExpiry = now + options.ExpiryEveryMs;
         }
 
         _estimate.Add(queued, 1);
-        lane.Queue.Add(queued);
+        destination.Queue.Add(queued);
         return true;
     }
 
@@ -98,10 +98,10 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     /// <summary>Counts a sent request against the node's window.</summary>
     public void OnSent(NodeId node, in QueuedRequest request, MonoMs now)
     {
-        var lane = LaneOf(node);
+        var destination = DestinationOf(node);
         var cost = request.Cost + (request.Request.IsRead ? ReadBytes / QueuedRequest.BytesPerCost : 0);
-        lane.Window.OnSent(cost);
-        _open.Add(request.Token, (lane, cost, now));
+        destination.Window.OnSent(cost);
+        _open.Add(request.Token, (destination, cost, now));
         _sent.Enqueue((request.Token, now));
         if (request.IsLarge)
         {
@@ -123,7 +123,7 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
 
     /// <summary>Releases the window capacity of overdue requests. Moves single requests that have waited too long to
     /// <paramref name="expired"/>; they were never sent.</summary>
-    public void Sweep(MonoMs now, List<QueuedRequest> expired)
+    public void Expire(MonoMs now, List<QueuedRequest> expired)
     {
         while (_sent.TryPeek(out var sent)
             && (now - sent.SentAt >= options.PlaceMsMax || !_open.ContainsKey(sent.Token)))
@@ -132,17 +132,17 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
             GivePlaceBack(sent.Token, now);
         }
 
-        if (now < _nextSweep || WaitingCount == 0)
+        if (now < _nextExpiry || WaitingCount == 0)
         {
             return;
         }
 
-        _nextSweep = now + options.SweepMs;
-        _standing.Sweep(now);
+        _nextExpiry = now + options.ExpiryEveryMs;
+        _standing.Expire(now);
         var first = expired.Count;
-        foreach (var lane in _order)
+        foreach (var destination in _order)
         {
-            lane.Queue.TakeSinglesBefore(new MonoMs(now.Value - options.SingleWaitMsMax), expired);
+            destination.Queue.TakeSinglesBefore(new MonoMs(now.Value - options.SingleWaitMsMax), expired);
         }
 
         for (var i = first; i < expired.Count; i++)
@@ -152,29 +152,29 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     }
 
     /// <summary>Moves requests whose vnode has a new leader to that leader's queue.</summary>
-    private bool TryTakeOf(NodeLane lane, ref bool hasMoved, out QueuedRequest request)
+    private bool TryTakeOf(Destination destination, ref bool hasMoved, out QueuedRequest request)
     {
         request = default;
-        while (lane.Window.HasRoom && lane.Queue.TryTake(out request))
+        while (destination.Window.HasRoom && destination.Queue.TryTake(out request))
         {
             var leader = leaders.Expected(request.VNode);
-            if (leader == lane.Node)
+            if (leader == destination.Node)
             {
                 return true;
             }
 
-            LaneOf(leader).Queue.Add(request);
+            DestinationOf(leader).Queue.Add(request);
             hasMoved = true;
         }
 
         return false;
     }
 
-    private bool IsTooMuch(in QueuedRequest queued, NodeLane lane)
+    private bool IsTooMuch(in QueuedRequest queued, Destination destination)
     {
         // The queue for one slow node is no reason to refuse requests that another node can take at once.
         var waitMs = _estimate.WaitMs(queued.Database, ofBatches: false);
-        return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !lane.Window.HasRoom)
+        return (_standing.IsStanding(queued.Database, waitMs, queued.Since) && !destination.Window.HasRoom)
             || waitMs > options.SingleWaitMsMax
             || WaitingCount >= options.WaitingMax
             || (Bytes >= options.WaitingBytesMax && _estimate.HasWaiting(queued.Database));
@@ -191,23 +191,23 @@ public sealed class Intake(IntakeOptions options, LeaderCache leaders)
     {
         if (_open.Remove(token, out var open))
         {
-            open.Lane.Window.OnEnded(open.Cost, now - open.SentAt, now);
+            open.Destination.Window.OnEnded(open.Cost, now - open.SentAt, now);
         }
     }
 
-    private NodeLane LaneOf(NodeId node)
+    private Destination DestinationOf(NodeId node)
     {
-        if (!_lanes.TryGetValue(node, out var lane))
+        if (!_destinations.TryGetValue(node, out var destination))
         {
-            lane = new NodeLane(node, new RequestWindow(options.Window));
-            _lanes.Add(node, lane);
-            _order.Add(lane);
+            destination = new Destination(node, new RequestWindow(options.Window));
+            _destinations.Add(node, destination);
+            _order.Add(destination);
         }
 
-        return lane;
+        return destination;
     }
 
-    private sealed record NodeLane(NodeId Node, RequestWindow Window)
+    private sealed record Destination(NodeId Node, RequestWindow Window)
     {
         public WaitingRequests Queue { get; } = new();
     }

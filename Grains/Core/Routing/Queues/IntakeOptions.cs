@@ -33,5 +33,5 @@ public sealed record IntakeOptions
     public int PlaceMsMax { get; init; } = 700;
 
     /// <summary>The interval between checks for expired requests, in ms.</summary>
-    public int SweepMs { get; init; } = 250;
+    public int ExpiryEveryMs { get; init; } = 250;
 }

@@ -100,7 +100,7 @@ public sealed class QueuedRouter<TCaller>(IntakeOptions options, LeaderCache lea
         }
 
         _expired.Clear();
-        _intake.Sweep(now, _expired);
+        _intake.Expire(now, _expired);
         foreach (var request in _expired)
         {
             End(request.Token, NotSent, now);

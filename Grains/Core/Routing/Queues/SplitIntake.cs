@@ -47,11 +47,11 @@ public sealed class SplitIntake(IntakeOptions options, LeaderCache leaders)
         }
     }
 
-    /// <inheritdoc cref="Intake.Sweep"/>
-    public void Sweep(MonoMs now, List<QueuedRequest> expired)
+    /// <inheritdoc cref="Intake.Expire"/>
+    public void Expire(MonoMs now, List<QueuedRequest> expired)
     {
-        NewWork.Sweep(now, expired);
-        _others.Sweep(now, expired);
+        NewWork.Expire(now, expired);
+        _others.Expire(now, expired);
     }
 
     private Intake Of(KeyedCall request) => request.IsNewWork ? NewWork : _others;

@@ -30,7 +30,7 @@ internal sealed class StandingQueues(IntakeOptions options)
     }
 
     /// <summary>Forgets the databases whose queues are short again.</summary>
-    public void Sweep(MonoMs now)
+    public void Expire(MonoMs now)
     {
         foreach (var (database, seen) in _long)
         {

@@ -166,8 +166,8 @@ public sealed partial class PermitGranter
             rates[i].Busy = share.BusyRate(now);
         }
 
-        FairShares.Divide(limit.Slots, slots);
-        FairShares.Divide(limit.Rate, rates);
+        PermitShares.Divide(limit.Slots, slots);
+        PermitShares.Divide(limit.Rate, rates);
         for (var i = 0; i < slots.Length; i++)
         {
             permits.Shares[i].Target = new PermitAmount(slots[i].Target, rates[i].Target);

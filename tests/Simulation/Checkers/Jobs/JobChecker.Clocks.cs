@@ -14,10 +14,10 @@ public sealed partial class JobChecker
     /// <summary>Returns whether a time is so far ahead of a command's that the clock must have stepped back.</summary>
     internal bool IsTakenBack(long earlierMs, long timeMs) => FollowsCorrections && earlierMs - timeMs > StepMsMin;
 
-    private void Swept(SweepWaits sweep)
+    private void Rewound(RewindWaits rewind)
     {
-        var timeMs = sweep.Time.Value;
-        foreach (var job in sweep.Jobs)
+        var timeMs = rewind.Time.Value;
+        foreach (var job in rewind.Jobs)
         {
             if (_keys.GetValueOrDefault(job.ToString()) is { Row.Status: JobStatus.Scheduled or JobStatus.Retrying } key
                 && _versions.TryGetValue((key.Key, key.Row.Version), out var version)

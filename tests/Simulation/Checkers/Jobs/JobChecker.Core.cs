@@ -177,11 +177,11 @@ public sealed partial class JobChecker
             case FenceRoute fence:
                 RouteFenced(group, fence.Route.ToString(), fence.RouteRevision, answer.UnfinishedCount);
                 break;
-            case SweepLanes sweep:
-                Flow.Lanes.Swept(sweep);
+            case RewindLanes rewind:
+                Flow.Lanes.Rewound(rewind);
                 break;
-            case SweepWaits sweep:
-                Swept(sweep);
+            case RewindWaits rewind:
+                Rewound(rewind);
                 break;
             case ScheduleCommand or AdvanceSchedule or AdvanceDueFloor:
             case PutOperation or AdvanceOperation or AdvanceFinishedFloor:

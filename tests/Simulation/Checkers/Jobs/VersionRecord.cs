@@ -37,7 +37,7 @@ public sealed class VersionRecord
     /// </summary>
     public long FormerDueMs { get; internal set; }
 
-    /// <summary>The time from which its retry was computed; 0 if no sweep may move it.</summary>
+    /// <summary>The time from which its retry was computed; 0 if no rewind may move it.</summary>
     public long ArmedMs { get; internal set; }
 
     /// <summary>The requests that were written for it.</summary>

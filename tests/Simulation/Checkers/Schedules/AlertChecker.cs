@@ -62,7 +62,7 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
                 && (model.HasAlerted || model.Schedule.Definition.Overlap != OverlapPolicy.Allow);
             Succeeded(model, delivered.Nominal, command.Time, coversWait);
         }
-        else if (isStep && model is { Schedule: { IsPaused: false, IsHeld: false } })
+        else if (isStep && model is { Schedule: { IsPaused: false, IsSuspended: false } })
         {
             Advanced(model, (AdvanceSchedule)command, events);
         }

@@ -37,7 +37,7 @@ public sealed partial class ScheduleChecker
             return;
         }
 
-        if (step.ZoneEdition == ScheduleRow.HeldEdition)
+        if (step.ZoneEdition == ScheduleRow.SuspendedEdition)
         {
             Held(schedule);
             return;
@@ -92,7 +92,7 @@ public sealed partial class ScheduleChecker
     private void Held(ScheduleModel schedule)
     {
         reach.Hit(Reach.ScheduleHeld);
-        (schedule.IsHeld, schedule.IsWaiting) = (true, false);
+        (schedule.IsSuspended, schedule.IsWaiting) = (true, false);
         if (!schedule.Definition.PausesWithRoute || !routes.MayBePaused(schedule.Route))
         {
             violations.Add("schedule-held", $"{schedule} has no reason to wait for its route");
@@ -102,9 +102,9 @@ public sealed partial class ScheduleChecker
     /// <summary>The end of a hold is like a resume.</summary>
     private static void Released(ScheduleModel schedule, UnixMs time)
     {
-        if (schedule.IsHeld)
+        if (schedule.IsSuspended)
         {
-            (schedule.IsHeld, schedule.ResumedAt) = (false, time);
+            (schedule.IsSuspended, schedule.ResumedAt) = (false, time);
             NoteMissed(schedule, time);
         }
     }

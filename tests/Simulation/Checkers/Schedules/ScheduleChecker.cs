@@ -51,7 +51,7 @@ public sealed partial class ScheduleChecker(
         else if (command is ScheduleCommand asked)
         {
             _applied.Add(asked.RequestId);
-            if (schedule is not null && answer.Body is ScheduleView { Row.IsHeld: false })
+            if (schedule is not null && answer.Body is ScheduleView { Row.IsSuspended: false })
             {
                 Released(schedule, asked.Time);
             }
@@ -91,7 +91,7 @@ public sealed partial class ScheduleChecker(
         foreach (var schedule in _schedules.Values)
         {
             var isBusy = violations.NowUs - schedule.ChangedUs < LivenessMs * 1_000
-                || (schedule.IsHeld && routes.IsPaused(schedule.Route))
+                || (schedule.IsSuspended && routes.IsPaused(schedule.Route))
                 || (schedule.IsWaiting && schedule.Jobs.Exists(job => IsOpenSince(job.Key, LivenessMs)));
             if (!schedule.IsPaused && !isBusy && schedule.DueOf(schedule.LatestNext()) < now - LivenessMs)
             {

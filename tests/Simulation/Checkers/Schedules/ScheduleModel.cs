@@ -60,7 +60,7 @@ internal sealed class ScheduleModel(GroupId group, JobKey key, ScheduleDefinitio
     /// <summary>The local times that the timetable has run, and that no new zone may repeat.</summary>
     public Dictionary<LocalMs, string> LocalJobs { get; } = [];
 
-    public bool IsHeld { get; set; }
+    public bool IsSuspended { get; set; }
 
     public bool HasChangedZone { get; set; }
 

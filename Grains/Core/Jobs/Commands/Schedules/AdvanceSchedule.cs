@@ -146,7 +146,7 @@ public sealed record AdvanceSchedule : KeyedCommand
         var missed = Missed.Reason is SkipReason.Restored or SkipReason.Duplicate ? stored.Missed : Missed;
         var next = stored.State == ScheduleState.Deleted ? null
             : IsZoneUnknown ? Postponed(vnode, row)
-            : row.IsHeld ? row with { Next = Next, WakeAt = default, IsWaiting = false }
+            : row.IsSuspended ? row with { Next = Next, WakeAt = default, IsWaiting = false }
             : Advanced(vnode, stored, row with { Missed = missed, IsWaiting = false });
         next = next is null ? null : next with { Watch = next.Watch.WithHours(Closed, from: Time) };
         vnode.Schedules.Put(Key, stored, next);
@@ -191,7 +191,7 @@ public sealed record AdvanceSchedule : KeyedCommand
     private ScheduleRow Advanced(ApplyContext vnode, ScheduleRow stored, ScheduleRow row)
     {
         var first = Occurrence?.Time ?? (Skipped.Count > 0 ? Skipped.First : Next);
-        if (stored.ZoneEdition != 0 && !stored.IsHeld && stored.ZoneEdition != ZoneEdition && first != stored.Next)
+        if (stored.ZoneEdition != 0 && !stored.IsSuspended && stored.ZoneEdition != ZoneEdition && first != stored.Next)
         {
             vnode.Emit(new ScheduleEvent(ScheduleEventKind.Moved, vnode.Number, Key)
             {

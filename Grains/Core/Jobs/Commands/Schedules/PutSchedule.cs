@@ -123,7 +123,7 @@ public sealed record PutSchedule : ScheduleCommand
             return row;
         }
 
-        var reason = row.State == ScheduleState.Paused || row.IsHeld ? SkipReason.Paused : SkipReason.Updated;
+        var reason = row.State == ScheduleState.Paused || row.IsSuspended ? SkipReason.Paused : SkipReason.Updated;
         var skipped =
             new SkippedTimes(reason, seen.HandledCount - row.HandledCount, first > row.Next ? first : row.Next, last);
         vnode.Emit(new ScheduleEvent(ScheduleEventKind.Skipped, vnode.Number, Key) { Skipped = skipped });

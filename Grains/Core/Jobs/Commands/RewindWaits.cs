@@ -5,12 +5,12 @@ namespace TimeMachine.Core.Jobs.Commands;
 
 /// <summary>Brings retries and schedules back to a clock that has stepped back. No trigger time changes.</summary>
 /// <remarks>See docs/adr/0055-waits-follow-a-corrected-clock.md.</remarks>
-public sealed record SweepWaits : JobCommand
+public sealed record RewindWaits : JobCommand
 {
     /// <summary>The most keys in each list.</summary>
     public const int KeysMax = 32;
 
-    public override JobCommandKind Kind => JobCommandKind.SweepWaits;
+    public override JobCommandKind Kind => JobCommandKind.RewindWaits;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.Corrections;
 
@@ -18,10 +18,10 @@ public sealed record SweepWaits : JobCommand
 
     public IReadOnlyList<JobKey> Jobs { get; init; } = [];
 
-    /// <summary>The sweep that this command ends; none if rows are left.</summary>
+    /// <summary>The rewind that this command ends; none if rows are left.</summary>
     public CommandNumber Ends { get; init; }
 
-    internal static SweepWaits Read(in CommandHead head, ref ByteReader reader) =>
+    internal static RewindWaits Read(in CommandHead head, ref ByteReader reader) =>
         new() { Head = head, Schedules = ReadKeys(ref reader), Jobs = ReadKeys(ref reader), Ends = reader.Number() };
 
     private protected override void WriteFields(ByteWriter writer)
@@ -34,7 +34,7 @@ public sealed record SweepWaits : JobCommand
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         vnode.Jobs.Waits.Clock.Note(vnode.Number, Time, hasOldRows: false);
-        vnode.Jobs.Waits.Clock.EndSweep(Ends);
+        vnode.Jobs.Waits.Clock.EndRewind(Ends);
         foreach (var key in Schedules)
         {
             if (vnode.Schedules.Find(key) is { } row && ScheduleRewind.IsNeeded(row, Time))
@@ -45,7 +45,7 @@ public sealed record SweepWaits : JobCommand
 
         foreach (var key in Jobs)
         {
-            // The outcome of an open claim computes a new wait, and its release causes another sweep.
+            // The outcome of an open claim computes a new wait, and its release causes another rewind.
             if (!vnode.Jobs.IsClaimed(key) && vnode.Jobs.Find(key) is { } row
                 && ClockSteps.IsTakenBack(row.ArmedAt, Time))
             {

@@ -3,7 +3,7 @@ using TimeMachine.Core.Raft;
 namespace TimeMachine.Core.Tests.Raft;
 
 /// <summary>Who takes over from a leader that lacks rows. Its log has only the entry 51.</summary>
-public sealed class SuccessionTests
+public sealed class RepairLeadersTests
 {
     private const long Base = 50;
     private const long Last = 51;
@@ -57,6 +57,6 @@ public sealed class SuccessionTests
     {
         var log = new RaftLog(new PayloadArena(), new LogIndex(Base), new Term(1), Configuration.Empty);
         log.Append(new Term(2), EntryKind.Empty, []);
-        return Succession.Of([.. peers], log, Now).ConvertAll(static peer => peer.Replica.Value);
+        return RepairLeaders.Of([.. peers], log, Now).ConvertAll(static peer => peer.Replica.Value);
     }
 }

@@ -8,8 +8,8 @@ namespace TimeMachine.Core.Jobs.Operations;
 /// <remarks>An operation works in steps, and not in the order of a lane. So a job that it has revived or moved could
 /// overtake one that it has not reached, and a job that it will cancel could take the place that a step has freed. Such
 /// a job gets no place while the operation changes jobs. The operation notes each lane that waits for that reason, and
-/// releases these lanes in its last steps. Jobs that precede the held one run meanwhile.</remarks>
-internal sealed class LaneHolds(ApplyContext vnode)
+/// releases these lanes in its last steps. Jobs that precede the blocked one run meanwhile.</remarks>
+internal sealed class LaneBarriers(ApplyContext vnode)
 {
     private OperationTable Operations => vnode.Operations;
 
@@ -19,15 +19,15 @@ internal sealed class LaneHolds(ApplyContext vnode)
         job.WithId([(byte)'{', .. JobPlacement.ClusteringKey(job.PartBytes(2)), (byte)'}']);
 
     public static byte[] KeyOf(OperationRow operation, JobKey note) =>
-        LaneKeys.Queued(LaneKeys.Holds, operation.Start.Value, note);
+        LaneKeys.Queued(LaneKeys.Barriers, operation.Start.Value, note);
 
     /// <summary>Returns the operation that prevents a job from taking a place; null if there is none.</summary>
-    public OperationRow? FindHolding(JobKey job, JobRow row)
+    public OperationRow? FindBlocking(JobKey job, JobRow row)
     {
         for (var i = 0; i < Operations.RunningCount && vnode.Rules >= FeatureLevel.LaneOrder; i++)
         {
             var operation = Operations.Running(i);
-            if (operation.IsChanging && Operations.MatchesKey(i, job) && Holds(operation, job, row))
+            if (operation.IsChanging && Operations.MatchesKey(i, job) && Blocks(operation, job, row))
             {
                 return operation;
             }
@@ -37,18 +37,18 @@ internal sealed class LaneHolds(ApplyContext vnode)
     }
 
     /// <summary>Returns whether the first job of a lane must wait, and notes the lane if so.</summary>
-    public bool TryHold(JobKey job, JobRow row)
+    public bool TryBlock(JobKey job, JobRow row)
     {
-        if (FindHolding(job, row) is not { } operation)
+        if (FindBlocking(job, row) is not { } operation)
         {
             return false;
         }
 
         var key = KeyOf(operation, NoteOf(job));
-        if (operation.HeldLaneCount == 0 || !vnode.Store.TryGet(key, out _))
+        if (operation.BarrierCount == 0 || !vnode.Store.TryGet(key, out _))
         {
             vnode.Store.Put(key, LaneKeys.Present);
-            Operations.Put(operation with { HeldLaneCount = operation.HeldLaneCount + 1 });
+            Operations.Put(operation with { BarrierCount = operation.BarrierCount + 1 });
         }
 
         return true;
@@ -96,7 +96,7 @@ internal sealed class LaneHolds(ApplyContext vnode)
             && row.Content.Tags.ContainsAll(filter.Tags);
     }
 
-    private bool Holds(OperationRow operation, JobKey job, JobRow row) => operation.Spec.Action switch
+    private bool Blocks(OperationRow operation, JobKey job, JobRow row) => operation.Spec.Action switch
     {
         BulkAction.Cancel or BulkAction.Delete => IsOwed(operation, job, row),
         BulkAction.Move => WasRescheduled(operation, row) || IsOwed(operation, job, row),

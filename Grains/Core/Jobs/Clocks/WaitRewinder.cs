@@ -4,32 +4,32 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>Plans the leader's sweep of one vnode after the clock was set back. It reads all schedules, and then the
+/// <summary>Plans the leader's rewind of one vnode after the clock was set back. It reads all schedules, and then the
 /// retries whose waits began in the future.
-/// If a command is lost, the leader discards the sweeper, and a new one begins again.</summary>
-internal sealed class WaitSweeper(ApplyContext vnode)
+/// If a command is lost, the leader discards the rewinder, and a new one begins again.</summary>
+internal sealed class WaitRewinder(ApplyContext vnode)
 {
     private const int RowsMax = 128;
 
-    private readonly SweepPause _pause = new(vnode.Jobs.Waits.Clock);
-    private CommandNumber _sweep;
+    private readonly RewindPause _pause = new(vnode.Jobs.Waits.Clock);
+    private CommandNumber _rewind;
     private byte[] _from = [RowSpace.Schedules];
 
     private ClockSteps Clock => vnode.Jobs.Waits.Clock;
 
-    public bool IsNeeded(UnixMs time) => Clock.IsWatching && _pause.NeedsSweep(time);
+    public bool IsNeeded(UnixMs time) => Clock.IsWatching && _pause.NeedsRewind(time);
 
     /// <summary>Reads the next rows. It has no effect if the probe misses.</summary>
     /// <returns>Null if none of them needs a command, and more follow.</returns>
-    public SweepWaits? Plan(UnixMs time)
+    public RewindWaits? Plan(UnixMs time)
     {
         if (ClockSteps.IsTakenBack(Clock.Latest, time))
         {
-            // This command begins a sweep.
-            return new SweepWaits { Time = time };
+            // This command begins a rewind.
+            return new RewindWaits { Time = time };
         }
 
-        var from = Clock.Sweep == _sweep ? _from : [RowSpace.Schedules];
+        var from = Clock.Rewind == _rewind ? _from : [RowSpace.Schedules];
         var rows = new List<StoredRow>();
         if (!TryReadPage(from, rows, out var isCut))
         {
@@ -38,18 +38,18 @@ internal sealed class WaitSweeper(ApplyContext vnode)
 
         var keys = new List<JobKey>();
         var next = Choose(rows, time, keys) ?? (isCut ? [.. rows[^1].Key.Span, 0] : null);
-        _sweep = Clock.Sweep;
+        _rewind = Clock.Rewind;
         if (from[0] == RowSpace.Schedules)
         {
             _from = next ?? WaitTable.KeyOf(default, time + ClockSteps.ToleranceMs + 1);
-            return keys.Count == 0 ? null : new SweepWaits { Time = time, Schedules = keys };
+            return keys.Count == 0 ? null : new RewindWaits { Time = time, Schedules = keys };
         }
 
         _from = next ?? [RowSpace.Schedules];
         var ends = next is null ? _pause.EndPass(time) : CommandNumber.None;
         return keys.Count == 0 && ends == CommandNumber.None
             ? null
-            : new SweepWaits { Time = time, Jobs = keys, Ends = ends };
+            : new RewindWaits { Time = time, Jobs = keys, Ends = ends };
     }
 
     private static JobKey JobOf(StoredRow wait) => RowKeys.ReadPosition(wait.Key.Span, 1).Key;
@@ -80,7 +80,7 @@ internal sealed class WaitSweeper(ApplyContext vnode)
     {
         foreach (var row in rows.FindAll(static row => !row.IsDeleted))
         {
-            if (into.Count == SweepWaits.KeysMax)
+            if (into.Count == RewindWaits.KeysMax)
             {
                 return row.Key.ToArray();
             }

@@ -2,7 +2,7 @@ namespace TimeMachine.Core.SystemGroup;
 
 /// <summary>Divides a limit by max-min fairness, in whole units: small demands are met in full, and larger ones get
 /// equal shares. Units that no holder wants stay with their current holder, or remain free.</summary>
-internal static class FairShares
+internal static class PermitShares
 {
     /// <summary>Sets each target. The order of <paramref name="wishes"/> must be the same in every call.</summary>
     public static void Divide(int limit, Span<ShareWish> wishes)

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Raft;
 
 /// <summary>Chooses the successor of a leader that lacks rows.</summary>
-internal static class Succession
+internal static class RepairLeaders
 {
     /// <summary>Returns the peers that may take over now. A learner among them must first become a voter.</summary>
     /// <param name="peers">The leader's peers.</param>

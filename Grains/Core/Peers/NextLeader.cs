@@ -11,7 +11,7 @@ internal readonly record struct Candidate(ReplicaId Replica, Standing Standing, 
 
 /// <summary>Chooses the next leader of a group: in a stop, for a full or impaired node, and for the keeper.</summary>
 /// <remarks>See docs/adr/0044-leaders-move-to-nodes-that-can-send.md.</remarks>
-public static class Successor
+public static class NextLeader
 {
     /// <summary>One round trip sends this many entries, so a lag of this size does not delay a handover.</summary>
     public const int NearEntriesMax = 64;
@@ -28,7 +28,7 @@ public static class Successor
             return null;
         }
 
-        // The group accepts no change until the successor has all entries.
+        // The group accepts no change until the next leader has all entries.
         var nearLag = left.Min(static candidate => candidate.LagEntries) + NearEntriesMax;
         left.RemoveAll(candidate => candidate.LagEntries > nearLag);
 

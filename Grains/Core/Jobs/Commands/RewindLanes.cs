@@ -4,21 +4,21 @@ namespace TimeMachine.Core.Jobs.Commands;
 
 /// <summary>Visits lanes that no other command may visit for a long time. Like any command, it upgrades their rows, and
 /// ends their waits if the clock has stepped back. See <see cref="ClockSteps"/>.</summary>
-public sealed record SweepLanes : JobCommand
+public sealed record RewindLanes : JobCommand
 {
     public const int LanesMax = 32;
 
-    public override JobCommandKind Kind => JobCommandKind.SweepLanes;
+    public override JobCommandKind Kind => JobCommandKind.RewindLanes;
 
     public override FeatureLevel LevelNeeded => FeatureLevel.LaneOrder;
 
     /// <summary>At most <see cref="LanesMax"/>.</summary>
     public IReadOnlyList<JobKey> Lanes { get; init; } = [];
 
-    /// <summary>The sweep that this command ends; none if lanes are left.</summary>
+    /// <summary>The rewind that this command ends; none if lanes are left.</summary>
     public CommandNumber Ends { get; init; }
 
-    internal static SweepLanes Read(in CommandHead head, ref ByteReader reader)
+    internal static RewindLanes Read(in CommandHead head, ref ByteReader reader)
     {
         var lanes = new List<JobKey>();
         for (var count = reader.VarInt(LanesMax); count > 0 && !reader.Failed; count--)
@@ -26,7 +26,7 @@ public sealed record SweepLanes : JobCommand
             lanes.Add(reader.Key());
         }
 
-        return new SweepLanes { Head = head, Lanes = lanes, Ends = reader.Number() };
+        return new RewindLanes { Head = head, Lanes = lanes, Ends = reader.Number() };
     }
 
     private protected override void WriteFields(ByteWriter writer)
@@ -44,7 +44,7 @@ public sealed record SweepLanes : JobCommand
     {
         var lanes = vnode.Jobs.Lanes;
         lanes.NoteTime(vnode.Number, Time);
-        lanes.Clock.EndSweep(Ends);
+        lanes.Clock.EndRewind(Ends);
         foreach (var key in Lanes)
         {
             lanes.Open(key);

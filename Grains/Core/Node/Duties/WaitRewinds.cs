@@ -6,8 +6,8 @@ using TimeMachine.Core.Replication;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Notices that the clock of a led vnode has stepped back, and proposes the commands that its
-/// <see cref="WaitSweeper"/> plans. A vnode has one open command at a time.</summary>
-internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
+/// <see cref="WaitRewinder"/> plans. A vnode has one open command at a time.</summary>
+internal sealed class WaitRewinds(NodeContext node) : Duty, IWaiterOwner
 {
     /// <summary>After this many pages, the other vnodes wait for the next turn.</summary>
     private const int PagesPerTurn = 2;
@@ -16,9 +16,9 @@ internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
     /// </summary>
     private const int CheckEveryMs = 1_000;
 
-    private readonly List<Sweep> _led = [];
-    private readonly Queue<Sweep> _ready = [];
-    private readonly Awaited<Sweep> _open = new();
+    private readonly List<Rewind> _led = [];
+    private readonly Queue<Rewind> _ready = [];
+    private readonly Awaited<Rewind> _open = new();
     private MonoMs _checkAt;
 
     public override bool HasWork(MonoMs now) => _ready.Count > 0;
@@ -28,18 +28,18 @@ internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
         if (_checkAt <= now)
         {
             _checkAt = now + CheckEveryMs;
-            BeginSweeps(now);
+            BeginRewinds(now);
         }
 
-        for (var left = PagesPerTurn; left > 0 && _ready.TryDequeue(out var sweep); left--)
+        for (var left = PagesPerTurn; left > 0 && _ready.TryDequeue(out var rewind); left--)
         {
             try
             {
-                Continue(sweep, now, output);
+                Continue(rewind, now, output);
             }
             catch (RowsDamagedException)
             {
-                node.Replicas.MarkDamaged(sweep.Replica, now, output);
+                node.Replicas.MarkDamaged(rewind.Replica, now, output);
             }
         }
     }
@@ -49,7 +49,7 @@ internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
         End(replica);
         if (replica.Machine is JobStateMachine jobs)
         {
-            _led.Add(new Sweep(replica, jobs.VNode));
+            _led.Add(new Rewind(replica, jobs.VNode));
         }
     }
 
@@ -57,85 +57,85 @@ internal sealed class WaitSweeps(NodeContext node) : Duty, IWaiterOwner
 
     public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
     {
-        if (!_open.TryTake(token, out var sweep))
+        if (!_open.TryTake(token, out var rewind))
         {
             return;
         }
 
         if (answer.IsOk)
         {
-            _ready.Enqueue(sweep);
+            _ready.Enqueue(rewind);
             return;
         }
 
         // The next check begins again.
-        sweep.Sweeper = new WaitSweeper(sweep.VNode);
-        sweep.IsRunning = false;
+        rewind.Rewinder = new WaitRewinder(rewind.VNode);
+        rewind.IsRunning = false;
     }
 
-    /// <summary>Returns whether a schedule is ahead of a corrected clock, and a sweep is about to rewind it.</summary>
+    /// <summary>Returns whether a schedule is ahead of a corrected clock, and is about to be rewound.</summary>
     public bool WillRewind(GroupId group, ScheduleRow row, UnixMs time) =>
         node.Engine.Level >= FeatureLevel.Corrections
         && ScheduleRewind.IsNeeded(row with { IsWaiting = false }, time)
-        && _led.Find(each => each.Replica.Group == group) is { } sweep
-        && (sweep.IsRunning || sweep.Sweeper.IsNeeded(time));
+        && _led.Find(each => each.Replica.Group == group) is { } rewind
+        && (rewind.IsRunning || rewind.Rewinder.IsNeeded(time));
 
     private void End(GroupReplica replica)
     {
-        _led.RemoveAll(sweep => sweep.Replica.Group == replica.Group);
-        _open.RemoveAll(sweep => sweep.Replica.Group == replica.Group);
+        _led.RemoveAll(rewind => rewind.Replica.Group == replica.Group);
+        _open.RemoveAll(rewind => rewind.Replica.Group == replica.Group);
     }
 
-    private void BeginSweeps(MonoMs now)
+    private void BeginRewinds(MonoMs now)
     {
-        foreach (var sweep in _led)
+        foreach (var rewind in _led)
         {
-            if (!sweep.IsRunning && IsNeeded(sweep, now, out _))
+            if (!rewind.IsRunning && IsNeeded(rewind, now, out _))
             {
-                sweep.IsRunning = true;
-                _ready.Enqueue(sweep);
+                rewind.IsRunning = true;
+                _ready.Enqueue(rewind);
             }
         }
     }
 
-    private bool IsNeeded(Sweep sweep, MonoMs now, out UnixMs time) =>
-        node.Clock.TryNow(sweep.Replica.Group, now, out time)
+    private bool IsNeeded(Rewind rewind, MonoMs now, out UnixMs time) =>
+        node.Clock.TryNow(rewind.Replica.Group, now, out time)
         && node.Engine.Level >= FeatureLevel.Corrections
-        && sweep.Sweeper.IsNeeded(time);
+        && rewind.Rewinder.IsNeeded(time);
 
-    private void Continue(Sweep sweep, MonoMs now, NodeOutput output)
+    private void Continue(Rewind rewind, MonoMs now, NodeOutput output)
     {
-        if (!_led.Contains(sweep) || !IsNeeded(sweep, now, out var time))
+        if (!_led.Contains(rewind) || !IsNeeded(rewind, now, out var time))
         {
-            sweep.IsRunning = false;
+            rewind.IsRunning = false;
             return;
         }
 
-        var probe = sweep.VNode.Jobs.Probe;
-        sweep.Rows.Begin(probe);
-        var command = sweep.Sweeper.Plan(time);
-        if (sweep.Rows.End(probe, sweep.Replica.Group) is { } fetch)
+        var probe = rewind.VNode.Jobs.Probe;
+        rewind.Rows.Begin(probe);
+        var command = rewind.Rewinder.Plan(time);
+        if (rewind.Rows.End(probe, rewind.Replica.Group) is { } fetch)
         {
-            output.Fetches.Add(fetch with { Resume = (_, _) => _ready.Enqueue(sweep) });
+            output.Fetches.Add(fetch with { Resume = (_, _) => _ready.Enqueue(rewind) });
         }
         else if (command is null)
         {
-            _ready.Enqueue(sweep);
+            _ready.Enqueue(rewind);
         }
         else
         {
-            node.Proposer.Add(sweep.Replica, command, new Waiter(this, _open.Add(sweep)), now, output);
+            node.Proposer.Add(rewind.Replica, command, new Waiter(this, _open.Add(rewind)), now, output);
         }
     }
 
     /// <summary>The state of one vnode for one term.</summary>
-    private sealed class Sweep(GroupReplica replica, ApplyContext vnode)
+    private sealed class Rewind(GroupReplica replica, ApplyContext vnode)
     {
         public GroupReplica Replica => replica;
 
         public ApplyContext VNode => vnode;
 
-        public WaitSweeper Sweeper { get; set; } = new(vnode);
+        public WaitRewinder Rewinder { get; set; } = new(vnode);
 
         public RowWait Rows { get; } = new(FetchPriority.Due);
 

@@ -3,30 +3,30 @@ using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Jobs.Lanes;
 
-/// <summary>Plans a sweep of one vnode's lanes, on the leader. If a command is lost, the leader discards the sweeper,
+/// <summary>Plans a rewind of one vnode's lanes, on the leader. If a command is lost, the leader discards the rewinder,
 /// and a new one begins at the first lane.</summary>
-internal sealed class LaneSweeper(ApplyContext vnode)
+internal sealed class LaneRewinder(ApplyContext vnode)
 {
     private const int RowsMax = 128;
 
-    private readonly SweepPause _pause = new(vnode.Jobs.Lanes.Clock);
-    private CommandNumber _sweep;
+    private readonly RewindPause _pause = new(vnode.Jobs.Lanes.Clock);
+    private CommandNumber _rewind;
     private byte[] _from = [RowSpace.Lanes];
 
-    public bool IsNeeded(UnixMs time) => _pause.NeedsSweep(time);
+    public bool IsNeeded(UnixMs time) => _pause.NeedsRewind(time);
 
     /// <summary>Reads the next lanes. It has no effect if the probe has missed.</summary>
     /// <returns>Null if none of them needs a command, and more follow.</returns>
-    public SweepLanes? Plan(UnixMs time)
+    public RewindLanes? Plan(UnixMs time)
     {
         var clock = vnode.Jobs.Lanes.Clock;
-        if (clock.Sweep == CommandNumber.None || ClockSteps.IsTakenBack(clock.Latest, time))
+        if (clock.Rewind == CommandNumber.None || ClockSteps.IsTakenBack(clock.Latest, time))
         {
-            // This command begins a sweep.
-            return new SweepLanes { Time = time };
+            // This command begins a rewind.
+            return new RewindLanes { Time = time };
         }
 
-        var from = clock.Sweep == _sweep ? _from : [RowSpace.Lanes];
+        var from = clock.Rewind == _rewind ? _from : [RowSpace.Lanes];
         if (!vnode.Jobs.Probe.HasPage(from, [RowSpace.Lanes + 1], RowsMax) || vnode.Jobs.Probe.HasMissed)
         {
             return null;
@@ -34,12 +34,12 @@ internal sealed class LaneSweeper(ApplyContext vnode)
 
         var lanes = new List<JobKey>();
         var next = Read(from, time, lanes);
-        _sweep = clock.Sweep;
+        _rewind = clock.Rewind;
         _from = next ?? [RowSpace.Lanes];
         var ends = next is null ? _pause.EndPass(time) : CommandNumber.None;
         return lanes.Count == 0 && ends == CommandNumber.None
             ? null
-            : new SweepLanes { Time = time, Lanes = lanes, Ends = ends };
+            : new RewindLanes { Time = time, Lanes = lanes, Ends = ends };
     }
 
     /// <returns>Where to continue; null at the end.</returns>
@@ -49,7 +49,7 @@ internal sealed class LaneSweeper(ApplyContext vnode)
         var isCut = vnode.Store.ScanPage(from, [RowSpace.Lanes + 1], RowsMax, rows);
         foreach (var row in rows.FindAll(static row => !row.IsDeleted))
         {
-            if (into.Count == SweepLanes.LanesMax)
+            if (into.Count == RewindLanes.LanesMax)
             {
                 return row.Key.ToArray();
             }
@@ -64,7 +64,7 @@ internal sealed class LaneSweeper(ApplyContext vnode)
         return isCut ? [.. rows[^1].Key.Span, 0] : null;
     }
 
-    /// <summary>A gap alone needs no sweep. The command that gives a job its place shortens it.</summary>
+    /// <summary>A gap alone needs no rewind. The command that gives a job its place shortens it.</summary>
     private bool HasWaitToShorten(LaneRow lane, UnixMs time)
     {
         var hasWait = false;
