@@ -2,39 +2,43 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
 
-/// <summary>The clock that measures a vnode's retention, and the brake that protects it from a wrong system time. Each
-/// move of the floors updates it, so all replicas agree on it.</summary>
-/// <remarks>A floor never falls, because merges have dropped the rows below it. So if the system time steps far
-/// back, this clock continues from its last value, and stays ahead. See docs/adr/0054-retention-over-years.md.
-/// </remarks>
-/// <param name="MovedAt">The timestamp of the last move of the floors.</param>
-/// <param name="Reached">The value of this clock after that move.</param>
-/// <param name="BrakeMs">How long the clock must still run without a step before the floors may catch up.</param>
+/// <summary>The time by which a vnode removes finished jobs. It usually equals the time of the commands.</summary>
+/// <remarks>The leader raises the floors every ten minutes, and merges then drop the rows below them for good. So this
+/// clock protects the floors from a wrong system time in two ways:
+/// <list type="bullet">
+/// <item>After a step or a stop, a brake limits how fast the floors rise, until the time has run steadily.</item>
+/// <item>After a step back of over a day, this clock continues from its last value, and stays ahead.</item>
+/// </list>
+/// See docs/adr/0054-retention-over-years.md.</remarks>
+/// <param name="MovedAt">The time of the last command that moved the floors.</param>
+/// <param name="Reached">The value of this clock after that command.</param>
+/// <param name="BrakeMs">How long the time must still run steadily before the brake ends, in ms.</param>
 internal readonly record struct RetentionClock(UnixMs MovedAt, UnixMs Reached, long BrakeMs)
 {
-    /// <summary>Under the brake, one command raises a floor by at most this time, in ms. Leaders propose one every ten
-    /// minutes, so a longer gap between two of them is a stop or a step of the clock.</summary>
+    /// <summary>A longer gap between two moves counts as a step or a stop, in ms. Under the brake, one move raises a
+    /// floor by at most this time.</summary>
     public const long StepMsMax = 3_600_000;
 
-    /// <summary>How long the brake holds after a stop or a step, in ms.</summary>
+    /// <summary>How long the brake lasts after a step or a stop, in ms.</summary>
     public const long SteadyMs = 2 * 3_600_000;
 
-    /// <summary>If the clock is behind by at most this time, the floors wait for it.</summary>
-    private const long WaitMsMax = 24 * 3_600_000;
+    /// <summary>This clock follows a step back of up to this size, in ms. The floors then wait for it.</summary>
+    private const long FollowedMsMax = 24 * 3_600_000;
 
     /// <summary>One move shortens the brake by at most this time, so that a few small steps cannot end it.</summary>
     private const long CountedMsMax = 15 * 60_000;
 
     public static RetentionClock Read(ref ByteReader reader) => new(reader.Time(), reader.Time(), reader.VarI64());
 
-    /// <summary>Returns this clock's value at a command's timestamp. The two are usually equal.</summary>
+    /// <summary>Returns this clock's value at the time of a command.</summary>
     public UnixMs At(UnixMs time)
     {
-        var own = Reached + Math.Clamp(time - MovedAt, 0, StepMsMax);
-        return own - time > WaitMsMax ? own : time;
+        var continued = Reached + Math.Clamp(time - MovedAt, 0, StepMsMax);
+        var isFarBehind = continued - time > FollowedMsMax;
+        return isFarBehind ? continued : time;
     }
 
-    /// <summary>Returns how long the brake still applies at a command's timestamp, in ms.</summary>
+    /// <summary>Returns how long the brake still lasts at the time of a command, in ms.</summary>
     public long BrakeMsAt(UnixMs time)
     {
         var passedMs = time - MovedAt;

@@ -2,25 +2,35 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Schedules;
 
-/// <summary>The time that does not count towards an alert, because the schedule's route is closed. Only the leader can
-/// read a route's hours, so it reports them one period at a time. The default means that all time counts.</summary>
-/// <param name="PastMs">The closed time of the wait before <paramref name="From"/>, in ms.</param>
-/// <param name="From">The route is open until this time, and then closed. 0 if it has no hours.</param>
-/// <param name="Until">The end of the known period, or when the removal of the route's hours was noticed.</param>
-/// <remarks>Format: docs/formats/schedule.md.</remarks>
+/// <summary>The part of a schedule's wait for a success during which its route is closed. This time does not count
+/// towards the deadline of the alert. The default value means that the route is always open.</summary>
+/// <remarks>Replicas cannot read a route's hours, so the leader reports one period at a time. If a route is open from
+/// 09:00 to 17:00, and the wait begins at 16:00, the leader reports 17:00 as both <see cref="From"/> and
+/// <see cref="Until"/>. At 17:00, it reports 17:00 and 09:00. At 09:00, it adds those 16 hours to <see cref="PastMs"/>.
+/// Format: docs/formats/schedule.md.</remarks>
+/// <param name="PastMs">How long the route was closed during the wait before <paramref name="From"/>, in ms.</param>
+/// <param name="From">When the route closes, or has closed; 0 if it has no hours.</param>
+/// <param name="Until">When the leader must report again. Without hours, when it noticed their removal.</param>
 public readonly record struct ClosedTime(long PastMs, UnixMs From, UnixMs Until)
 {
     internal bool HasHours => From != default;
 
-    /// <summary>Returns the closed time for a new wait.</summary>
-    /// <param name="since">The start of the wait.</param>
-    /// <param name="now">The time from which this value describes the route.</param>
-    internal ClosedTime ForWait(UnixMs since, UnixMs now) => this switch
+    /// <summary>Returns the part of this report that applies to a new wait.</summary>
+    /// <param name="waitStart">When the new wait begins.</param>
+    /// <param name="reportedAt">The report says nothing about the time before this one.</param>
+    internal ClosedTime ForWait(UnixMs waitStart, UnixMs reportedAt)
     {
-        { HasHours: false } => default,
-        _ when since < now || since >= Until => new ClosedTime(0, since, since),
-        _ => new ClosedTime(0, From > since ? From : since, Until),
-    };
+        if (!HasHours)
+        {
+            return default;
+        }
+
+        // An empty period makes the leader report the hours when the wait begins.
+        var isCovered = reportedAt <= waitStart && waitStart < Until;
+        return isCovered
+            ? new ClosedTime(PastMs: 0, UnixMs.Max(From, waitStart), Until)
+            : new ClosedTime(PastMs: 0, waitStart, waitStart);
+    }
 
     internal void Write(ByteWriter writer)
     {

@@ -2,39 +2,48 @@ using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Jobs.Schedules;
 
-/// <summary>Brings a schedule back to a clock that has stepped back.</summary>
-/// <remarks>The cursor may pass times again that have had their jobs. They stay in the <see cref="FilledRanges"/>, so
-/// they get no second one. See docs/adr/0055-waits-follow-a-corrected-clock.md.</remarks>
+/// <summary>Lets a schedule continue from the corrected time, after all clocks were ahead and have been set back.
+/// </summary>
+/// <remarks>While the clocks were ahead, the schedule skipped to the wrong time as after an outage, and ran the times
+/// that followed. A rewind moves the cursor back, and removes those skips. The times that have run stay in the
+/// <see cref="FilledRanges"/>, so they get no second job. See docs/develop/time.md.</remarks>
 internal static class ScheduleRewind
 {
-    /// <summary>A waiting schedule always needs it, because it may wait for a job that is no longer due.</summary>
-    public static bool IsNeeded(ScheduleRow row, UnixMs now) =>
-        row.State != ScheduleState.Deleted && !ClockSteps.IsTakenBack(StartOf(row), now)
-        && (row.IsWaiting || MovesCursor(row, now) || HasTimeAhead(row, now));
+    /// <summary>Returns whether the row depends on a time that the clock has not reached.</summary>
+    public static bool IsNeeded(ScheduleRow row, UnixMs now)
+    {
+        if (row.State == ScheduleState.Deleted || ClockSteps.IsTakenBack(StartOf(row), now))
+        {
+            return false;
+        }
 
-    /// <summary>Returns the time before which the cursor never returns: the start of the timetable, the last return
-    /// or the restore. An earlier clock may be wrongly behind, so the schedule waits for this time.</summary>
+        // A schedule that waits for its previous job must check again, because that job may no longer be due.
+        return row.IsWaiting || MustMoveCursor(row, now) || HasOtherTimeAhead(row, now);
+    }
+
+    /// <summary>Returns the earliest time to which the cursor may return: the start of the timetable, the last rewind
+    /// or the restore. A clock that shows an earlier time may be wrong, so the schedule waits for this time.</summary>
     public static UnixMs StartOf(ScheduleRow row) => UnixMs.Max(row.Cursor.Since, row.RestoredAt);
 
-    /// <summary>Returns whether a nominal time is from before a step back, and no longer counts as reached.</summary>
+    /// <summary>Returns whether a nominal time ran under a wrong clock, and now lies in the future again.</summary>
     public static bool IsLeftAhead(ApplyContext vnode, ScheduleRow row, UnixMs nominal) =>
         vnode.Rules >= FeatureLevel.Corrections && IsAhead(row, nominal, vnode.Time);
 
     public static ScheduleRow Apply(ApplyContext vnode, JobKey key, ScheduleRow row)
     {
         var now = vnode.Time;
-        var movesCursor = MovesCursor(row, now);
-        if (movesCursor)
+        var returnedTo = default(UnixMs);
+        if (MustMoveCursor(row, now))
         {
-            row = Rewound(row, now);
+            row = WithCursorMovedBack(row, now);
+            returnedTo = row.Cursor.Since;
         }
 
-        var since = movesCursor ? row.Cursor.Since : default;
-        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Rewound, vnode.Number, key) { Nominal = since });
+        vnode.Emit(new ScheduleEvent(ScheduleEventKind.Rewound, vnode.Number, key) { Nominal = returnedTo });
         row = row with
         {
             Missed = row.Missed.Until > now ? row.Missed with { Until = now } : row.Missed,
-            Watch = row.Definition.Alert is null ? row.Watch : WatchOf(row, now),
+            Watch = row.Definition.Alert is null ? row.Watch : RestartedWatch(row, now),
         };
         return row.Replanned(vnode);
     }
@@ -44,31 +53,34 @@ internal static class ScheduleRewind
     private static bool IsAhead(ScheduleRow row, UnixMs nominal, UnixMs now) =>
         ClockSteps.IsTakenBack(nominal, UnixMs.Max(now, row.Cursor.Reached));
 
-    /// <summary>If all times up to the cursor have had their jobs, there is nothing to plan again.</summary>
-    private static bool MovesCursor(ScheduleRow row, UnixMs now) =>
-        ClockSteps.IsTakenBack(row.Cursor.Reached, now) && FreeAfter(row, now) < row.Cursor.Reached;
+    /// <summary>The cursor stays if all times between the clock and the cursor have already had their jobs.</summary>
+    private static bool MustMoveCursor(ScheduleRow row, UnixMs now) =>
+        ClockSteps.IsTakenBack(row.Cursor.Reached, now) && EndOfFilledTimes(row, now) < row.Cursor.Reached;
 
-    private static UnixMs FreeAfter(ScheduleRow row, UnixMs now) =>
+    /// <summary>Returns the time after which the first nominal time without a job follows.</summary>
+    private static UnixMs EndOfFilledTimes(ScheduleRow row, UnixMs now) =>
         row.Filled.FilledThrough(UnixMs.Max(now, StartOf(row)));
 
-    private static bool HasTimeAhead(ScheduleRow row, UnixMs now)
+    /// <summary>Checks the times of the row apart from its cursor: the wake-up, the missed times and the alert.
+    /// </summary>
+    private static bool HasOtherTimeAhead(ScheduleRow row, UnixMs now)
     {
         var latest = UnixMs.Max(row.Missed.Until, row.Watch.NotBefore);
         var isWakeLate = row.Next != default && row.WakeAt > UnixMs.Max(now, row.Next + row.Definition.JitterMs);
         return isWakeLate || ClockSteps.IsTakenBack(latest, now) || IsAhead(row, row.Watch.Succeeded, now);
     }
 
-    /// <summary>Moves the cursor back, and takes back the skips of the times that it will pass again.</summary>
-    /// <remarks>A step forward looks like an outage. The cursor returns to its start, so the policy for missed times
-    /// applies to those that have really passed meanwhile.</remarks>
-    private static ScheduleRow Rewound(ScheduleRow row, UnixMs now)
+    /// <summary>Moves the cursor back, and removes the skips of the times that it will pass again.</summary>
+    /// <remarks>The cursor returns to where the step forward began. So the policy for missed times decides on the times
+    /// that have really passed since then.</remarks>
+    private static ScheduleRow WithCursorMovedBack(ScheduleRow row, UnixMs now)
     {
-        var since = FreeAfter(row, now);
+        var target = EndOfFilledTimes(row, now);
         var skips = row.Skips;
         var skippedCount = row.SkippedCount;
-        while (skips is [.., var last] && last.Last > since && (last.First > since || IsFromJump(last, row)))
+        while (skips is [.., var last] && IsUndone(last, row, target))
         {
-            since = Min(since, last.First - 1);
+            target = Min(target, last.First - 1);
             skippedCount -= last.Count;
             skips = skips.RemoveAt(skips.Length - 1);
         }
@@ -76,33 +88,38 @@ internal static class ScheduleRewind
         return row with
         {
             Newest = null,
-            Cursor = new TimetableCursor(since),
-            Settled = row.Filled with { SkippedThrough = LastSkipped(row, since) },
-            Next = since + 1,
+            Cursor = new TimetableCursor(target),
+            Settled = row.Filled with { SkippedThrough = LastLastingSkip(row, target) },
+            Next = target + 1,
             IsWaiting = false,
             Skips = skips,
             SkippedCount = Math.Max(0, skippedCount),
         };
     }
 
-    /// <summary>The times of an earlier timetable do not count, because a new one never applies to the past.</summary>
-    private static bool IsFromJump(SkippedTimes skipped, ScheduleRow row) =>
-        MayBeFromJump(skipped) && skipped.First > row.Cursor.Since;
-
-    /// <summary>A step forward skips times as an outage, and as duplicates if the cursor has returned before.</summary>
-    private static bool MayBeFromJump(SkippedTimes skipped) =>
-        skipped.Reason is SkipReason.Outage or SkipReason.Duplicate;
-
-    /// <summary>The clock may be wrongly behind, so the skips must hold if it jumps forward again. Those of an outage
-    /// need no record, because that jump is an outage too, and the policy skips them again.</summary>
-    private static UnixMs LastSkipped(ScheduleRow row, UnixMs since)
+    /// <summary>Skips after the target are undone. Those that span it are undone only if the step caused them, and if
+    /// they belong to the present timetable: the cursor must not apply that timetable to earlier times.</summary>
+    private static bool IsUndone(SkippedTimes skipped, ScheduleRow row, UnixMs target)
     {
-        var last = Array.FindLast([.. row.Skips], static (SkippedTimes run) => !MayBeFromJump(run)).Last;
-        return UnixMs.Max(row.Settled.SkippedThrough, last > since ? last : default);
+        var isFromStep = MayBeFromStep(skipped) && skipped.First > row.Cursor.Since;
+        return skipped.Last > target && (skipped.First > target || isFromStep);
     }
 
-    /// <summary>Waits count from now. An overdue schedule stays so until its next success.</summary>
-    private static SuccessWatch WatchOf(ScheduleRow row, UnixMs now)
+    /// <summary>A step forward skips times as an outage, or as duplicates if the schedule was rewound before.</summary>
+    private static bool MayBeFromStep(SkippedTimes skipped) =>
+        skipped.Reason is SkipReason.Outage or SkipReason.Duplicate;
+
+    /// <summary>Returns the latest time that must stay skipped if the step back was the error, and is corrected.
+    /// </summary>
+    /// <remarks>That correction looks like an outage, so the policy repeats the skips of outages by itself.</remarks>
+    private static UnixMs LastLastingSkip(ScheduleRow row, UnixMs target)
+    {
+        var last = Array.FindLast([.. row.Skips], static (SkippedTimes run) => !MayBeFromStep(run)).Last;
+        return UnixMs.Max(row.Settled.SkippedThrough, last > target ? last : default);
+    }
+
+    /// <summary>The alert's wait counts from now. An overdue schedule stays overdue until its next success.</summary>
+    private static SuccessWatch RestartedWatch(ScheduleRow row, UnixMs now)
     {
         var watch = row.Watch with { NotBefore = now };
         var reached = row.Cursor.Reached;
