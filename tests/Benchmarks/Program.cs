@@ -6,7 +6,7 @@ using TimeMachine.Benchmarks.Timers;
 
 const string Usage = "usage: dotnet run -c Release --project tests/Benchmarks -- engine [seconds a row, default 3]\n"
     + "       dotnet run -c Release --project tests/Benchmarks -- routes\n"
-    + LoadOptions.Usage + TimerOptions.Usage + BenchmarkOptions.Usage;
+    + FaultsBenchmark.Usage + LoadOptions.Usage + TimerOptions.Usage + BenchmarkOptions.Usage;
 switch (args)
 {
     case ["engine"]:
@@ -28,6 +28,8 @@ switch (args)
     case ["schedulers", .. var rest]
         when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
         return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["faults", .. var rest] when FaultsBenchmark.Accepts(rest):
+        return await FaultsBenchmark.RunAsync(rest, Console.Out) ? 0 : 1;
     case ["routes"]:
         return await RouteBenchmark.RunAsync();
     case ["storage", ..] when BenchmarkOptions.Parse(args.AsSpan(1)) is { } options:

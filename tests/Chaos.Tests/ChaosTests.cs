@@ -16,7 +16,6 @@ public sealed class ChaosTests : IDisposable
             VNodes = 12,
             Jobs = 24,
             Seconds = 6,
-            CatchUpMsMax = 300_000,
             FirstPort = FreePorts.First(),
             Directory = _directory,
         };
@@ -43,8 +42,6 @@ public sealed class ChaosTests : IDisposable
             TriggersPerSecond = 40,
             CreatesPerSecond = 20,
             Seconds = 12,
-            GapMsMax = int.MaxValue,
-            CatchUpMsMax = int.MaxValue,
             FirstPort = FreePorts.First(),
             Directory = _directory,
         };
@@ -64,7 +61,6 @@ public sealed class ChaosTests : IDisposable
             Jobs = 2_000,
             TriggersPerSecond = 100,
             Seconds = 4,
-            LateMsMax = int.MaxValue,
             FirstPort = FreePorts.First(),
             Directory = _directory,
         };

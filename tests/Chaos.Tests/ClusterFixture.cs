@@ -16,8 +16,6 @@ public sealed class ClusterFixture : IAsyncLifetime
             TriggersPerSecond = 40,
             CreatesPerSecond = 20,
             Seconds = 4,
-            LateMsMax = int.MaxValue,
-            RateMin = 1,
             FirstPort = FreePorts.First(),
             Directory = _directory,
         };

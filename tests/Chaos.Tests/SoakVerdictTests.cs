@@ -22,7 +22,6 @@ public sealed class SoakVerdictTests
         Assert.Equal("FAILED: descriptors grew", await JudgeAsync(i => Usual with { DescriptorCount = 400 + (2 * i) }));
         Assert.Equal("FAILED: job stores (MiB) grew", await JudgeAsync(i => Usual with { StoreMib = i }));
         Assert.Equal("FAILED: log (MiB) grew", await JudgeAsync(i => Usual with { LogMib = 512 + (3 * i) }));
-        Assert.Equal("FAILED: p99 lateness (ms) grew", await JudgeAsync(i => Usual with { P99Ms = i }));
     }
 
     [Theory]

@@ -10,7 +10,7 @@ namespace TimeMachine.Chaos;
 
 /// <summary>
 /// Backs up a cluster under load and restores it into one of another size. Both commands are killed once. The jobs are
-/// the same afterwards, the load was not late, and no job of the load is sent again.
+/// the same afterwards, and no job of the load is sent again.
 /// </summary>
 /// <param name="options">The options of the command line.</param>
 /// <param name="cluster">The cluster to back up.</param>
@@ -25,7 +25,6 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
     private const int PageJobs = 1_000;
     private const int HurriedJobs = 50;
     private const int PauseMs = 100;
-    private const int WaitMsMax = 300_000;
     private const long FarMs = 86_400_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
@@ -74,8 +73,8 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
     private async Task BackUpUnderLoadAsync(RunJobs load, Ledger ledger)
     {
         var halfMs = options.Seconds * 500L;
-        var startMs = _clock.NowMs + 5_000 + (options.Seconds * 10);
-        var jobCount = options.Seconds * options.TriggersPerSecond / 5;
+        var jobCount = options.Seconds * options.TriggersPerSecond / 2;
+        var startMs = _clock.NowMs + Load.StoreMsOf(jobCount);
         await load.StoreAsync(
             Name,
             Enumerable.Range(0, jobCount).Select(i => (RunJobs.NameOf('t', i), startMs + (2 * halfMs * i / jobCount))),
@@ -84,8 +83,7 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         using (var killed = StartTool(cluster, "create", _file))
         {
             await _clock.WaitAsync(
-                () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.tmp").Any(),
-                WaitMsMax);
+                () => killed.HasEnded || Directory.EnumerateFiles(Path.GetDirectoryName(_file)!, "*.tmp").Any());
             killed.Kill();
         }
 
@@ -100,17 +98,13 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
             tookMs = watch.ElapsedMilliseconds - sinceMs;
         }
 
-        await _clock.WaitAsync(() => ledger.Arrived == jobCount, WaitMsMax);
-        var quiet = Lateness.Of(ledger.Jobs.Where(job => job.TriggerMs < startMs + halfMs));
-        var busy = Lateness.Of(ledger.Jobs.Where(job => job.TriggerMs >= startMs + halfMs));
+        await ledger.WaitArrivedAsync();
         var megabytes = new FileInfo(_file).Length / 1_000_000;
         _report.Say(string.Create(
             CultureInfo.InvariantCulture,
             $"{backups} backups, the last one in {tookMs / 1_000.0:N1} s, {megabytes:N0} MB"));
-        _report.Say($"before: {quiet}; meanwhile: {busy}");
-        _report.Require(ledger.Arrived == jobCount, "jobs of the load did not come");
-        var lateMsMax = Math.Max(options.LateMsMax, quiet.P99Ms * 3 / 2);
-        _report.Require(busy.P99Ms <= lateMsMax, $"the load was late during the backup: allowed are {lateMsMax} ms");
+        await Verdict.JudgeAsync(ledger, load, _report);
+        new Periods(startMs + (halfMs / 2), startMs + halfMs, startMs + (2 * halfMs)).Compare(ledger, _report);
     }
 
     private async Task RestoreAsync(ChaosCluster restored)
@@ -136,10 +130,12 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
     private static async Task<bool> HasJobsAsync(ChaosCluster of) =>
         await new RunJobs(of, "stored").Jobs.ListAsync().AnyAsync();
 
-    /// <summary>Lets some restored jobs trigger now. Each comes once, and no job of the load comes again.</summary>
+    /// <summary>Lets some restored jobs trigger now. Each comes, and no job of the load comes again.</summary>
     private async Task HurryAsync(ChaosCluster restored, Ledger ledger)
     {
-        var requests = ledger.Requests;
+        var load = ledger.Jobs;
+        var requestCount = load.Sum(static job => job.Arrivals.Count);
+        var stored = new RunJobs(restored, "stored");
         _report.Require(
             await StartTool(restored, "resume", _file).EndAsync() == 0,
             "the routes are not resumed");
@@ -147,11 +143,13 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         {
             var id = RunJobs.NameOf('s', i);
             ledger.NoteAsked(id, _clock.NowMs);
-            await new RunJobs(restored, "stored").Jobs.RunAsync(id);
+            await stored.Jobs.RunAsync(id);
         }
 
-        await _clock.WaitAsync(() => ledger.Requests >= requests + HurriedJobs, WaitMsMax);
-        _report.Require(ledger.Requests == requests + HurriedJobs, "restored jobs did not come, or others came again");
+        await ledger.WaitArrivedAsync();
+        _report.Require(ledger.Arrived == ledger.Jobs.Count, "restored jobs did not come");
+        _report.Require(load.Sum(static job => job.Arrivals.Count) == requestCount, "jobs of the load came again");
+        await Repeats.AfterNoResponse.JudgeAsync(stored.Jobs, ledger.RepeatedIds.Where(id => id[0] == 's'), _report);
     }
 
     private async Task<bool> IsWholeAsync()

@@ -25,7 +25,7 @@ internal sealed class BusyRun(ChaosOptions options, ChaosCluster cluster, TextWr
     public async Task<bool> RunAsync()
     {
         var calls = new RunJobs(cluster, Name);
-        var jobs = new DueJobs(cluster, _clock, calls, _report);
+        var jobs = new DueJobs(_clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(
             job => Task.FromResult(Answer(job, jobs.Ledger)));
         await calls.PutRouteAsync(Name, recipient.Url);

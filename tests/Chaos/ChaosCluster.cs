@@ -17,8 +17,6 @@ internal sealed class ChaosCluster : IDisposable
     public const int GatewayPortOffset = 2;
 
     private const int PortsANode = 3;
-    private const long CatchUpMsMax = 10_000;
-    private const long FirstStarts = 2;
 
     // Only prevents waiting forever: a slow machine must not reach it.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
@@ -43,10 +41,6 @@ internal sealed class ChaosCluster : IDisposable
     /// <summary>How long all nodes together took from the start of their processes until they were ready, in ms. This
     /// is the measure of how fast the machine starts a node.</summary>
     public long FirstStartMs { get; private set; }
-
-    /// <summary>The longest time that a node may take to start again and to catch up, in ms. The sum of a measured time
-    /// for the machine and a fixed time for the product's own waits.</summary>
-    public long CatchUpLimitMs => CatchUpMsMax + (FirstStarts * FirstStartMs);
 
     /// <summary>The database file of the members and the plan, with SQLite.</summary>
     public string SqlFile => Path.Combine(_options.Directory, "cluster.db");

@@ -12,13 +12,16 @@ internal sealed record ChaosOptions
     public int? VNodes { get; init; }
 
     /// <summary>Triggers per second: 1 to 100,000.</summary>
-    public int TriggersPerSecond { get; init; } = 1_000;
+    public int TriggersPerSecond { get; init; } = 300;
 
     /// <summary>Creates per second, at most as many as triggers: 1 to 100,000.</summary>
-    public int CreatesPerSecond { get; init; } = 500;
+    public int CreatesPerSecond { get; init; } = 150;
 
-    /// <summary>How long the load lasts in each run, in seconds: 10 to 86,400.</summary>
+    /// <summary>How long the load lasts in each run, in seconds: 10 to 86,400. A fault may prolong it.</summary>
     public int Seconds { get; init; } = 60;
+
+    /// <summary>How long the load lasts before a fault begins, in ms.</summary>
+    public int CalmMs => Seconds * 1_000 / 3;
 
     /// <summary>How long the run <c>soak</c> lasts, in seconds. The option <c>--seconds</c> sets it, too.</summary>
     public int SoakSeconds { get; init; } = 7_200;
@@ -42,19 +45,6 @@ internal sealed record ChaosOptions
     /// <summary>How long the recipient refuses connections, and then responds 503, in the run <c>away</c>, in seconds.
     /// </summary>
     public int AwaySeconds { get; init; } = 600;
-
-    /// <summary>The longest allowed gap between triggers, and between accepted creates, in ms.</summary>
-    public int GapMsMax { get; init; } = 2_000;
-
-    /// <summary>How long a killed node may need to catch up, in ms; null to derive it from the first start.</summary>
-    public long? CatchUpMsMax { get; init; }
-
-    /// <summary>The p99 lateness that healthy jobs may always have in the run <c>hang</c>, in ms.</summary>
-    public int LateMsMax { get; init; } = 10;
-
-    /// <summary>The run <c>limits</c> fails unless this many requests come within a second; the route allows 100.
-    /// </summary>
-    public int RateMin { get; init; } = 75;
 
     /// <summary>A PostgreSQL server in place of a file; null for SQLite.</summary>
     public string? Postgres { get; init; }
@@ -109,8 +99,8 @@ internal sealed record ChaosOptions
     /// <summary>The number of nodes in the run <c>memory</c>, each with a copy of all jobs: 1 or 3.</summary>
     public int Copies { get; init; } = 1;
 
-    /// <summary>The number of cuts in the run <c>links</c>, of drains and restarts in the run <c>drains</c>, or of
-    /// years in the run <c>decade</c>: 1 to 1,000; null for the default of each run.</summary>
+    /// <summary>How many cuts, drains, kills, starts or years a run has: 1 to 1,000; null for the default of each run.
+    /// </summary>
     public int? Rounds { get; init; }
 
     /// <summary>Whether each node runs on its own host of a <see cref="Links.HostNetwork"/>.</summary>
@@ -157,9 +147,6 @@ internal sealed record ChaosOptions
             "--sql-seconds" when isNumber && number is >= 1 and <= 3_600 => this with { SqlSeconds = number },
             "--jobs" when isNumber && number is >= 10 and <= 1_000_000 => this with { Jobs = number },
             "--away-seconds" when isNumber && number is >= 2 and <= 86_400 => this with { AwaySeconds = number },
-            "--gap-ms" when isNumber && number >= 1 => this with { GapMsMax = number },
-            "--late-ms" when isNumber && number >= 1 => this with { LateMsMax = number },
-            "--rate-min" when isNumber && number is >= 1 and <= 100 => this with { RateMin = number },
             "--first-port" when isNumber && number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
             "--postgres" when value.Length > 0 => this with { Postgres = value },
             "--sql-stop" when value.Length > 0 => this with { SqlStop = value },

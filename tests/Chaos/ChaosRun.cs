@@ -1,4 +1,3 @@
-using System.Globalization;
 using TimeMachine.Chaos.Upgrades;
 using TimeMachine.Cli.Local;
 
@@ -7,73 +6,63 @@ namespace TimeMachine.Chaos;
 /// <summary>Runs load against a cluster, injects a fault meanwhile, and checks that all promises held.</summary>
 internal sealed class ChaosRun(ChaosOptions asked, TextWriter output)
 {
-    private const int AroundSqlSeconds = 20;
-    private const int StoreMsMin = 5_000;
-    private const int WarmMs = 5_000;
-    private const int LateMsMax = 300_000;
-    private const int AftermathMs = 3_000;
+    /// <summary>A repeat that comes later than this after the last job goes unnoticed.</summary>
+    public const int AftermathMs = 3_000;
 
     /// <summary>Performs one run.</summary>
     /// <param name="name">One of <see cref="Faults.All"/>.</param>
     /// <returns>Whether all checks passed.</returns>
     public async Task<bool> RunAsync(string name)
     {
-        var options = name switch
+        var options = asked with
         {
-            "sql" => asked with { Seconds = Math.Max(asked.Seconds, asked.SqlSeconds + AroundSqlSeconds) },
-            "upgrade" => asked with { StartsOlder = true },
-            "rolling" => asked with { StartsOlder = asked.OlderSilo is not null },
-            _ => asked,
+            StartsOlder = name == "upgrade" || (name == "rolling" && asked.OlderSilo is not null),
         };
+
+        // At the first feature level, a delivered job keeps no history.
+        var hasHistory = options is not { StartsOlder: true, OlderSilo: null };
         var clock = new RunClock();
         var ledger = new Ledger(clock);
+        var report = new Report(name);
         using var cluster = await ChaosCluster.StartAsync(options, hasMachines: name == Faults.Disk);
         await using var recipient = await Recipient.StartAsync((_, job) => ledger.NoteArrival(job));
-        var isOutage = name is "all" or "crash" or "starve";
-        var load = new Load(options, new RunJobs(cluster, name), ledger) { IsQueued = isOutage };
-        await load.RouteToAsync(recipient.Url);
-        var startMs = clock.NowMs + StoreMsMin + load.AheadCount;
+        var jobs = new RunJobs(cluster, name);
+        var load = new Load(options, jobs, ledger);
+        var route = Load.RouteTo(recipient.Url);
+        await jobs.Routes.PutAsync(Load.Route, hasHistory ? route : route with { KeepDelivered = null });
+        var startMs = load.PlanStart();
         await load.StoreAheadAsync(startMs);
         await clock.WaitAsync(startMs);
-        var creates = load.CreateAsync();
-        var faults = new Faults(options, cluster, ledger);
-        var report = new Report(name);
-        var fault = InjectAsync(name, faults);
+
+        var faultMs = clock.NowMs + options.CalmMs;
+        var fault = InjectAsync();
+        var creates = load.CreateAsync(fault);
         if (options.OlderWorkers is { } tree)
         {
-            var workers = new OlderWorkerLoad(cluster, tree, clock);
-            await workers.RunAsync(() => fault.IsCompleted && creates.IsCompleted, report);
+            await new OlderWorkerLoad(cluster, tree, clock).RunAsync(() => creates.IsCompleted, report);
         }
 
-        report.Say(await fault);
+        await fault;
         await creates;
-        var endMs = startMs + (options.Seconds * 1_000L);
-        await clock.WaitAsync(
-            () => clock.NowMs >= endMs && ledger.Arrived >= ledger.Jobs.Count - ledger.Failed.Count, LateMsMax);
+        var endMs = ledger.Jobs.Max(static job => job.TriggerMs) - Load.LeadMs;
+        await ledger.WaitArrivedAsync();
         await Task.Delay(AftermathMs);
 
-        var verdict = Verdict.Of(
-            ledger, (startMs + WarmMs, endMs), await cluster.InheritedAsync(), faults.Outages);
-        report.Say(verdict.ToString());
-        foreach (var failed in ledger.Failed.Take(5))
-        {
-            report.Say(string.Create(CultureInfo.InvariantCulture, $"failed create {failed}"));
-        }
-
-        // With all nodes down, a gap is unavoidable: it is reported, but not judged.
-        report.Require(verdict.Broken(name switch
-        {
-            _ when isOutage => int.MaxValue,
-            Faults.Disk => Math.Max(options.GapMsMax, Faults.TakeOverMsMax),
-            _ => options.GapMsMax,
-        }));
-        report.Require(faults.Broken);
+        await (hasHistory ? Verdict.JudgeAsync(ledger, jobs, report) : JudgeByMetricsAsync(ledger, cluster, report));
+        new Periods(startMs + (options.CalmMs / 2), faultMs, endMs).Compare(ledger, report);
         return await report.WriteAsync(output);
+
+        async Task InjectAsync()
+        {
+            await clock.WaitAsync(faultMs);
+            report.Say(await Faults.All[name](new Faults(options, cluster, ledger, report)));
+        }
     }
 
-    private static async Task<string> InjectAsync(string name, Faults faults)
+    private static async Task JudgeByMetricsAsync(Ledger ledger, ChaosCluster cluster, Report report)
     {
-        await Task.Delay(WarmMs);
-        return await Faults.All[name](faults);
+        Verdict.JudgeFirstRequests(ledger, report);
+        var inherited = await cluster.InheritedAsync();
+        report.Require(ledger.RepeatedIds.Count() <= inherited, $"more repeats than the {inherited} inherited claims");
     }
 }

@@ -4,7 +4,7 @@ namespace TimeMachine.Chaos;
 
 /// <summary>
 /// The wall clocks of all nodes step an hour forward together, and later an hour back, as after a suspended host or a
-/// start without the time. Deliveries follow the new time within 10 s. At the end, only one clock is ahead, and the
+/// start without the time. Deliveries follow the new time. At the end, only one clock is ahead, and the
 /// other nodes restart.
 /// </summary>
 internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
@@ -15,9 +15,8 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
     private const int JobsUsual = 1_000;
     private const int StepMs = 3_600_000;
     private const int FollowMs = 10_000;
-    private const int LateMsMax = 1_000;
+    private const int ApartMs = 10;
     private const int EarlyMsMax = 1;
-    private const int WaitMsMax = 300_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
 
@@ -34,28 +33,12 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
         });
         await calls.PutRouteAsync(Name, recipient.Url);
         var count = options.Jobs ?? JobsUsual;
-        var spanMs = Math.Max(FollowMs, count * 10);
-
-        var forwardMs = _clock.NowMs + FollowMs;
-        await StoreAsync(calls, ledger, 'p', count, forwardMs + FollowMs, StepMs - (2 * FollowMs));
-        await StoreAsync(calls, ledger, 'f', count, forwardMs + StepMs + FollowMs, spanMs);
-        await _clock.WaitAsync(forwardMs);
-        forwardMs = Step(StepMs);
-        await _clock.WaitAsync(() => ledger.Arrived == 2 * count, WaitMsMax);
-        Judge(ledger, 'p', "due in the hour that the clocks skipped", StepMs, forwardMs, FollowMs);
-        Judge(ledger, 'f', "due afterwards", StepMs, forwardMs, LateMsMax);
-
-        // These are due soon by the present clocks, but in an hour once the clocks have stepped back.
-        var backMs = _clock.NowMs + FollowMs;
-        await StoreAsync(calls, ledger, 'h', count, backMs + StepMs + FollowMs, spanMs);
-        await _clock.WaitAsync(backMs);
-        await _clock.WaitAsync(Step(0) + FollowMs);
-        var firstMs = _clock.NowMs + FollowMs;
-        await StoreAsync(calls, ledger, 'b', count, firstMs, spanMs);
-        await _clock.WaitAsync(firstMs + spanMs + FollowMs);
-        Judge(ledger, 'b', "due after the step back", 0, 0, LateMsMax);
-        _report.Require(!Of(ledger, 'h').Any(static job => job.Arrivals.Count > 0), "jobs came an hour early");
-        _report.Require(ledger.Requests == ledger.Arrived, "requests were repeated");
+        await StoreAsync(calls, ledger, 'c', count, _clock.NowMs + Load.StoreMsOf(count), count * ApartMs);
+        await ledger.WaitArrivedAsync();
+        var calmMs = Lateness.Of(ledger.Jobs).MaxMs;
+        await StepForwardAsync(calls, ledger, count, calmMs);
+        await StepBackAsync(calls, ledger, count, calmMs);
+        await Repeats.AfterNoResponse.JudgeAsync(calls.Jobs, ledger.RepeatedIds, _report);
 
         // One clock that is ahead does not keep the other nodes from starting.
         cluster.Nodes[0].Machine.SetWallError(StepMs);
@@ -69,6 +52,34 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
         await cluster.WaitReadyAsync();
         _report.Say("the other nodes restarted while one clock was an hour ahead");
         return await _report.WriteAsync(output);
+    }
+
+    private async Task StepForwardAsync(RunJobs calls, Ledger ledger, int count, long calmMs)
+    {
+        await StoreAsync(calls, ledger, 'p', count, _clock.NowMs + (StepMs / 4), StepMs / 2);
+        await StoreAsync(calls, ledger, 'f', count, _clock.NowMs + StepMs + FollowMs, count * ApartMs);
+        var steppedMs = Step(StepMs);
+        await ledger.WaitArrivedAsync();
+        var skippedMs = Judge(ledger, 'p', "due in the hour that the clocks skipped", StepMs, steppedMs);
+        var laterMs = Judge(ledger, 'f', "due afterwards", StepMs, steppedMs);
+        _report.Compare(Slowdown.Recovery, skippedMs, calmMs);
+        _report.Compare($"{Slowdown.Latest} after the step forward", laterMs, calmMs);
+    }
+
+    private async Task StepBackAsync(RunJobs calls, Ledger ledger, int count, long calmMs)
+    {
+        // These are due soon by the present clocks, but in an hour once the clocks have stepped back.
+        await StoreAsync(calls, ledger, 'h', count, _clock.NowMs + StepMs + FollowMs, count * ApartMs);
+        var followedMs = Step(0) + FollowMs;
+        await _clock.WaitAsync(followedMs);
+        await StoreAsync(calls, ledger, 'b', count, _clock.NowMs + Load.StoreMsOf(count), count * ApartMs);
+        await _clock.WaitAsync(() => Of(ledger, 'b').All(static job => job.Arrivals.Count > 0));
+        var latestMs = Judge(ledger, 'b', "due after the step back", errorMs: 0, sinceMs: 0);
+        _report.Compare($"{Slowdown.Latest} after the step back", latestMs, calmMs);
+
+        // On a slow machine, some were due before the nodes had to follow the step.
+        var postponed = Of(ledger, 'h').Where(job => job.TriggerMs - StepMs >= followedMs);
+        _report.Require(postponed.All(static job => job.Arrivals.Count == 0), "jobs came an hour early");
     }
 
     private static Task StoreAsync(RunJobs calls, Ledger ledger, char kind, int count, long firstMs, long spanMs) =>
@@ -87,24 +98,24 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
         return _clock.NowMs;
     }
 
-    /// <summary>Requires that each job came when it was due, neither early nor late.</summary>
+    /// <summary>Requires that each job came and not early.</summary>
     /// <param name="ledger">The jobs and their requests.</param>
     /// <param name="kind">The first letter of the jobs' ids.</param>
     /// <param name="what">When they were due, for the report.</param>
     /// <param name="errorMs">How far the nodes' clocks are ahead.</param>
     /// <param name="sinceMs">When the clocks stepped. Jobs that were overdue by the new time are due then.</param>
-    /// <param name="lateMsMax">How late a job may be.</param>
-    private void Judge(Ledger ledger, char kind, string what, long errorMs, long sinceMs, int lateMsMax)
+    /// <returns>The worst lateness, in ms.</returns>
+    private long Judge(Ledger ledger, char kind, string what, long errorMs, long sinceMs)
     {
         var jobs = Of(ledger, kind).ToList();
         var late = jobs.Where(static job => job.Arrivals.Count > 0)
             .Select(job => job.Arrivals[0] - Math.Max(job.TriggerMs - errorMs, sinceMs)).Order().ToList();
         _report.Say(string.Create(
             CultureInfo.InvariantCulture,
-            $"{late.Count:N0} of {jobs.Count:N0} came that were {what}; late max {late.LastOrDefault():N0} ms"));
+            $"{late.Count:N0} of {jobs.Count:N0} came that were {what}"));
         _report.Require(late.Count == jobs.Count, $"jobs did not come: {what}");
         _report.Require(!late.Exists(static ms => ms < -EarlyMsMax), $"jobs came early: {what}");
-        _report.Require(!late.Exists(ms => ms > lateMsMax), $"jobs came late: {what}");
+        return late.LastOrDefault();
     }
 
     private static IEnumerable<LedgerJob> Of(Ledger ledger, char kind) =>

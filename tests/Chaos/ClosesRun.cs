@@ -10,7 +10,6 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
     public const string Name = "closes";
 
     private const int JobsPerSecond = 10;
-    private const int EndMsMax = 120_000;
     private const int LookMs = 500;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
@@ -57,7 +56,7 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
     private async Task<IReadOnlyDictionary<string, Job>> EndedAsync(RunJobs jobs, ClosedRoute[] routes)
     {
         var found = new Dictionary<string, Job>(StringComparer.Ordinal);
-        var untilMs = _clock.NowMs + EndMsMax;
+        var untilMs = _clock.NowMs + RunClock.PatienceMs;
         foreach (var id in routes.SelectMany(static route => route.Ledger.Ids))
         {
             found[id] = await jobs.ReadAsync(id);

@@ -22,7 +22,6 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
     private const int JobsUsual = 1_000;
     private const int BatchJobs = 25;
     private const int MetaBytes = 15_000;
-    private const int StartCount = 10;
     private const int MissingCount = 90;
     private const int UsualLimit = 1_024;
     private const int CheckpointsMs = 12_000;
@@ -30,6 +29,8 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
     private readonly RunJobs _calls = new(cluster, Name);
+
+    private int StartCount => options.Rounds ?? 10;
 
     /// <summary>Performs the run.</summary>
     /// <returns>Whether all checks passed.</returns>
@@ -46,12 +47,12 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
         _report.Say($"each node uses at least {used} descriptors");
 
         await StarveRunningAsync(ids[..BatchJobs].ConvertAll(static id => id + "-later"));
-        var errorCount = CountStoreErrors("while they ran", before: 0);
+        var errorCount = RequireStoreErrors("while they ran", before: 0);
         await StartAllAsync($"a limit of {used - MissingCount}", _ => (used - MissingCount, 0));
         await StartAllAsync(
             $"a limit of {UsualLimit}, used up by inherited descriptors",
             start => (UsualLimit, UsualLimit - used + MissingCount + (7 * (start - (StartCount / 2)))));
-        CountStoreErrors("while they started", errorCount);
+        RequireStoreErrors("while they started", errorCount);
         foreach (var node in cluster.Nodes)
         {
             node.Descriptors = null;
@@ -86,14 +87,16 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
         [.. cluster.Nodes.SelectMany(node => Directory.GetDirectories(Path.Combine(node.Directory, "data", "store")))];
 
     /// <summary>Checks that the errors have reached the stores. Otherwise the run would prove nothing.</summary>
-    private int CountStoreErrors(string when, int before)
+    private int RequireStoreErrors(string when, int before)
     {
-        var count = cluster.Nodes.SelectMany(static node => File.ReadLines(Path.Combine(node.Directory, "node.log")))
-            .Count(IsStoreError);
+        var count = CountStoreErrors();
         _report.Say($"{count - before} log lines name a store that the nodes could not use {when}");
         _report.Require(count > before, $"no store lacked descriptors {when}");
         return count;
     }
+
+    private int CountStoreErrors() => cluster.Nodes
+        .SelectMany(static node => File.ReadLines(Path.Combine(node.Directory, "node.log"))).Count(IsStoreError);
 
     private static bool IsStoreError(string line) => line.Contains("Too many open files", StringComparison.Ordinal)
         ? line.Contains("/store/", StringComparison.Ordinal)
@@ -112,6 +115,7 @@ internal sealed class DescriptorsRun(ChaosOptions options, ChaosCluster cluster,
         }
 
         await _clock.WaitAsync(_clock.NowMs + CheckpointsMs);
+        await _clock.WaitAsync(() => CountStoreErrors() > 0);
 
         // The runtime may still end a node, because it needs descriptors for its own threads and to load code.
         _report.Say($"{cluster.Nodes.Sum(static node => node.Ends)} nodes ended without descriptors");

@@ -3,14 +3,11 @@ using System.Globalization;
 namespace TimeMachine.Chaos;
 
 /// <summary>Jobs of one collection that are due together, and what their recipient saw.</summary>
-internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs calls, Report report)
+internal sealed class DueJobs(RunClock clock, RunJobs calls, Report report)
 {
     // Longer than any backoff or hold: a slow machine may take longer, as long as requests keep coming.
     private const int NothingMsMax = 900_000;
-    private const int AftermathMs = 3_000;
-    private const int OutcomesMsMax = 300_000;
     private const int LookMs = 500;
-    private NodeCounters? _before;
 
     /// <summary>The jobs.</summary>
     public Ledger Ledger { get; } = new(clock);
@@ -19,11 +16,10 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs call
     /// <param name="route">The route.</param>
     /// <param name="kind">The first letter of their ids.</param>
     /// <param name="count">How many.</param>
-    /// <param name="leadMs">How long they are stored before they are due, in ms.</param>
-    public async Task StoreAsync(string route, char kind, int count, int leadMs = 1_000)
+    /// <param name="leadMs">How much later they are due, in ms.</param>
+    public async Task StoreAsync(string route, char kind, int count, int leadMs = 0)
     {
-        _before ??= await NodeCounters.NowAsync(cluster.Nodes);
-        var dueMs = clock.NowMs + leadMs + count;
+        var dueMs = clock.NowMs + leadMs + Load.StoreMsOf(count);
         await calls.StoreAsync(
             route, Enumerable.Range(0, count).Select(i => (RunJobs.NameOf(kind, i), dueMs)), Ledger);
     }
@@ -37,7 +33,7 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs call
             await clock.WaitAsync(() => Ledger.Arrived == Ledger.Jobs.Count || Ledger.Requests > last, NothingMsMax);
         }
 
-        await Task.Delay(AftermathMs);
+        await Task.Delay(ChaosRun.AftermathMs);
     }
 
     /// <summary>Requires that each was accepted once, and that the cluster knows it. Only a claim that was taken over
@@ -45,18 +41,20 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs call
     public async Task JudgeAsync()
     {
         await WaitForOutcomesAsync();
-        var inherited = _before!.Until(await NodeCounters.ReadAsync(cluster)).Inherited;
-        var repeats = Ledger.Jobs.Sum(static job => Math.Max(0, job.Arrivals.Count - 1));
+        var repeats = Ledger.RepeatedIds.Count();
         var (delivered, dead, unknown) =
             (await calls.CountAsync(JobState.Delivered), await calls.CountAsync(JobState.Dead),
                 await calls.CountAsync(JobState.Unknown));
         report.Say(string.Create(
             CultureInfo.InvariantCulture,
             $"{Ledger.Arrived:N0} of {Ledger.Jobs.Count:N0} jobs came, {repeats:N0} requests were repeats; delivered "
-            + $"{delivered:N0}, dead {dead:N0}, unknown {unknown:N0}; claims inherited {inherited:N0}; "
-            + $"{Lateness.Of(Ledger.Jobs)}"));
+            + $"{delivered:N0}, dead {dead:N0}, unknown {unknown:N0}; {Lateness.Of(Ledger.Jobs)}"));
         report.Require(Ledger.Arrived + unknown >= Ledger.Jobs.Count, "jobs did not come");
-        report.Require(repeats + unknown <= inherited, "jobs were accepted twice, or are unknown");
+        await Repeats.AfterLostLeader.JudgeAsync(calls.Jobs, Ledger.RepeatedIds, report);
+        report.Require(
+            await calls.Jobs.ListAsync(new() { State = JobState.Unknown })
+                .AllAsync(static job => job.LastAttempt?.Error == Repeats.LeaderLost),
+            "jobs are unknown although their leader stayed");
         report.Require(delivered + unknown == Ledger.Jobs.Count, "not all jobs are delivered");
         report.Require(dead == 0, "jobs are dead");
         report.Require(!Ledger.Jobs.Any(Verdict.IsEarly), "jobs came early");
@@ -65,7 +63,7 @@ internal sealed class DueJobs(ChaosCluster cluster, RunClock clock, RunJobs call
     /// <summary>A job's outcome is stored after its recipient has responded, and perhaps after an election.</summary>
     private async Task WaitForOutcomesAsync()
     {
-        var untilMs = clock.NowMs + OutcomesMsMax;
+        var untilMs = clock.NowMs + RunClock.PatienceMs;
         while (await CountEndedAsync() < Ledger.Jobs.Count && clock.NowMs < untilMs)
         {
             await Task.Delay(LookMs);

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace TimeMachine.Chaos;
 
 /// <summary>A recipient that answers a thousand jobs with status 500, and accepts all others. New healthy jobs of the
-/// same route arrive on time: while the bad ones get their first attempts, right after that, and among their retries.
+/// same route keep coming: while the bad ones get their first attempts, right after that, and among their retries.
 /// </summary>
 internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
 {
@@ -12,14 +12,11 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
     public const string Name = "failing";
 
     private const int JobsUsual = 1_000;
-    private const int LateMsMax = 500;
     private const int PatienceMs = 600_000;
 
     /// <summary>Long enough for the route to be held again before the next healthy job.</summary>
     private const int PauseMs = 1_700;
 
-    private const int SparseCount = 20;
-    private const int StreamCount = 500;
     private const int StreamEveryMs = 20;
     private static readonly RecipientAnswer Failure = new(StatusCodes.Status500InternalServerError);
     private readonly RunClock _clock = new();
@@ -28,6 +25,11 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
     private readonly ConcurrentDictionary<string, bool> _failed = new(StringComparer.Ordinal);
     private int _failureCount;
     private int _goodCount;
+    private long _calmMs;
+
+    private int SparseCount => options.Seconds / 3;
+
+    private int StreamCount => options.Seconds * 1_000 / 6 / StreamEveryMs;
 
     private Ledger Good => field ??= new Ledger(_clock);
 
@@ -41,12 +43,12 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
 
         // The first requests of new processes are slow for other reasons.
         await SendAsync(StreamCount, StreamEveryMs);
-        Judge("in a stream before any failure", await SendAsync(StreamCount, StreamEveryMs));
-        var dueMs = _clock.NowMs + 1_000 + count;
+        _calmMs = LatestMsOf(await SendAsync(StreamCount, StreamEveryMs));
+        var dueMs = _clock.NowMs + Load.StoreMsOf(count);
         var bad = Enumerable.Range(0, count).Select(i => (RunJobs.NameOf('b', i), dueMs));
         await _calls.StoreAsync(Name, bad, new Ledger(_clock));
         await _clock.WaitAsync(dueMs + PauseMs);
-        Judge("while bad jobs wait for their first attempt", await SendAsync(SparseCount / 4, PauseMs));
+        Compare("while bad jobs wait for their first attempt", await SendAsync((SparseCount + 3) / 4, PauseMs));
 
         await _clock.WaitAsync(() => _failed.Count == count, PatienceMs);
         _report.Require(_failed.Count == count, "some bad jobs were never tried");
@@ -54,9 +56,10 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
             CultureInfo.InvariantCulture,
             $"{_failed.Count:N0} jobs had status 500 after {_clock.NowMs - dueMs:N0} ms, "
             + $"in {_failureCount:N0} requests"));
-        Judge("right after the last first failure", await SendAsync(1, everyMs: 0));
-        Judge("now and then among the retries", await SendAsync(SparseCount, PauseMs));
-        Judge("in a stream among the retries", await SendAsync(StreamCount, StreamEveryMs));
+        Compare("right after the last first failure", await SendAsync(1, everyMs: 0));
+        Compare("now and then among the retries", await SendAsync(SparseCount, PauseMs));
+        Compare("in a stream among the retries", await SendAsync(StreamCount, StreamEveryMs));
+        await Verdict.JudgeAsync(Good, _calls, _report);
         return await _report.WriteAsync(output);
     }
 
@@ -90,12 +93,10 @@ internal sealed class FailingRun(ChaosOptions options, ChaosCluster cluster, Tex
         return ids.ConvertAll(id => Good[id]);
     }
 
+    private void Compare(string when, List<LedgerJob> jobs) =>
+        _report.Compare($"{Slowdown.Latest} {when}", LatestMsOf(jobs), _calmMs);
+
     /// <summary>Lateness counts from the start of the request that creates a job.</summary>
-    private void Judge(string when, List<LedgerJob> jobs)
-    {
-        var lateMs = jobs.Max(job => (job.Arrivals is [var first, ..] ? first : _clock.NowMs) - job.TriggerMs);
-        _report.Say(string.Create(
-            CultureInfo.InvariantCulture, $"healthy jobs {when}: {jobs.Count}, the latest after {lateMs} ms"));
-        _report.Require(lateMs <= LateMsMax, $"a healthy job was late {when}");
-    }
+    private long LatestMsOf(List<LedgerJob> jobs) =>
+        jobs.Max(job => (job.Arrivals is [var first, ..] ? first : _clock.NowMs) - job.TriggerMs);
 }

@@ -5,26 +5,16 @@ using Microsoft.Data.Sqlite;
 namespace TimeMachine.Chaos;
 
 /// <summary>Injects faults into a cluster under load. Each method returns a text for the report.</summary>
-internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger ledger)
+internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger ledger, Report report)
 {
     /// <summary>The run in which disks hang.</summary>
     public const string Disk = "disk";
 
-    /// <summary>Other nodes must lead within this time after a disk begins to hang, in ms.</summary>
-    public const int TakeOverMsMax = 5_000;
-
     private const int HangMs = 10_000;
+    private const int CreatesMs = 500;
 
     /// <summary>The exit status of a node whose version cannot read the cluster's feature level.</summary>
     private const int TooOldStatus = 3;
-
-    private readonly List<string> _broken = [];
-
-    /// <summary>The periods in which one node was down and the others were running, in ms since 1970.</summary>
-    public List<(long FromMs, long ToMs)> Outages { get; } = [];
-
-    /// <summary>The failed checks.</summary>
-    public IReadOnlyList<string> Broken => _broken;
 
     /// <summary>The runs by name.</summary>
     public static readonly IReadOnlyDictionary<string, Func<Faults, Task<string>>> All =
@@ -36,38 +26,27 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             ["upgrade"] = static faults => faults.UpgradeAsync(),
             ["sql"] = static faults => faults.LoseSqlAsync(),
             ["join"] = static faults => faults.JoinAndRemoveAsync(),
-            ["all"] = static faults => faults.KillAllAsync(),
-            ["crash"] = static faults => faults.Processes.KillAllAsync(),
-            ["freeze"] = static faults => faults.Processes.FreezeAsync(),
+            ["all"] = static faults => faults.Processes.KillAllAsync(),
+            ["crash"] = static faults => faults.Processes.KillAllTwiceAsync(),
+            ["freeze"] = static faults => faults.Processes.FreezeAsync(faults.RequireProgressAsync),
             ["starve"] = static faults => faults.Processes.StarveAsync(),
             ["log"] = static faults => faults.LoseLogAsync(),
             ["copy"] = static faults => faults.RestoreCopyAsync(),
             [Disk] = static faults => faults.HangDisksAsync(),
         };
 
-    private Routines.ProcessRoutines Processes => new(cluster, Require);
+    private Routines.ProcessRoutines Processes => new(cluster, report);
 
-    /// <summary>Kills the node with most leaders; its supervisor restarts it.</summary>
+    /// <summary>Kills the node with most leaders, and starts it again once the others have done its work.</summary>
     private async Task<string> KillAsync()
     {
         var node = await cluster.MostLeadersAsync();
-        var restarts = node.Restarts;
-        await cluster.KillAsync(node);
-        var killedMs = ledger.NowMs;
-        await ChaosCluster.WaitRestartedAsync(node, restarts);
-        var restartedMs = ledger.NowMs;
-        await ChaosCluster.WaitReadyAsync(node);
-        var readyMs = ledger.NowMs;
-        Outages.Add((killedMs, readyMs));
-        await cluster.WaitCaughtUpAsync(node);
-        var caughtUpMs = ledger.NowMs - restartedMs;
-        var limitMs = options.CatchUpMsMax ?? cluster.CatchUpLimitMs;
-        Require(caughtUpMs <= limitMs, "the killed node took too long to catch up");
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{node.Name} killed, started again after {restartedMs - killedMs} ms, ready after "
-            + $"{readyMs - restartedMs} ms more, caught up after {caughtUpMs} ms (limit {limitMs}; the "
-            + $"first start of all nodes took {cluster.FirstStartMs} ms)");
+        await node.KillAndStopAsync();
+        await RequireProgressAsync();
+        var watch = Stopwatch.StartNew();
+        await StartAgainAsync(node);
+        report.Compare(Slowdown.Start, watch.ElapsedMilliseconds, cluster.FirstStartMs);
+        return $"{node.Name} was killed, and has caught up";
     }
 
     /// <summary>Restarts one node after the other, gracefully. Older nodes get the present version.</summary>
@@ -77,12 +56,10 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         var change = cluster.Nodes.All(static node => node.IsOlder) ? "upgraded" : "restarted";
         foreach (var node in cluster.Nodes.ToList())
         {
-            var stoppedMs = ledger.NowMs;
+            await cluster.StopAsync(node);
+            await RequireProgressAsync();
             node.IsOlder = false;
-            await cluster.RestartAsync(node);
-            await ChaosCluster.WaitReadyAsync(node);
-            Outages.Add((stoppedMs, ledger.NowMs));
-            await cluster.WaitCaughtUpAsync(node);
+            await StartAgainAsync(node);
         }
 
         return string.Create(
@@ -105,7 +82,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
 
         foreach (var node in cluster.Nodes.ToList())
         {
-            Require(await cluster.LevelAsync() == before, $"the level rose before {node.Name} was upgraded");
+            report.Require(await cluster.LevelAsync() == before, $"the level rose before {node.Name} was upgraded");
             node.IsOlder = false;
             await cluster.RestartAsync(node);
             await ChaosCluster.WaitReadyAsync(node);
@@ -134,7 +111,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             var pause = TimeSpan.FromSeconds(options.SqlSeconds / 2.0);
             await Task.Delay(pause);
             await cluster.KillAsync(await cluster.MostLeadersAsync());
-            await Task.Delay(pause);
+            await Task.WhenAll(Task.Delay(pause), RequireProgressAsync());
         });
         await cluster.WaitReadyAsync();
         return string.Create(
@@ -163,17 +140,6 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             + $"{left.TotalSeconds:F1} s more");
     }
 
-    /// <summary>Kills all nodes at once.</summary>
-    private async Task<string> KillAllAsync()
-    {
-        await cluster.KillAsync(cluster.Nodes);
-        var watch = Stopwatch.StartNew();
-        await Task.Delay(100);
-        await cluster.WaitReadyAsync();
-        return string.Create(
-            CultureInfo.InvariantCulture, $"all killed at once, all ready after {watch.Elapsed.TotalSeconds:F1} s");
-    }
-
     /// <summary>Restarts the node with most leaders without its log; its peers fill it again.</summary>
     private async Task<string> LoseLogAsync()
     {
@@ -181,9 +147,7 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         var stoppedMs = ledger.NowMs;
         await cluster.StopAsync(node);
         node.Move("raft", "raft-away");
-        node.StartAgain();
-        await ChaosCluster.WaitReadyAsync(node);
-        await cluster.WaitCaughtUpAsync(node);
+        await StartAgainAsync(node);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{node.Name} lost its log, and had everything again after {ledger.NowMs - stoppedMs} ms");
@@ -197,16 +161,12 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
         var node = await cluster.MostLeadersAsync();
         await cluster.StopAsync(node);
         Array.ForEach(directories, directory => node.Copy(directory, directory + "-copy"));
-        node.StartAgain();
-        await ChaosCluster.WaitReadyAsync(node);
-        await cluster.WaitCaughtUpAsync(node);
+        await StartAgainAsync(node);
         await cluster.StopAsync(node);
         Array.ForEach(directories, directory => node.Move(directory + "-copy", directory));
         var restoredMs = ledger.NowMs;
-        node.StartAgain();
-        await ChaosCluster.WaitReadyAsync(node);
-        await cluster.WaitCaughtUpAsync(node);
-        Require(
+        await StartAgainAsync(node);
+        report.Require(
             Directory.Exists(Path.Combine(node.Directory, "raft", "set-aside-1")), "an older copy went unnoticed");
         return string.Create(
             CultureInfo.InvariantCulture,
@@ -227,28 +187,29 @@ internal sealed class Faults(ChaosOptions options, ChaosCluster cluster, Ledger 
             {
                 await cluster.WaitAsync("other leaders", view =>
                     view.IsComplete && view.VNodes.All(vnode => vnode.Leader != node.Name));
-                var tookMs = ledger.NowMs - begunMs;
-                Require(tookMs <= TakeOverMsMax, "a node with a hanging disk led for too long");
-                said.Add(string.Create(CultureInfo.InvariantCulture, $"others led after {tookMs} ms"));
+                report.Compare(Slowdown.Recovery, ledger.NowMs - begunMs, ledger.LatenessIn(0, begunMs).P99Ms);
             }
 
-            await Task.Delay(HangMs);
+            await Task.WhenAll(Task.Delay(HangMs), RequireProgressAsync());
             hang(false);
             await ChaosCluster.WaitReadyAsync(node);
             await cluster.WaitCaughtUpAsync(node);
             said.Add($"the {(isLog ? "log" : "data")} disk of {node.Name} hung");
-            Require(node.Restarts == 0, "a hanging disk ended a node");
+            report.Require(node.Restarts == 0, "a hanging disk ended a node");
         }
 
         return string.Join("; ", said);
     }
 
-    private void Require(bool holds, string what)
+    /// <summary>Lets the fault last until jobs that were created during it have come, and all earlier ones.</summary>
+    private async Task RequireProgressAsync() => report.Require(
+        await ledger.WaitDueAsync(ledger.NowMs + Load.LeadMs + CreatesMs), "jobs waited for the end of the fault");
+
+    private async Task StartAgainAsync(NodeProcess node)
     {
-        if (!holds)
-        {
-            _broken.Add(what);
-        }
+        node.StartAgain();
+        await ChaosCluster.WaitReadyAsync(node);
+        await cluster.WaitCaughtUpAsync(node);
     }
 
     private async Task StopSqlAsync(Func<Task> meanwhile)

@@ -18,14 +18,11 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
     private const char SilentKind = 'h';
     private const int BacklogSeconds = 10;
     private const int HangingPart = 5;
-    private const int StoreMsMin = 1_000;
     private const int CancelEveryMs = 20;
     private const int CancelsMin = 5;
-    private const int DrainMsMax = 300_000;
 
     // An unanswered request stays open for this long. A job that waits for it comes later than that.
     private const int SilentMsMax = 60_000;
-    private const int AftermathMs = 3_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
     private volatile bool _isSilent;
@@ -63,9 +60,8 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         var jobs = new RunJobs(cluster, Name);
         var load = new Load(options, jobs, healthy);
         await load.RouteToAsync(host.Url);
-        await jobs.Routes.PutAsync(Backlog, new RouteSpec
+        await jobs.Routes.PutAsync(Backlog, RunJobs.RouteTo(slow.Url) with
         {
-            WebhookUrl = slow.Url,
             Concurrency = 4,
             RatePerSecond = Math.Max(1, options.TriggersPerSecond / 20),
         });
@@ -76,8 +72,7 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
             BackoffMax = TimeSpan.FromSeconds(2),
         });
 
-        var before = await NodeCounters.ReadAsync(cluster);
-        var startMs = _clock.NowMs + StoreMsMin + load.AheadCount + BacklogCount + HangingCount;
+        var startMs = load.PlanStart(BacklogCount + HangingCount);
         await load.StoreAheadAsync(startMs);
         await jobs.StoreAsync(Backlog, JobsOf('b', BacklogCount, startMs, PhaseMs), backlog);
         await jobs.StoreAsync(Hanging, JobsOf(SilentKind, HangingCount, startMs, options.Seconds * 1_000L), hanging);
@@ -88,17 +83,14 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         await _clock.WaitAsync(startMs + (options.Seconds * 1_000L));
 
         // Without limits, the rest of the backlog is sent quickly.
-        await jobs.Routes.PutAsync(Backlog, new RouteSpec { WebhookUrl = slow.Url, IsPaused = false });
-        await _clock.WaitAsync(
-            () => healthy.Arrived >= healthy.Jobs.Count - healthy.Failed.Count
-                && backlog.Arrived >= backlog.Jobs.Count - cancelled.Count
-                && hanging.Arrived >= hanging.Jobs.Count,
-            DrainMsMax);
-        await Task.Delay(AftermathMs);
-        JudgeLateness(healthy, startMs);
-        var counted = before.Until(await NodeCounters.ReadAsync(cluster));
-        _report.Say($"by the nodes' metrics: {counted}");
-        Judge([healthy, backlog], counted.Inherited);
+        await jobs.Routes.PutAsync(Backlog, RunJobs.RouteTo(slow.Url) with { IsPaused = false });
+        await healthy.WaitArrivedAsync();
+        await hanging.WaitArrivedAsync();
+        await _clock.WaitAsync(() => backlog.Arrived >= backlog.Jobs.Count - cancelled.Count);
+        await Task.Delay(ChaosRun.AftermathMs);
+        await Verdict.JudgeAsync(healthy, jobs, _report);
+        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, backlog.RepeatedIds, _report);
+        CompareLateness(healthy, startMs);
         Judge(backlog, hanging, cancelled);
         return await _report.WriteAsync(output);
     }
@@ -160,39 +152,14 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         return cancelled;
     }
 
-    private void JudgeLateness(Ledger healthy, long startMs)
+    private void CompareLateness(Ledger healthy, long startMs)
     {
-        var before = LatenessIn(healthy, Phase.Before, startMs);
-        var limitMs = Math.Max(options.LateMsMax, before.P99Ms + (before.P99Ms / 5));
-        _report.Say(string.Create(CultureInfo.InvariantCulture, $"healthy before: {before}; p99 limit {limitMs} ms"));
         foreach (var phase in (Phase[])[Phase.Paused, Phase.Silent, Phase.After])
         {
-            var late = LatenessIn(healthy, phase, startMs);
-            _report.Say($"healthy while {phase}: {late}");
-            _report.Require(late.P99Ms <= limitMs, $"healthy jobs were later while {phase} than before");
+            _report.Compare($"{Slowdown.P99}, phase {phase}", P99MsIn(phase), P99MsIn(Phase.Before));
         }
-    }
 
-    private Lateness LatenessIn(Ledger healthy, Phase phase, long startMs)
-    {
-        var (fromMs, toMs) = (BeginOf(phase, startMs), BeginOf(phase + 1, startMs));
-        return Lateness.Of(healthy.Jobs.Where(job => job.TriggerMs >= fromMs && job.TriggerMs < toMs));
-    }
-
-    /// <summary>Checks that no answered job comes twice, except for claims that were taken over from a previous leader.
-    /// </summary>
-    private void Judge(IReadOnlyList<Ledger> answered, long inherited)
-    {
-        var healthy = answered[0];
-        _report.Say(string.Create(
-            CultureInfo.InvariantCulture,
-            $"healthy: {healthy.Arrived:N0} of {healthy.Jobs.Count:N0} came, failed creates {healthy.Failed.Count}"));
-        _report.Require(healthy.Failed.IsEmpty, "creates failed");
-        _report.Require(healthy.Arrived == healthy.Jobs.Count, "healthy jobs were lost");
-        var jobs = answered.SelectMany(static ledger => ledger.Jobs).ToList();
-        var repeats = jobs.Sum(static job => Math.Max(0, job.Arrivals.Count - 1));
-        _report.Require(repeats <= inherited, $"{repeats} requests of healthy and paused jobs were repeats");
-        _report.Require(!jobs.Exists(Verdict.IsEarly), "jobs came early");
+        long P99MsIn(Phase phase) => healthy.LatenessIn(BeginOf(phase, startMs), BeginOf(phase + 1, startMs)).P99Ms;
     }
 
     private void Judge(Ledger backlog, Ledger hanging, IReadOnlyList<string> cancelled)
@@ -201,6 +168,7 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         _report.Require(gone.Count > 0, "nothing was cancelled");
         _report.Require(gone.All(id => backlog[id].Arrivals.Count == 0), "a cancelled job was sent");
         _report.Require(backlog.Arrived == backlog.Jobs.Count - gone.Count, "jobs of the paused route were lost");
+        _report.Require(!backlog.Jobs.Any(Verdict.IsEarly), "jobs of the paused route came early");
         _report.Require(hanging.Arrived == hanging.Jobs.Count, "jobs of the silent recipient were lost");
         _report.Require(!hanging.Jobs.Any(Verdict.IsEarly), "jobs of the silent recipient came early");
         _report.Say(string.Create(

@@ -27,8 +27,31 @@ internal sealed class Ledger(RunClock clock)
     /// <summary>Creates that failed.</summary>
     public ConcurrentQueue<string> Failed { get; } = [];
 
+    /// <summary>The job's id for each request beyond its first.</summary>
+    public IEnumerable<string> RepeatedIds =>
+        _jobs.SelectMany(static job => job.Value.Arrivals.Skip(1).Select(_ => job.Key));
+
     /// <summary>A job of the ledger.</summary>
     public LedgerJob this[string id] => _jobs[id];
+
+    /// <summary>Returns the lateness of the jobs that were due in a period.</summary>
+    public Lateness LatenessIn(long fromMs, long toMs) =>
+        Lateness.Of(Jobs.Where(job => job.TriggerMs >= fromMs && job.TriggerMs < toMs));
+
+    /// <summary>Waits until each job has come, except those whose create has failed.</summary>
+    public Task WaitArrivedAsync() => clock.WaitAsync(() => Arrived >= _jobs.Count - Failed.Count);
+
+    /// <summary>Waits until a time, and until each job that was due by then has come.</summary>
+    /// <returns>False if it has waited in vain.</returns>
+    public async Task<bool> WaitDueAsync(long dueByMs)
+    {
+        await clock.WaitAsync(dueByMs);
+        var owed = Jobs.Where(job => job.TriggerMs <= dueByMs).ToList();
+        await clock.WaitAsync(HaveCome);
+        return HaveCome();
+
+        bool HaveCome() => owed.TrueForAll(static job => job.Arrivals.Count > 0);
+    }
 
     /// <summary>Notes that a job is about to be created.</summary>
     public void NoteAsked(string id, long triggerMs) => _jobs[id] = new LedgerJob(triggerMs);

@@ -25,8 +25,6 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
     // run misses it, the following requests are held too, until the run sees one.
     private const int HeldNumber = 10;
     private const int HeldMs = 2_500;
-    private const int HeldMsMax = 300_000;
-    private const int DrainMsMax = 300_000;
     private const int AftermathMs = 2_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
@@ -57,16 +55,16 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
             await KillAsync(await cluster.MostLeadersAsync(), "with most leaders killed");
         }
 
-        await _clock.WaitAsync(() => ledger.Arrived >= ledger.Jobs.Count, DrainMsMax);
+        await ledger.WaitArrivedAsync();
         await Task.Delay(AftermathMs);
 
-        Judge(ledger, await cluster.InheritedAsync(), single, paced);
+        await Verdict.JudgeAsync(ledger, jobs, _report);
+        Judge(single, paced);
         return await _report.WriteAsync(output);
     }
 
-    private static RouteSpec RouteTo(SocketRecipient recipient) => new()
+    private static RouteSpec RouteTo(SocketRecipient recipient) => RunJobs.RouteTo(recipient.Url) with
     {
-        WebhookUrl = recipient.Url,
         RatePerSecond = RatePerSecond,
         Timeout = TimeSpan.FromMilliseconds(TimeoutMs),
     };
@@ -84,7 +82,7 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
     private async Task<NodeProcess> SenderAsync(SocketRecipient single)
     {
         var leaders = await cluster.LeadersAsync();
-        for (var untilMs = _clock.NowMs + HeldMsMax; _clock.NowMs < untilMs;)
+        for (var untilMs = _clock.NowMs + RunClock.PatienceMs; _clock.NowMs < untilMs;)
         {
             if (single.Requests.LastOrDefault() is { Number: >= HeldNumber, EndedUs: long.MaxValue, VNode: >= 0 } open
                 && leaders[open.VNode] is { } sender)
@@ -114,11 +112,8 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
             CultureInfo.InvariantCulture, $"{node.Name} {how}, back after {_clock.NowMs - killedMs} ms"));
     }
 
-    private void Judge(Ledger ledger, long inherited, SocketRecipient single, SocketRecipient paced)
+    private void Judge(SocketRecipient single, SocketRecipient paced)
     {
-        var verdict = Verdict.Of(ledger, (0, 0), inherited, []);
-        _report.Say(verdict.ToString());
-        _report.Require(verdict.Broken(int.MaxValue));
         var atOnce = RequestCounts.MostAtOnce(single.Requests.Select(static seen => (seen.FirstByteUs, seen.EndedUs)));
         _report.Require(atOnce == 1, "requests of a route with one slot were open at once");
         _report.Say(string.Create(
@@ -127,7 +122,7 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
         _report.Require(MostPerSecond(single) <= RateMaxOf(single), "more requests in a second than one route's rate");
         _report.Require(
             MostPerSecond(paced) <= RateMaxOf(paced), "more requests in a second than the other route's rate");
-        _report.Require(MostPerSecond(paced) >= options.RateMin, "the rate was not reached: nothing is shown");
+        _report.Compare(Slowdown.Pace, SecondUs / Math.Max(1, MostPerSecond(paced)), SecondUs / RatePerSecond);
     }
 
     // Allows 1 % more than the rate, since network delays vary, and the requests that piled up while the recipient's

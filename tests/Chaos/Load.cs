@@ -12,19 +12,26 @@ internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
     /// <summary>A job that is created during the run is due this much later.</summary>
     public const int LeadMs = 2_000;
 
+    private const int StoreMsMin = 1_000;
+    private const int StoredPerMs = 4;
     private readonly List<Task> _creates = [];
 
-    /// <summary>Whether the number of open creates is limited, for a run in which all nodes are down.</summary>
-    public bool IsQueued { get; init; }
-
-    /// <summary>How many jobs are stored before the run.</summary>
-    public int AheadCount => AheadPerSecond * options.Seconds;
+    private int AheadCount => AheadPerSecond * options.Seconds;
 
     private int AheadPerSecond => options.TriggersPerSecond - options.CreatesPerSecond;
 
+    /// <summary>Returns about how long it takes to store jobs, in ms. If it takes longer, the first ones are late.
+    /// </summary>
+    public static int StoreMsOf(int jobCount) => StoreMsMin + (jobCount / StoredPerMs);
+
+    /// <summary>Returns the settings of the route.</summary>
+    public static RouteSpec RouteTo(string url) => RunJobs.RouteTo(url) with { Concurrency = 1_000 };
+
     /// <summary>Creates the route.</summary>
-    public Task RouteToAsync(string url) =>
-        jobs.Routes.PutAsync(Route, new RouteSpec { WebhookUrl = url, Concurrency = 1_000 });
+    public Task RouteToAsync(string url) => jobs.Routes.PutAsync(Route, RouteTo(url));
+
+    /// <summary>Returns when the run can begin, if the jobs of the load and some others are stored now.</summary>
+    public long PlanStart(int otherCount = 0) => ledger.NowMs + StoreMsOf(AheadCount + otherCount);
 
     /// <summary>Stores the jobs that are not created during the run.</summary>
     /// <param name="startMs">When the first is due.</param>
@@ -34,19 +41,17 @@ internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
         ledger);
 
     /// <summary>Creates jobs at an even rate, however long each takes, and waits for the last answer.</summary>
-    public async Task CreateAsync()
+    /// <param name="fault">The creates go on until it has ended, even if the time of the run is over.</param>
+    public async Task CreateAsync(Task? fault = null)
     {
         var watch = Stopwatch.StartNew();
-        var count = options.CreatesPerSecond * options.Seconds;
-        for (var i = 0; i < count;)
+        var countMin = options.CreatesPerSecond * options.Seconds;
+        for (var i = 0; i < countMin || fault is { IsCompleted: false }; await Task.Delay(1))
         {
-            var due = Math.Min(count, watch.ElapsedMilliseconds * options.CreatesPerSecond / 1_000);
-            for (; i < due; i++)
+            for (; i < watch.ElapsedMilliseconds * options.CreatesPerSecond / 1_000; i++)
             {
                 _creates.Add(CreateAsync(RunJobs.NameOf('c', i)));
             }
-
-            await Task.Delay(1);
         }
 
         await Task.WhenAll(_creates);
@@ -56,8 +61,7 @@ internal sealed class Load(ChaosOptions options, RunJobs jobs, Ledger ledger)
     {
         var triggerMs = ledger.NowMs + LeadMs;
         ledger.NoteAsked(id, triggerMs);
-        var create = IsQueued ? jobs.CreateQueuedAsync(Route, id, triggerMs) : jobs.CreateAsync(Route, id, triggerMs);
-        if (await create is { } error)
+        if (await jobs.CreateQueuedAsync(Route, id, triggerMs) is { } error)
         {
             ledger.Failed.Enqueue($"{id}: {error}");
         }

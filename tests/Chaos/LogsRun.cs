@@ -12,9 +12,8 @@ internal sealed class LogsRun(ChaosOptions options, ChaosCluster cluster, TextWr
     public const string Name = "logs";
 
     private const int JobsUsual = 1_000;
-    private const int LeadMs = 30_000;
+    private const int LeadMs = 10_000;
     private const int NeedsDecision = 3;
-    private const int WaitMsMax = 300_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
 
@@ -23,7 +22,7 @@ internal sealed class LogsRun(ChaosOptions options, ChaosCluster cluster, TextWr
     public async Task<bool> RunAsync()
     {
         var calls = new RunJobs(cluster, Name);
-        var jobs = new DueJobs(cluster, _clock, calls, _report);
+        var jobs = new DueJobs(_clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(job =>
         {
             jobs.Ledger.NoteArrival(job);
@@ -34,15 +33,15 @@ internal sealed class LogsRun(ChaosOptions options, ChaosCluster cluster, TextWr
 
         await MoveAsync("raft", "raft-away");
         var startedMs = _clock.NowMs;
-        await _clock.WaitAsync(
-            () => cluster.Nodes.All(static node => node.LastStatus == NeedsDecision), WaitMsMax);
+        var requestsBefore = jobs.Ledger.Requests;
+        await _clock.WaitAsync(() => cluster.Nodes.All(static node => node.LastStatus == NeedsDecision));
         var statuses = string.Join(", ", cluster.Nodes.Select(static node => node.LastStatus));
         _report.Say(string.Create(
             CultureInfo.InvariantCulture,
             $"without logs the nodes ended with status {statuses} after {_clock.NowMs - startedMs} ms"));
         _report.Require(
             cluster.Nodes.All(static node => node.LastStatus == NeedsDecision), "a node did not refuse to start");
-        _report.Require(jobs.Ledger.Requests == 0, "jobs were sent without the logs");
+        _report.Require(jobs.Ledger.Requests == requestsBefore, "jobs were sent without the logs");
 
         await MoveAsync("raft-away", "raft");
         await cluster.WaitReadyAsync();

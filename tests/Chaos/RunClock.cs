@@ -6,6 +6,9 @@ namespace TimeMachine.Chaos;
 /// </summary>
 internal sealed class RunClock
 {
+    /// <summary>Only prevents waiting forever: a slow machine must not reach it.</summary>
+    public const int PatienceMs = 300_000;
+
     private const int UsPerMs = 1_000;
     private const int LookMs = 100;
     private readonly long _beganMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -27,7 +30,7 @@ internal sealed class RunClock
     }
 
     /// <summary>Waits until a condition holds or a time has passed.</summary>
-    public async Task WaitAsync(Func<bool> isSo, long msMax)
+    public async Task WaitAsync(Func<bool> isSo, long msMax = PatienceMs)
     {
         var untilMs = NowMs + msMax;
         while (!isSo() && NowMs < untilMs)

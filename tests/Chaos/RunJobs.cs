@@ -6,6 +6,7 @@ namespace TimeMachine.Chaos;
 internal sealed class RunJobs(ChaosCluster cluster, string collection, string database = RunJobs.Database)
 {
     public const string Database = "chaos";
+    public static readonly RouteSpec ForWorkers = RouteSpec.ForWorkers with { KeepDelivered = true };
     private const int BatchJobs = 1_000;
     private const int TriesMax = 6;
     private const int OpenCreatesMax = 256;
@@ -15,7 +16,10 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
 
     public RoutesClient Routes => cluster.Client.Routes(database);
 
-    public Task PutRouteAsync(string route, string url) => Routes.PutAsync(route, new RouteSpec { WebhookUrl = url });
+    /// <summary>Returns a route whose delivered jobs keep the history that <see cref="Repeats"/> needs.</summary>
+    public static RouteSpec RouteTo(string url) => new() { WebhookUrl = url, KeepDelivered = true };
+
+    public Task PutRouteAsync(string route, string url) => Routes.PutAsync(route, RouteTo(url));
 
     /// <summary>Stores jobs, many at once, and notes them.</summary>
     public async Task StoreAsync(string route, IEnumerable<(string Id, long TriggerMs)> jobs, Ledger ledger)

@@ -20,11 +20,11 @@ internal static class Runs
             [LimitsRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new LimitsRun(options, cluster, output).RunAsync()),
             [HangRun.Name] = static (options, output) =>
-                AloneAsync(options, cluster => new HangRun(Lighter(options), cluster, output).RunAsync()),
+                AloneAsync(options, cluster => new HangRun(options, cluster, output).RunAsync()),
             [SlowRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new SlowRun(options, cluster, output).RunAsync()),
             [SilentRun.Name] = static (options, output) =>
-                AloneAsync(options, cluster => new SilentRun(Lighter(options), cluster, output).RunAsync()),
+                AloneAsync(options, cluster => new SilentRun(options, cluster, output).RunAsync()),
             [AwayRun.Name] = static (options, output) =>
                 AloneAsync(options, cluster => new AwayRun(options, cluster, output).RunAsync()),
             [FailingRun.Name] = static (options, output) =>
@@ -76,8 +76,7 @@ internal static class Runs
             [SqlRoutine.Older] = static (options, output) =>
                 AloneAsync(options, cluster => new SqlRoutine(options, cluster, output).RunAsync(SqlRoutine.Older)),
             [NodeRoutines.Disks] = Routine.Of(NodeRoutines.Disks, NodeRoutines.ReplaceDisksAsync),
-            [NodeRoutines.Addresses] = Routine.Of(
-                NodeRoutines.Addresses, NodeRoutines.ChangeAddressesAsync, unnoticed: (P99Ms: 100, MaxMs: 500)),
+            [NodeRoutines.Addresses] = Routine.Of(NodeRoutines.Addresses, NodeRoutines.ChangeAddressesAsync),
             [PlanRoutines.Scale] = PlanRoutines.ScaleAsync,
             [PlanRoutines.NodeGone] = PlanRoutines.LoseNodeAsync,
             [PlanRoutines.ZoneGone] = PlanRoutines.LoseZoneAsync,
@@ -88,13 +87,6 @@ internal static class Runs
 
     private static Func<ChaosOptions, TextWriter, Task<bool>> OfFault(string fault) =>
         (options, output) => new ChaosRun(options, output).RunAsync(fault);
-
-    // These runs test how routes affect each other. On an overloaded machine, all of them would be late.
-    private static ChaosOptions Lighter(ChaosOptions options) => options with
-    {
-        TriggersPerSecond = Math.Max(1, options.TriggersPerSecond * 2 / 5),
-        CreatesPerSecond = Math.Max(1, options.CreatesPerSecond * 2 / 5),
-    };
 
     private static async Task<bool> AloneAsync(
         ChaosOptions options, Func<ChaosCluster, Task<bool>> run, bool hasMachines = false)

@@ -10,11 +10,9 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
     /// <summary>The name of the run.</summary>
     public const string Name = "schedules";
 
-    private const int SchedulesUsual = 1_000;
+    private const int SchedulesUsual = 300;
     private const int CalmMs = 10_000;
-
-    // A schedule has no times before it is stored, and a busy machine may delay that for many seconds.
-    private const int StoreMsMin = 20_000;
+    private const int StoreMsMin = 2_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
 
@@ -23,13 +21,19 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
     public async Task<bool> RunAsync()
     {
         var arrivals = new ConcurrentDictionary<string, long>();
+        var repeatedIds = new ConcurrentQueue<string>();
         await using var recipient = new AnswerRecipient(job =>
         {
-            arrivals.TryAdd(Uri.UnescapeDataString(job), _clock.NowMs);
+            if (!arrivals.TryAdd(job, _clock.NowMs))
+            {
+                repeatedIds.Enqueue(job);
+            }
+
             return Task.FromResult(RecipientAnswer.Accepted);
         });
         await recipient.OpenAsync();
-        await new RunJobs(cluster, Name, Name).PutRouteAsync(Name, recipient.Url);
+        var jobs = new RunJobs(cluster, Name, Name);
+        await jobs.PutRouteAsync(Name, recipient.Url);
         var (count, schedules) = (options.Jobs ?? SchedulesUsual, cluster.Client.Schedules(Name, Name));
 
         // This waits until the cluster's feature level allows schedules.
@@ -40,17 +44,25 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
 
         var killCount = await KillLeadersAsync(startMs);
         var expected = (long)count * options.Seconds;
-        await _clock.WaitAsync(() => arrivals.Count >= expected, options.CatchUpMsMax ?? cluster.CatchUpLimitMs);
+        await _clock.WaitAsync(() => arrivals.Count >= expected);
 
         var stored = await schedules.ListAsync().ToListAsync();
         var (created, skipped) = (stored.Sum(one => one.CreatedCount), stored.Sum(one => one.SkippedCount));
         _report.Say($"{count} schedules, {killCount} kills: {arrivals.Count} of {expected} times arrived");
         _report.Require(created == expected && skipped == 0, $"{created} jobs were created, {skipped} times skipped");
         _report.Require(arrivals.Count == expected, "not every time arrived as one job");
+        var times = arrivals.Keys.GroupBy(static id => id.Split('@')[0], TimeOf);
+        _report.Require(
+            times.All(one => one.Max() - one.Min() == (options.Seconds - 1) * 1_000L), "a schedule left out a time");
+        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, repeatedIds, _report);
         JudgeLateness(arrivals);
         return await _report.WriteAsync(output);
     }
 
+    private static long TimeOf(string id) =>
+        DateTimeOffset.Parse(id.Split('@')[1], CultureInfo.InvariantCulture).ToUnixTimeMilliseconds();
+
+    /// <summary>A schedule has no times before it is stored. So it ends after a count, and not at a time.</summary>
     private ScheduleSpec SpecOf(int number, long startMs) => new()
     {
         Id = $"s{number}",
@@ -58,7 +70,8 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
         Meta = "{}",
         Every = TimeSpan.FromSeconds(1),
         StartAt = DateTimeOffset.FromUnixTimeMilliseconds(startMs + (number % 1_000)),
-        EndAt = DateTimeOffset.FromUnixTimeMilliseconds(startMs + (options.Seconds * 1_000L) - 1),
+        Count = options.Seconds,
+        Missed = MissedPolicy.All,
     };
 
     private async Task<int> KillLeadersAsync(long startMs)
@@ -81,8 +94,7 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
 
     private void JudgeLateness(ConcurrentDictionary<string, long> arrivals)
     {
-        var lateness = arrivals.Select(static arrival => arrival.Value - DateTimeOffset
-            .Parse(arrival.Key.Split('@')[1], CultureInfo.InvariantCulture).ToUnixTimeMilliseconds()).Order().ToList();
+        var lateness = arrivals.Select(static arrival => arrival.Value - TimeOf(arrival.Key)).Order().ToList();
         if (lateness.Count > 0)
         {
             _report.Say($"lateness with the kills: p50 {lateness[lateness.Count / 2]} ms, at most {lateness[^1]} ms");

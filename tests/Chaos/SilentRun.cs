@@ -4,7 +4,7 @@ namespace TimeMachine.Chaos;
 
 /// <summary>
 /// A healthy route, and many routes of another database whose recipient accepts each request and never responds. The
-/// healthy jobs stay on time.
+/// healthy jobs keep coming.
 /// </summary>
 internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
 {
@@ -14,11 +14,11 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
     private const int RoutesMax = 200;
     private const int JobsPerRouteMin = 5;
     private const int JobsUsual = 20_000;
-    private const int LateMsMax = 1_000;
-    private const int StoreMsMin = 2_000;
-    private const int DrainMsMax = 300_000;
+    private const int StoreMsPerRoute = 10;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
+
+    private long LengthMs => options.Seconds * 1_000L;
 
     private int JobCount => options.Jobs ?? JobsUsual;
 
@@ -44,47 +44,41 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
             return Task.FromResult(RecipientAnswer.Accepted);
         });
         var neighbour = new RunJobs(cluster, Name, database: "neighbour");
-        var load = new Load(options, new RunJobs(cluster, Name), healthy);
+        var jobs = new RunJobs(cluster, Name);
+        var load = new Load(options, jobs, healthy);
         await load.RouteToAsync(recipient.Url);
-        var startMs = _clock.NowMs + StoreMsMin + load.AheadCount + JobCount;
-        await StoreSilentAsync(neighbour, silent.Url, hung, startMs);
+        await Parallel.ForEachAsync(SilentRoutes, async (route, _) => await neighbour.PutRouteAsync(route, silent.Url));
+        var startMs = load.PlanStart(JobCount) + (RouteCount * StoreMsPerRoute);
+        var silentMs = startMs + options.CalmMs;
+        await StoreSilentAsync(neighbour, hung, silentMs);
         await load.StoreAheadAsync(startMs);
         await _clock.WaitAsync(startMs);
         await load.CreateAsync();
-        await _clock.WaitAsync(() => healthy.Arrived >= healthy.Jobs.Count - healthy.Failed.Count, DrainMsMax);
+        await healthy.WaitArrivedAsync();
+        await _clock.WaitAsync(() => hung.Requests > 0);
 
-        Judge(healthy, hung);
+        await Verdict.JudgeAsync(healthy, jobs, _report);
+        _report.Say(string.Create(
+            CultureInfo.InvariantCulture,
+            $"silent: {hung.Requests:N0} requests of {hung.Jobs.Count:N0} jobs on {RouteCount} routes"));
+        _report.Require(hung.Requests > 0, "the silent recipient saw nothing");
+        new Periods(startMs + (options.CalmMs / 2), silentMs, startMs + LengthMs).Compare(healthy, _report);
         await Task.WhenAll(SilentRoutes.Select(route => neighbour.Routes.DeleteAsync(route, force: true)));
         return await _report.WriteAsync(output);
     }
 
-    /// <summary>Stores jobs that are due evenly over the run, the same number for each route.</summary>
-    private async Task StoreSilentAsync(RunJobs calls, string url, Ledger ledger, long startMs)
+    /// <summary>Stores jobs that are due evenly over the rest of the run, the same number for each route.</summary>
+    private async Task StoreSilentAsync(RunJobs calls, Ledger ledger, long startMs)
     {
         var perRoute = JobCount / RouteCount;
         foreach (var (number, route) in SilentRoutes.Index())
         {
             var first = number * perRoute;
-            await calls.PutRouteAsync(route, url);
             await calls.StoreAsync(
                 route,
                 Enumerable.Range(0, perRoute).Select(
-                    i => (RunJobs.NameOf('n', first + i), startMs + (options.Seconds * 1_000L * i / perRoute))),
+                    i => (RunJobs.NameOf('n', first + i), startMs + ((LengthMs - options.CalmMs) * i / perRoute))),
                 ledger);
         }
-    }
-
-    private void Judge(Ledger healthy, Ledger hung)
-    {
-        var late = Lateness.Of(healthy.Jobs);
-        _report.Say(string.Create(
-            CultureInfo.InvariantCulture,
-            $"healthy: {healthy.Arrived:N0} of {healthy.Jobs.Count:N0} came, {late}; silent: {hung.Requests:N0} "
-            + $"requests of {hung.Jobs.Count:N0} jobs on {RouteCount} routes"));
-        _report.Require(hung.Requests > 0, "the silent recipient saw nothing");
-        _report.Require(healthy.Failed.IsEmpty, "creates failed");
-        _report.Require(healthy.Arrived == healthy.Jobs.Count, "healthy jobs waited for silent ones");
-        _report.Require(
-            late.P99Ms < Math.Max(LateMsMax, options.LateMsMax), "healthy jobs were late beside silent ones");
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SlowRun(ChaosOptions options, ChaosCluster cluster, TextWr
     {
         var count = options.Jobs ?? JobsUsual;
         var calls = new RunJobs(cluster, Name);
-        var jobs = new DueJobs(cluster, _clock, calls, _report);
+        var jobs = new DueJobs(_clock, calls, _report);
         await using var recipient = await AnswerRecipient.StartAsync(async job =>
         {
             jobs.Ledger.NoteArrival(job);
@@ -31,7 +31,7 @@ internal sealed class SlowRun(ChaosOptions options, ChaosCluster cluster, TextWr
         });
         foreach (var (kind, mode) in Enumerable.Zip("lm", Enum.GetValues<DeliveryMode>()))
         {
-            await calls.Routes.PutAsync($"{mode}", new RouteSpec { WebhookUrl = recipient.Url, Mode = mode });
+            await calls.Routes.PutAsync($"{mode}", RunJobs.RouteTo(recipient.Url) with { Mode = mode });
             await jobs.StoreAsync($"{mode}", kind, count / 2);
         }
 

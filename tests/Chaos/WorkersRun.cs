@@ -10,16 +10,17 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
     public const string Killed = "workers-killed";
     private const string Route = "work";
     private const int WorkerCount = 4;
-    private const int KillCount = 10;
-    private const int EndMsMax = 300_000;
-    private static readonly TimeSpan JobTime = TimeSpan.FromMinutes(2);
     private readonly RunClock _clock = new();
     private readonly RunJobs _jobs = new(cluster, Name);
     private readonly int _count = options.Jobs ?? 200;
 
+    private int KillCount => options.Rounds ?? 10;
+
+    private TimeSpan JobTime => TimeSpan.FromSeconds(2 * options.Seconds);
+
     private int SlotCount => (_count / WorkerCount) + 1;
 
-    /// <summary>Kills leaders, and restarts all nodes. Each job runs for two minutes, or until that is over.</summary>
+    /// <summary>Kills leaders, and restarts all nodes. No job ends before that is over.</summary>
     public async Task<bool> KillNodesAsync()
     {
         var (report, runs) = (new Report(Name), new ConcurrentDictionary<string, int>());
@@ -29,7 +30,7 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
         var workers = Enumerable.Range(0, WorkerCount).Select(_ => cluster.Client
             .Worker(Route, new WorkerOptions { Slots = SlotCount }, RunJobs.Database)
             .RunAsync(HandleAsync, stop.Token)).ToList();
-        await _clock.WaitAsync(() => runs.Count == _count, EndMsMax);
+        await _clock.WaitAsync(() => runs.Count == _count);
         var beganMs = _clock.NowMs;
         await DisturbNodesAsync();
         calm.Release(int.MaxValue);
@@ -58,6 +59,8 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
         var workers = new Queue<ToolProcess>(Enumerable.Range(0, WorkerCount).Select(_ => StartWorker()));
         try
         {
+            await ChaosCluster.WaitUntilAsync(
+                "the workers to take all jobs", async () => await _jobs.CountAsync(JobState.Scheduled) == 0);
             for (var kill = 0; kill < KillCount; kill++)
             {
                 await Task.Delay(JobTime / 24);
@@ -118,7 +121,7 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
 
     private async Task JudgeAsync(Report report)
     {
-        var untilMs = _clock.NowMs + EndMsMax;
+        var untilMs = _clock.NowMs + (long)JobTime.TotalMilliseconds + RunClock.PatienceMs;
         int deliveredCount;
         while ((deliveredCount = await _jobs.CountAsync(JobState.Delivered)) < _count && _clock.NowMs < untilMs)
         {

@@ -115,7 +115,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
     public async Task AwaitJobsAsync(int quarter)
     {
         var endMs = Calendar.StartOf(quarter + 1);
-        await new RunClock().WaitAsync(() => !_ledger.HasOpen(endMs), SoakLedger.LateMsMax);
+        await new RunClock().WaitAsync(() => !_ledger.HasOpen(endMs));
         _ledger.GiveUp(endMs);
         await ChaosCluster.WaitUntilAsync("the jobs of the quarter to finish", async () =>
             await CountAsync("state=scheduled") + await CountAsync("state=claimed")

@@ -60,7 +60,7 @@ internal sealed class DecadeRun
         await _load.CheckTenantsAsync();
         _load.Judge(_report);
         Flatness.Judge(_samples, DecadeSample.Quantities, _report);
-        Flatness.Judge(_faults.StartsMs, [new("time of a start (ms)", static ms => ms, 20, 2_000)], _report);
+        Flatness.Compare(Slowdown.Start, _faults.StartsMs, _report);
         await VerifyDisksAsync();
 
         await new LongHistory(_aging, _faults, _report).RunAsync();

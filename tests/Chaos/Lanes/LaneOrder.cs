@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace TimeMachine.Chaos.Lanes;
@@ -11,8 +12,8 @@ internal sealed class LaneOrder(int keyCount)
     /// <summary>The number of jobs that have arrived in their turn.</summary>
     public int ArrivedCount { get; private set; }
 
-    /// <summary>The requests that repeat the latest job of their lane.</summary>
-    public int RepeatCount { get; private set; }
+    /// <summary>The job's id for each request that repeats the latest job of its lane.</summary>
+    public ConcurrentQueue<string> RepeatedIds { get; } = [];
 
     /// <summary>All other requests.</summary>
     public List<string> Misplaced { get; } = [];
@@ -33,7 +34,7 @@ internal sealed class LaneOrder(int keyCount)
             }
             else if (number == _next[key] - 1)
             {
-                RepeatCount++;
+                RepeatedIds.Enqueue(id);
             }
             else
             {

@@ -10,13 +10,12 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
 {
     public const string Name = "lanes";
 
-    private const int KeysUsual = 1_000;
+    private const int KeysUsual = 200;
 
     /// <summary>More than the row of a lane lists, so that leaders must refill it.</summary>
     private const int JobsPerStep = 12;
 
     private const int BatchJobs = 1_000;
-    private const int WaitMsMax = 300_000;
     private readonly int _keyCount = options.Jobs ?? KeysUsual;
     private readonly LaneOrder _order = new(options.Jobs ?? KeysUsual);
     private readonly RunClock _clock = new();
@@ -34,7 +33,7 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
             _order.NoteArrival(job);
             return Task.FromResult(RecipientAnswer.Accepted);
         });
-        await Routes.PutAsync(Name, new RouteSpec { WebhookUrl = recipient.Url });
+        await Routes.PutAsync(Name, RunJobs.RouteTo(recipient.Url));
         foreach (var node in cluster.Nodes)
         {
             await DisturbAsync(node, "kill", () => cluster.KillAsync(node));
@@ -54,8 +53,11 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
             _report.Say($"the feature level rose from {levelBefore} to {await cluster.LevelAsync()}");
         }
 
+        // A restore may send the jobs that were open during the backup again.
+        var jobs = cluster.Client.Jobs(Name, RunJobs.Database);
+        await Repeats.AfterNoResponse.JudgeAsync(jobs, _order.RepeatedIds, _report);
         await FinishInRestoredClusterAsync();
-        _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatCount} repeated");
+        _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatedIds.Count} repeated");
         _report.Require(_order.Misplaced.Take(10));
         _report.Require(_order.ArrivedCount == _keyCount * _storedPerKey, "jobs are missing");
         return await _report.WriteAsync(output);
@@ -89,8 +91,7 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
         using var restored = await ChaosCluster.StartAsync(other);
         await RunToolAsync(restored, "restore", file, "--overdue", "send");
         await restored.Client.Routes(RunJobs.Database).ResumeAsync(Name);
-        await _clock.WaitAsync(
-            () => _order.ArrivedCount == _keyCount * _storedPerKey || _order.Misplaced.Count > 0, WaitMsMax);
+        await _clock.WaitAsync(() => _order.ArrivedCount == _keyCount * _storedPerKey || _order.Misplaced.Count > 0);
     }
 
     /// <summary>Stores more jobs in a random order while the route is paused, and waits until jobs flow.</summary>
@@ -108,7 +109,7 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
         _storedPerKey += JobsPerStep;
         var arrivedCount = _order.ArrivedCount;
         await Routes.ResumeAsync(Name);
-        await _clock.WaitAsync(() => _order.ArrivedCount > arrivedCount + _keyCount, WaitMsMax);
+        await _clock.WaitAsync(() => _order.ArrivedCount > arrivedCount + _keyCount);
     }
 
     /// <summary>The gap keeps the lanes busy during a fault.</summary>

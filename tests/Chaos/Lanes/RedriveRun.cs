@@ -12,7 +12,6 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
 
     private const int KeysUsual = 100;
     private const int JobsPerKey = 40;
-    private const int WaitMsMax = 300_000;
     private readonly int _keyCount = options.Jobs ?? KeysUsual;
     private readonly LaneOrder _order = new(options.Jobs ?? KeysUsual);
     private readonly RunClock _clock = new();
@@ -25,7 +24,8 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
     public async Task<bool> RunAsync()
     {
         await using var recipient = await AnswerRecipient.StartAsync(job => Task.FromResult(AnswerTo(job)));
-        await cluster.Client.Routes(RunJobs.Database).PutAsync(Name, new RouteSpec { WebhookUrl = recipient.Url });
+        var jobs = new RunJobs(cluster, Name);
+        await jobs.PutRouteAsync(Name, recipient.Url);
         await StoreDeadJobsAsync();
 
         _isRepaired = true;
@@ -40,15 +40,16 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
         var arrivedCount = _order.ArrivedCount;
         await cluster.KillAsync(victim);
         var ended = await operations.WaitAsync(started.Id!);
-        await _clock.WaitAsync(() => _order.ArrivedCount == JobCount || _order.Misplaced.Count > 0, WaitMsMax);
+        await _clock.WaitAsync(() => _order.ArrivedCount == JobCount || _order.Misplaced.Count > 0);
 
         _report.Say($"{victim.Name} was killed after {started.Changed} redriven and {arrivedCount} sent jobs");
-        _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatCount} repeated");
+        _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatedIds.Count} repeated");
         _report.Require(started.FinishedAt is null, "the redrive had ended before the kill");
         _report.Require(arrivedCount < JobCount, "no job waited at the kill");
         _report.Require(ended.Changed == JobCount, $"{ended.Changed} of {JobCount} jobs were redriven");
         _report.Require(_order.Misplaced.Take(10));
         _report.Require(_order.ArrivedCount == JobCount, "jobs are missing");
+        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, _order.RepeatedIds, _report);
         return await _report.WriteAsync(output);
     }
 
@@ -73,7 +74,7 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
         }
 
         var dead = new JobSearch { States = [JobState.Dead] };
-        var endMs = _clock.NowMs + WaitMsMax;
+        var endMs = _clock.NowMs + RunClock.PatienceMs;
         while ((await cluster.Client.CountAsync(dead, RunJobs.Database)).Total < JobCount && _clock.NowMs < endMs)
         {
             await _clock.WaitAsync(_clock.NowMs + 500);

@@ -5,22 +5,19 @@ using TimeMachine.Chaos.Http;
 
 namespace TimeMachine.Chaos.Links;
 
-/// <summary>Cuts each link between three nodes. Webhooks, and a worker on each node, must be on time again while the
+/// <summary>Cuts each link between three nodes. Webhooks, and a worker on each node, must get their jobs while the
 /// link stays cut. Each worker has its own route and knows only its node, so no failover hides a delay.</summary>
 internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
 {
     public const string Name = "links";
     private const int RoundsUsual = 6;
-    private const int RecoveryMsMax = 5_000;
-    private const int GreenMsMax = 20_000;
-    private const int LeadMs = 4_000;
-    private const int AftermathMs = 10_000;
-    private const int WaitMsMax = 150_000;
+    private const int LeadMs = 1_000;
 
     /// <summary>No job may have to wait for its lease.</summary>
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(10);
 
     private readonly RunClock _clock = new();
+    private long _calmMs;
 
     public static async Task<bool> RunAsync(ChaosOptions options, TextWriter output)
     {
@@ -43,21 +40,23 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         using var recipient = new RawServer(
             IPAddress.Parse(HostNetwork.RouterAddress),
             request => hooks.NoteArrival(HttpReader.NumberAfter(request.Body, "\"due\":"u8)));
-        await routes.PutAsync(hooks.Route, new RouteSpec { WebhookUrl = recipient.Url.AbsoluteUri });
+        await routes.PutAsync(hooks.Route, RunJobs.RouteTo(recipient.Url.AbsoluteUri));
         using var stop = new CancellationTokenSource();
         List<TimedJobs> all = [hooks];
         List<Task> workers = [];
         foreach (var node in cluster.Nodes)
         {
             var jobs = new TimedJobs(cluster, $"worker-{node.Name}", _clock);
-            await routes.PutAsync(jobs.Route, RouteSpec.ForWorkers with { Lease = Lease, Timeout = Lease });
+            await routes.PutAsync(jobs.Route, RunJobs.ForWorkers with { Lease = Lease, Timeout = Lease });
             all.Add(jobs);
             workers.Add(WorkAsync(node, jobs, stop.Token));
         }
 
-        // New nodes compile their code during these jobs, which are not judged.
-        await StoreAsync(all, LeadMs);
+        // New nodes compile their code during the first half of these jobs.
+        var warmMs = _clock.NowMs + (options.CalmMs / 2);
+        await StoreAsync(all, options.CalmMs);
         await WaitArrivedAsync(all);
+        _calmMs = all.Max(jobs => jobs.LatestMsSince(warmMs));
         var areGood = true;
         for (var round = 0; round < (options.Rounds ?? RoundsUsual); round++)
         {
@@ -88,46 +87,52 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         await cluster.WaitAsync("leaders on each node", view => view.Nodes.All(static node => node.LeaderCount > 0));
         var lastsMs = options.Seconds * 1_000;
         var beginMs = _clock.NowMs + LeadMs;
-        await StoreAsync(all, LeadMs + lastsMs + AftermathMs);
+        await StoreAsync(all, LeadMs + lastsMs);
         await _clock.WaitAsync(beginMs);
 
         await HostNetwork.CutAsync(cut);
         var cutMs = _clock.NowMs;
         await _clock.WaitAsync(cutMs + lastsMs);
-        report.Require(await CountShowingAsync("/metrics", "_cut_links 1\n") == 2, "the metrics did not show the cut");
-        report.Require(await CountShowingAsync("/cluster/health", "links_down") > 0, "the health did not show the cut");
+        report.Require(await WaitArrivedAsync(all), "jobs waited for the repair");
+        await WaitShownAsync("/metrics", "_cut_links 1\n", nodeCount: 2, report);
+        await WaitShownAsync("/cluster/health", "links_down", nodeCount: 1, report);
+        report.Require(await CountShowingAsync("/metrics", "_cut_links 1\n") < 3, "the third node showed a cut");
+
+        await StoreAsync(all, options.CalmMs / 2);
         await HostNetwork.RepairAsync(cut);
         var repairedMs = _clock.NowMs;
-        var linkedMs = await WaitShownAsync("/metrics", "_unlinked_peers 0\n") - repairedMs;
-        var greenMs = await WaitShownAsync("/cluster/health", "\"green\"") - repairedMs;
-        await WaitArrivedAsync(all);
+        await WaitShownAsync("/metrics", "_unlinked_peers 0\n", cluster.Nodes.Count, report);
+        await WaitShownAsync("/cluster/health", "\"green\"", cluster.Nodes.Count, report);
+        var greenMs = _clock.NowMs - repairedMs;
+        report.Require(await WaitArrivedAsync(all), "jobs never came");
 
-        report.Say($"{cut} was cut for {options.Seconds} s");
-        Judge(report, "cut", all, cutMs, repairedMs);
-        Judge(report, "repair", all, repairedMs, _clock.NowMs);
-        report.Say($"linked {linkedMs} ms and green {greenMs} ms after the repair");
-        report.Require(greenMs <= GreenMsMax, "the cluster was not green in time");
-        report.Require(all.TrueForAll(static jobs => jobs.MissingCount == 0), "jobs never came");
+        report.Say($"{cut} was cut for {(repairedMs - cutMs) / 1_000} s");
+        CompareRecovery(report, "cut", all, cutMs, repairedMs);
+        CompareRecovery(report, "repair", all, repairedMs, _clock.NowMs);
+        report.Compare(Slowdown.Green, greenMs, _calmMs);
+        await Task.WhenAll(all.Select(jobs => jobs.JudgeRepeatsAsync(report)));
         report.Require(cluster.Nodes.All(static node => node.Ends == 0), "a process ended");
         return await report.WriteAsync(output);
     }
 
-    private static void Judge(Report report, string change, List<TimedJobs> all, long fromMs, long toMs)
+    private void CompareRecovery(Report report, string change, List<TimedJobs> all, long fromMs, long toMs)
     {
-        var figures = all.Select(jobs => $"{jobs.Route} {jobs.RecoveryMs(fromMs, toMs)}");
-        report.Say($"on time again after the {change}, in ms: {string.Join(", ", figures)}");
-        foreach (var jobs in all)
-        {
-            var isInTime = jobs.RecoveryMs(fromMs, toMs) <= RecoveryMsMax;
-            report.Require(isInTime, $"{jobs.Route} stayed late after the {change}");
-        }
+        var slowest = all.MaxBy(jobs => jobs.RecoveryMs(fromMs, toMs))!;
+        var figure = $"{Slowdown.Recovery} after the {change}, for {slowest.Route}";
+        report.Compare(figure, slowest.RecoveryMs(fromMs, toMs), _calmMs);
     }
 
     private Task StoreAsync(List<TimedJobs> all, int lastsMs) =>
         Task.WhenAll(all.Select(jobs => jobs.StoreAsync(_clock.NowMs, _clock.NowMs + lastsMs)));
 
-    private Task WaitArrivedAsync(List<TimedJobs> all) =>
-        _clock.WaitAsync(() => all.TrueForAll(static jobs => jobs.MissingCount == 0), WaitMsMax);
+    /// <returns>False if it has waited in vain.</returns>
+    private async Task<bool> WaitArrivedAsync(List<TimedJobs> all)
+    {
+        await _clock.WaitAsync(HaveCome);
+        return HaveCome();
+
+        bool HaveCome() => all.TrueForAll(static jobs => jobs.MissingCount == 0);
+    }
 
     private async Task<int> CountShowingAsync(string path, string text)
     {
@@ -135,15 +140,15 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         return bodies.Count(body => body?.Contains(text, StringComparison.Ordinal) == true);
     }
 
-    /// <summary>Returns the time at which all nodes show a text, or at which the wait is given up.</summary>
-    private async Task<long> WaitShownAsync(string path, string text)
+    /// <summary>Waits until at least a number of nodes show a text.</summary>
+    private async Task WaitShownAsync(string path, string text, int nodeCount, Report report)
     {
-        var untilMs = _clock.NowMs + WaitMsMax;
-        while (await CountShowingAsync(path, text) < cluster.Nodes.Count && _clock.NowMs < untilMs)
+        var untilMs = _clock.NowMs + RunClock.PatienceMs;
+        while (await CountShowingAsync(path, text) < nodeCount && _clock.NowMs < untilMs)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(500));
         }
 
-        return _clock.NowMs;
+        report.Require(_clock.NowMs < untilMs, $"{path} did not show {text.Trim()}");
     }
 }

@@ -8,6 +8,7 @@ internal sealed class TimedJobs(ChaosCluster cluster, string route, RunClock clo
     private const int ApartMs = 100;
     private const int OnTimeMsMax = 1_000;
     private readonly ConcurrentDictionary<long, long> _arrivals = new();
+    private readonly ConcurrentQueue<string> _repeatedIds = [];
     private readonly List<long> _dueTimes = [];
 
     public string Route => route;
@@ -22,7 +23,20 @@ internal sealed class TimedJobs(ChaosCluster cluster, string route, RunClock clo
             times.Select(dueMs => RunJobs.JobOf($"{dueMs}", dueMs, route) with { Meta = $$"""{"due":{{dueMs}}}""" }));
     }
 
-    public void NoteArrival(long dueMs) => _arrivals.TryAdd(dueMs, clock.NowMs);
+    public void NoteArrival(long dueMs)
+    {
+        if (!_arrivals.TryAdd(dueMs, clock.NowMs))
+        {
+            _repeatedIds.Enqueue($"{dueMs}");
+        }
+    }
+
+    public Task JudgeRepeatsAsync(Report report) =>
+        Repeats.AfterNoResponse.JudgeAsync(new RunJobs(cluster, route).Jobs, _repeatedIds, report);
+
+    /// <summary>Returns the worst lateness of the jobs that were due since a time, in ms.</summary>
+    public long LatestMsSince(long fromMs) =>
+        _dueTimes.Where(dueMs => dueMs >= fromMs).Max(dueMs => ArrivalOf(dueMs) - dueMs);
 
     /// <summary>Returns the time from the start of a period until the last of its late jobs arrived, in ms.</summary>
     public long RecoveryMs(long fromMs, long toMs) => _dueTimes

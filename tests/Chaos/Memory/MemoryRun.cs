@@ -134,6 +134,7 @@ internal sealed class MemoryRun
         load.StartPages("search", $"/job/{database}?limit=1000&");
         load.StartPages("backup", "/backup?");
         await WaitAsync(nodes);
+        await new RunClock().WaitAsync(() => nodes.HasEnded || load.HasProgressed);
         report.Require(!nodes.HasEnded, "a process has ended by itself");
         await KillAsync();
         await load.EndAsync();

@@ -19,6 +19,9 @@ internal sealed class MixedLoad(WatchedCluster cluster)
     public IEnumerable<string> Problems => _problems.Values.Concat(
         _counts.Where(static kind => kind.Value == 0).Select(static kind => $"no {kind.Key}"));
 
+    /// <summary>Whether each kind of work has made progress.</summary>
+    public bool HasProgressed => _counts.Values.All(static count => count > 0);
+
     public void StartCreates(CollectionLedger ledger, int clientCount = ClientCount) =>
         Start($"creates ({ledger.Jobs.Name})", clientCount, async (connection, _) =>
         {

@@ -15,7 +15,6 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
     private const int RoundsUsual = 20;
     private const int BatchJobs = 50;
     private const int BatchMs = 500;
-    private const int WaitMsMax = 60_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
     private readonly RunJobs _jobs = new(cluster, Name);
@@ -44,7 +43,7 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 
         await stopLoad.CancelAsync();
         var createdCount = await load;
-        await _clock.WaitAsync(() => _runs.Count >= createdCount, WaitMsMax);
+        await _clock.WaitAsync(() => _runs.Count >= createdCount);
         await stopWork.CancelAsync();
         await Task.WhenAll(workers);
         _report.Say($"{(roundCount + 1) / 2} drains and {roundCount / 2} restarts");
@@ -113,7 +112,7 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 
     private async Task WaitStopCheckAsync(NodeProcess node, Func<JsonNode, bool> isSo)
     {
-        var untilMs = _clock.NowMs + WaitMsMax;
+        var untilMs = _clock.NowMs + RunClock.PatienceMs;
         while (await node.AskAsync("GET", $"/cluster/nodes/{node.Name}/may-stop") is var check && !isSo(check))
         {
             if (_clock.NowMs > untilMs)

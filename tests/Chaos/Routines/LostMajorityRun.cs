@@ -17,7 +17,6 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
     private const string Leaderless = "cluster_vnodes_leaderless";
     private const int JobsUsual = 2_000;
     private const long DayMs = 86_400_000;
-    private const int WaitMsMax = 180_000;
 
     /// <summary>Longer than the margin of the report, so that the report must keep the first jobs.</summary>
     private const int PauseMs = 3_000;
@@ -59,7 +58,7 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
         var kept = await ListAsync();
         JudgeReport(report, ledger, kept);
         var owed = kept.Select(id => ledger[id]).Where(job => job.TriggerMs <= _clock.NowMs).ToList();
-        await _clock.WaitAsync(() => owed.TrueForAll(static job => job.Arrivals.Count > 0), WaitMsMax);
+        await _clock.WaitAsync(() => owed.TrueForAll(static job => job.Arrivals.Count > 0));
         _report.Require(owed.TrueForAll(static job => job.Arrivals.Count > 0), "kept jobs did not come");
 
         // If both disks returned at once, the recovered vnodes would lose their majority again.
@@ -72,7 +71,7 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
 
         _report.Require(kept.SetEquals(await ListAsync()), "the old disks have changed the jobs");
         await StoreAsync('d', PauseMs, due);
-        await _clock.WaitAsync(() => due.Arrived == due.Jobs.Count, WaitMsMax);
+        await _clock.WaitAsync(() => due.Arrived == due.Jobs.Count);
         _report.Say($"after the old disks returned, {due.Arrived} of {due.Jobs.Count} new jobs came");
         _report.Require(due.Arrived == due.Jobs.Count, "new jobs did not come");
         return await _report.WriteAsync(output);
@@ -108,8 +107,9 @@ internal sealed class LostMajorityRun(ChaosOptions options, ChaosCluster cluster
     {
         await cluster.WaitAsync("all nodes to run", static view => view.Nodes.All(static node => node.IsAlive));
         var isShown = false;
-        for (var untilMs = _clock.NowMs + WaitMsMax; !isShown && _clock.NowMs < untilMs; await Task.Delay(500))
+        for (var untilMs = _clock.NowMs + RunClock.PatienceMs; !isShown && _clock.NowMs < untilMs;)
         {
+            await Task.Delay(500);
             isShown = (await cluster.Nodes[0].ReadAsync("/metrics") ?? "").Split('\n').Any(static line =>
                 line.Split(' ') is [var name, not "0", ..] && name.Contains(Leaderless, StringComparison.Ordinal));
         }

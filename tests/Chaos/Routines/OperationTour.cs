@@ -7,7 +7,7 @@ namespace TimeMachine.Chaos.Routines;
 internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
 {
     private const string Later = """{"route":"work","delay_ms":3600000,"meta":1}""";
-    private const int PollsMax = 100;
+    private const int PollMs = 100;
 
     /// <returns>The first failure; null if there is none.</returns>
     public async Task<string?> RunAsync()
@@ -53,7 +53,7 @@ internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
         await node.AskAsync("PUT", $"/job/{db}/tour/sent", """{"route":"hook","delay_ms":0,"meta":1}""");
         await node.AskAsync("PUT", $"/job/{db}/tour/pulled", Later);
         await node.AskAsync("POST", $"/job/{db}/tour/pulled/run");
-        var pulled = await node.AskAsync("POST", $"/route/{db}/work/pull", """{"wait_ms":10000}""");
+        var pulled = await node.AskAsync("POST", $"/route/{db}/work/pull", """{"wait_ms":30000}""");
         if (pulled["jobs"]!.AsArray() is not [{ } job])
         {
             throw new TimeoutException("a pull did not return the due job");
@@ -69,7 +69,7 @@ internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
 
     private async Task WaitDeliveredAsync(string id)
     {
-        for (var polls = 0; polls < PollsMax; polls++)
+        for (var polls = 0; polls < RunClock.PatienceMs / PollMs; polls++)
         {
             var job = await node.AskAsync("GET", $"/job/{db}/tour/{id}");
             if ((string?)job["state"] == "delivered")
@@ -77,7 +77,7 @@ internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
                 return;
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(100));
+            await Task.Delay(PollMs);
         }
 
         throw new TimeoutException($"the job '{id}' was not delivered");

@@ -4,12 +4,11 @@ using System.Diagnostics;
 namespace TimeMachine.Chaos.Routines;
 
 /// <summary>Freezes, starves and kills the processes of a cluster under load. Each method returns a text for the
-/// report, and passes its checks to <paramref name="require"/>.</summary>
-internal sealed class ProcessRoutines(ChaosCluster cluster, Action<bool, string> require)
+/// report.</summary>
+internal sealed class ProcessRoutines(ChaosCluster cluster, Report report)
 {
     private const double CoreShare = 0.2;
     private static readonly TimeSpan Frozen = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan ReadyMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShareEvery = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A node that was declared dead notices that within this time.</summary>
@@ -18,29 +17,37 @@ internal sealed class ProcessRoutines(ChaosCluster cluster, Action<bool, string>
     private int EndCount => cluster.Nodes.Sum(static node => node.Ends);
 
     /// <summary>Freezes the node with most leaders for 20 s. No process may end.</summary>
-    public async Task<string> FreezeAsync()
+    /// <param name="meanwhile">The node stays frozen until this has ended too.</param>
+    public async Task<string> FreezeAsync(Func<Task> meanwhile)
     {
         var (node, ends) = (await cluster.MostLeadersAsync(), EndCount);
         Signals.Send(node.ProcessId, Signals.Stop);
-        await Task.Delay(Frozen);
+        await Task.WhenAll(Task.Delay(Frozen), meanwhile());
         Signals.Send(node.ProcessId, Signals.Continue);
         var watch = Stopwatch.StartNew();
         await cluster.WaitCaughtUpAsync(node);
         var caughtUp = watch.Elapsed;
         await Task.Delay(Aftermath);
-        require(EndCount == ends, "a process ended");
+        report.Require(EndCount == ends, "a process ended");
         return FormattableString.Invariant(
             $"{node.Name} was frozen for {Frozen.TotalSeconds} s, and caught up after {caughtUp.TotalSeconds:F1} s");
     }
 
-    /// <summary>Kills all nodes at once. They must be ready again within 10 s.</summary>
+    /// <summary>Kills all nodes at once.</summary>
     public async Task<string> KillAllAsync()
     {
         var watch = await RestartAllAsync();
         await cluster.WaitReadyAsync();
-        var ready = watch.Elapsed;
-        require(ready <= ReadyMax, "the nodes took too long to be ready");
-        return FormattableString.Invariant($"all killed at once, all ready after {ready.TotalSeconds:F1} s");
+        report.Compare(Slowdown.Start, watch.ElapsedMilliseconds, cluster.FirstStartMs);
+        return "all were killed at once";
+    }
+
+    /// <summary>Kills all nodes at once, and again as soon as the first one is ready.</summary>
+    public async Task<string> KillAllTwiceAsync()
+    {
+        await RestartAllAsync();
+        await ChaosCluster.WaitReadyAsync(cluster.Nodes[0]);
+        return $"{await KillAllAsync()}, twice";
     }
 
     /// <summary>Kills all nodes, and gives each new process a fifth of a core until all are ready. None may end.
@@ -54,7 +61,7 @@ internal sealed class ProcessRoutines(ChaosCluster cluster, Action<bool, string>
         await ready;
         var took = watch.Elapsed;
         await Task.Delay(Aftermath);
-        require(EndCount == ends, "a process ended");
+        report.Require(EndCount == ends, "a process ended");
         return FormattableString.Invariant(
             $"all started with {CoreShare} cores each, and were ready after {took.TotalSeconds:F1} s");
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using TimeMachine.Cli.Local;
 
 namespace TimeMachine.Chaos.Routines;
@@ -7,14 +6,8 @@ namespace TimeMachine.Chaos.Routines;
 /// that each acknowledged job came, and that each of the <c>--jobs</c> stored for later is still there.</summary>
 internal sealed class Routine
 {
-    private const int WarmMs = 5_000;
-
-    /// <summary>Jobs are late for about this long while new nodes optimize their code, so the steps wait.</summary>
-    private const int WarmForLatenessMs = 25_000;
-
     private const int PeriodMs = 3_000;
     private const int AftermathMs = 3_000;
-    private const int LateMsMax = 120_000;
     private const long StoredForMs = 86_400_000;
     private readonly RunClock _clock = new();
 
@@ -24,19 +17,14 @@ internal sealed class Routine
 
     public Report Report { get; }
 
-    /// <summary>If set, no create may be refused, no job may come twice, and no job may be later than this.</summary>
-    private (int P99Ms, int MaxMs)? Unnoticed { get; init; }
-
     /// <summary>Returns a line for the table of runs.</summary>
     /// <param name="name">The name of the run.</param>
     /// <param name="steps">What the operator does. It adds its findings and checks to <see cref="Report"/>.</param>
-    /// <param name="unnoticed">The lateness limits, if applications must not notice the steps.</param>
-    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(
-        string name, Func<Routine, Task> steps, (int P99Ms, int MaxMs)? unnoticed = null) =>
+    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(string name, Func<Routine, Task> steps) =>
         async (options, output) =>
         {
             using var cluster = await ChaosCluster.StartAsync(options);
-            var routine = new Routine(name, cluster) { Unnoticed = unnoticed };
+            var routine = new Routine(name, cluster);
             await routine.RunAsync(options, name, steps);
             return await routine.Report.WriteAsync(output);
         };
@@ -46,7 +34,7 @@ internal sealed class Routine
         var ledger = new Ledger(_clock);
         await using var recipient = await Recipient.StartAsync((_, job) => ledger.NoteArrival(job));
         var stored = new RunJobs(Cluster, "stored");
-        await stored.Routes.PutAsync(Load.Route, new RouteSpec { WebhookUrl = recipient.Url, Concurrency = 1_000 });
+        await stored.Routes.PutAsync(Load.Route, Load.RouteTo(recipient.Url));
         var (storedCount, dueMs) = (options.Jobs ?? 0, _clock.NowMs + StoredForMs);
         await stored.StoreAsync(
             Load.Route,
@@ -56,7 +44,7 @@ internal sealed class Routine
         using var load = new BalancedLoad(Cluster, name, ledger);
         var isOver = false;
         var creates = load.RunAsync(options.CreatesPerSecond, () => Volatile.Read(ref isOver));
-        await Task.Delay(Unnoticed is null ? WarmMs : WarmForLatenessMs);
+        await Task.Delay(options.CalmMs);
         var (fromMs, refusedBefore) = (_clock.NowMs, load.RefusedCount);
         try
         {
@@ -70,11 +58,12 @@ internal sealed class Routine
 
         var toMs = _clock.NowMs;
         await creates;
-        await _clock.WaitAsync(() => ledger.Arrived >= ledger.Jobs.Count - ledger.Failed.Count, LateMsMax);
-        await Task.Delay(AftermathMs);
-        var verdict = Verdict.Of(ledger, (fromMs, toMs), await Cluster.InheritedAsync(), []);
-        var late = Lateness.Of(ledger.Jobs.Where(job => job.TriggerMs >= fromMs));
-        Judge(verdict, late, load.RefusedCount - refusedBefore);
+        await ledger.WaitArrivedAsync();
+        await Task.Delay(ChaosRun.AftermathMs);
+        await Verdict.JudgeAsync(ledger, new RunJobs(Cluster, name), Report);
+        new Periods(fromMs - (options.CalmMs / 3), fromMs, toMs).Compare(ledger, Report);
+        Report.Compare(Slowdown.Refusals, load.RefusedCount - refusedBefore, refusedBefore);
+        Report.Compare(Slowdown.Repeated, ledger.RepeatedIds.Count(), calm: 0);
         if (load.LastRefusal is { } refusal)
         {
             Report.Say($"the last refusal: {refusal}");
@@ -87,20 +76,5 @@ internal sealed class Routine
         var foundCount = await stored.CountAsync(JobState.Scheduled);
         Report.Say(FormattableString.Invariant($"{foundCount:N0} of {storedCount:N0} stored jobs remain"));
         Report.Require(foundCount == storedCount, "stored jobs were lost");
-    }
-
-    private void Judge(Verdict verdict, Lateness late, int refusedCount)
-    {
-        Report.Say(string.Create(
-            CultureInfo.InvariantCulture,
-            $"accepted {verdict.Accepted:N0}, lost {verdict.Lost}, refused {refusedCount}, repeated "
-            + $"{verdict.Duplicates}, early {verdict.Early}; {late}"));
-        Report.Require(verdict.Broken(gapMsMax: int.MaxValue));
-        if (Unnoticed is var (p99Ms, maxMs))
-        {
-            Report.Require(refusedCount == 0, "creates were refused");
-            Report.Require(verdict.Duplicates == 0, "jobs came twice");
-            Report.Require(late.P99Ms <= p99Ms && late.MaxMs <= maxMs, "jobs came too late");
-        }
     }
 }

@@ -18,8 +18,6 @@ internal sealed class SqlRoutine(ChaosOptions options, ChaosCluster cluster, Tex
     /// <summary>The run that restores a dump from before a new node and a restart of all nodes.</summary>
     public const string Older = "sql-older";
 
-    private const int StoreMsMin = 5_000;
-    private const int LateMsMax = 120_000;
     private const int LastJobs = 200;
 
     /// <summary>A table comes after those that it refers to.</summary>
@@ -40,35 +38,31 @@ internal sealed class SqlRoutine(ChaosOptions options, ChaosCluster cluster, Tex
         var secret = "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
         var verifier = new WebhookVerifier([secret], TimeProvider.System);
         await using var recipient = await Recipient.StartAsync(port: 0, http => ReceiveAsync(http, verifier, ledger));
-        await jobs.Routes.PutAsync(
-            Load.Route, new RouteSpec { WebhookUrl = recipient.Url, Concurrency = 1_000, Secrets = [secret] });
+        await jobs.Routes.PutAsync(Load.Route, Load.RouteTo(recipient.Url) with { Secrets = [secret] });
         var damage = name == Older ? await DumpAndGoOnAsync() : Each("DROP TABLE {0}", Tables.Reverse());
         var (nodesBefore, endsBefore) = (await ListNodesAsync(), cluster.Nodes.Sum(static node => node.Ends));
 
         var load = new Load(options, jobs, ledger);
-        var startMs = _clock.NowMs + StoreMsMin + load.AheadCount;
+        var startMs = load.PlanStart();
         await load.StoreAheadAsync(startMs);
         await _clock.WaitAsync(startMs);
-        var creates = load.CreateAsync();
-        await ExecuteAsync(damage);
-        await RollAsync();
-        var rolledMs = _clock.NowMs;
-        await creates;
+        var faultMs = _clock.NowMs + options.CalmMs;
+        var fault = DamageAndRollAsync(damage, faultMs);
+        await load.CreateAsync(fault);
+        var rolledMs = await fault;
 
         // Only processes that have read the key from the repaired database can sign these.
         await jobs.StoreAsync(
             Load.Route, Enumerable.Range(0, LastJobs).Select(i => (RunJobs.NameOf('l', i), _clock.NowMs)), ledger);
-        await _clock.WaitAsync(() => ledger.Arrived >= ledger.Jobs.Count - ledger.Failed.Count, LateMsMax);
+        await ledger.WaitArrivedAsync();
 
-        var window = (startMs + Load.LeadMs, startMs + (options.Seconds * 1_000L));
-        var verdict = Verdict.Of(ledger, window, await cluster.InheritedAsync(), outages: []);
         var ends = cluster.Nodes.Sum(static node => node.Ends) - endsBefore;
         report.Say(string.Create(
             CultureInfo.InvariantCulture,
-            $"all nodes restarted within {rolledMs - startMs} ms; {ends} processes ended; {_unsignedCount} of "
+            $"all nodes restarted within {rolledMs - faultMs} ms; {ends} processes ended; {_unsignedCount} of "
             + $"{ledger.Requests:N0} webhooks had no valid signature"));
-        report.Say(verdict.ToString());
-        report.Require(verdict.Broken(options.GapMsMax));
+        await Verdict.JudgeAsync(ledger, jobs, report);
+        new Periods(startMs + (options.CalmMs / 2), faultMs, rolledMs).Compare(ledger, report);
         report.Require(_unsignedCount == 0, "webhooks were not signed");
         report.Require(ends == cluster.Nodes.Count, "a process ended by itself");
         report.Require(await ListNodesAsync() == nodesBefore, "the plan has lost a node");
@@ -89,6 +83,15 @@ internal sealed class SqlRoutine(ChaosOptions options, ChaosCluster cluster, Tex
         await RollAsync();
         return Each("DELETE FROM {0}", Tables.Reverse())
             + Each("INSERT INTO {0} SELECT * FROM Dump{0}; DROP TABLE Dump{0}", Tables);
+    }
+
+    /// <returns>The time at which the last node has caught up.</returns>
+    private async Task<long> DamageAndRollAsync(string damage, long atMs)
+    {
+        await _clock.WaitAsync(atMs);
+        await ExecuteAsync(damage);
+        await RollAsync();
+        return _clock.NowMs;
     }
 
     private async Task RollAsync()

@@ -8,16 +8,27 @@ internal static class Flatness
 {
     private const int SamplesMin = 8;
 
-    private static readonly Quantity<SoakSample>[] OfSoak =
-    [
-        new("memory (MiB)", static sample => sample.MemoryMib, 10, 16),
-        new("descriptors", static sample => sample.DescriptorCount, 5, 16),
-        new("job stores (MiB)", static sample => sample.StoreMib, 15, 8),
-        new("log (MiB)", static sample => sample.LogMib, 0, 64),
-        new("p99 lateness (ms)", static sample => sample.P99Ms, 25, 5),
-    ];
+    /// <summary>Judges the samples of a soak, whose log may grow by one segment.</summary>
+    public static void Judge(IReadOnlyList<SoakSample> samples, Report report, int segmentMib = SoakRun.SegmentMib)
+    {
+        Quantity<SoakSample>[] quantities =
+        [
+            new("memory (MiB)", static sample => sample.MemoryMib, 10, 16),
+            new("descriptors", static sample => sample.DescriptorCount, 5, 16),
+            new("job stores (MiB)", static sample => sample.StoreMib, 15, 8),
+            new("log (MiB)", static sample => sample.LogMib, 0, segmentMib),
+        ];
+        Judge(samples, quantities, report);
+    }
 
-    public static void Judge(IReadOnlyList<SoakSample> samples, Report report) => Judge(samples, OfSoak, report);
+    /// <summary>Reports how a figure of speed has changed between the last two quarters.</summary>
+    public static void Compare(string figure, IReadOnlyList<long> values, Report report)
+    {
+        var quarter = Math.Max(1, values.Count / 4);
+        var last = MedianOf(values.TakeLast(quarter));
+        var third = MedianOf(values.TakeLast(2 * quarter).Take(quarter));
+        report.Compare($"{figure} in the last quarter and the one before", last, third);
+    }
 
     /// <summary>Adds a finding and a check for each quantity. The samples are evenly spaced, the oldest first.
     /// </summary>

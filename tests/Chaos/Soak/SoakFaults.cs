@@ -25,7 +25,7 @@ internal sealed class SoakFaults(ChaosCluster cluster, int seed, Report report)
                 () => RestartAsync("was killed", static node => node.KillAndStopAsync()),
                 () => RestartAsync("was restarted", static node => node.StopAsync()),
                 () => RestartAsync("got an empty disk", DestroyDiskAsync),
-                new ProcessRoutines(cluster, report.Require).FreezeAsync,
+                () => new ProcessRoutines(cluster, report).FreezeAsync(static () => Task.CompletedTask),
             ];
             _random.Shuffle(faults);
             _next = new(faults);

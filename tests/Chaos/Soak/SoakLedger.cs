@@ -5,7 +5,7 @@ namespace TimeMachine.Chaos.Soak;
 internal sealed class SoakLedger
 {
     /// <summary>A job that is later than this counts as lost.</summary>
-    public const int LateMsMax = 180_000;
+    public const int LateMsMax = RunClock.PatienceMs;
 
     private readonly Dictionary<string, long> _dueMs = [];
     private readonly Dictionary<string, (long Count, string First)> _problems = [];
@@ -38,11 +38,13 @@ internal sealed class SoakLedger
     }
 
     /// <summary>Notes an arrival. The trigger time that it states counts only if the job is not expected.</summary>
-    public void NoteArrival(string id, long statedMs, long nowMs)
+    /// <returns>Whether the job was expected.</returns>
+    public bool NoteArrival(string id, long statedMs, long nowMs)
     {
         lock (_gate)
         {
-            if (_dueMs.Remove(id, out var dueMs))
+            var isExpected = _dueMs.Remove(id, out var dueMs);
+            if (isExpected)
             {
                 ArrivedCount++;
                 _lateMs.Add(nowMs - dueMs);
@@ -57,6 +59,8 @@ internal sealed class SoakLedger
             {
                 NoteProblem("early", $"{id} (by {dueMs - nowMs} ms)");
             }
+
+            return isExpected;
         }
     }
 

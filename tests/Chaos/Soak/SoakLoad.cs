@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using TimeMachine.AspNetCore;
 
@@ -14,7 +15,9 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
     private const int WorkerCount = 2;
     private const int OpenCreatesMax = 256;
     private readonly RunJobs _jobs = new(cluster, SoakRun.Name, "default");
+    private readonly ConcurrentQueue<string> _repeatedIds = [];
     private readonly int _scheduleCount = options.Jobs ?? 100;
+    private int _judgedCount;
 
     /// <summary>The wall clock, which the nodes use too. Another clock could drift from it in hours.</summary>
     public static long NowMs => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -26,7 +29,7 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
     public async Task<long> PrepareAsync(string recipientUrl)
     {
         await _jobs.PutRouteAsync(Webhooks, recipientUrl);
-        await _jobs.Routes.PutAsync(Work, RouteSpec.ForWorkers);
+        await _jobs.Routes.PutAsync(Work, RunJobs.ForWorkers);
         var startMs = NowMs + AheadMs + 2_000 + (10L * _scheduleCount);
         await Parallel.ForAsync(0, _scheduleCount, new ParallelOptions { MaxDegreeOfParallelism = 32 }, PutAsync);
         return startMs;
@@ -41,7 +44,6 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
         new ParallelOptions { MaxDegreeOfParallelism = OpenCreatesMax, CancellationToken = token },
         async (number, stop) =>
         {
-            // The times are fixed, so a cluster that cannot keep up with the creates is late.
             var (id, dueMs) = ($"j{number}", startMs + (number * 1_000 / options.CreatesPerSecond));
             await WaitAsync(dueMs - AheadMs, stop);
             ledger.Expect(id, dueMs);
@@ -76,13 +78,30 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
         var id = headers["Time-Machine-Schedule"] is [{ } schedule]
             ? $"{schedule}@{headers["Time-Machine-Nominal-Time"]}"
             : headers["Time-Machine-Job"].ToString();
-        ledger.NoteArrival(id, dueMs, NowMs);
+        if (!ledger.NoteArrival(id, dueMs, NowMs))
+        {
+            _repeatedIds.Enqueue(Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString()));
+        }
+
         return http.Request.Body.CopyToAsync(Stream.Null, http.RequestAborted);
+    }
+
+    /// <summary>Judges the repeats since the last call. Their jobs can be read for a minute.</summary>
+    public Task JudgeRepeatsAsync(Report report)
+    {
+        var all = _repeatedIds.ToArray();
+        var recent = all.Skip(_judgedCount).ToHashSet();
+        _judgedCount = all.Length;
+        return Repeats.AfterNoResponse.JudgeAsync(_jobs.Jobs, all.Where(recent.Contains), report);
     }
 
     private Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
     {
-        ledger.NoteArrival(job.Id, job.TriggerTime.ToUnixTimeMilliseconds(), NowMs);
+        if (!ledger.NoteArrival(job.Id, job.TriggerTime.ToUnixTimeMilliseconds(), NowMs))
+        {
+            _repeatedIds.Enqueue(job.Id);
+        }
+
         return Task.FromResult(JobResult.Done);
     }
 

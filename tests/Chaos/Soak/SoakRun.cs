@@ -5,21 +5,19 @@ namespace TimeMachine.Chaos.Soak;
 
 /// <summary>Runs jobs, schedules and workers for hours, with regular faults. No job may be lost or early, and nothing
 /// may grow in the second half.</summary>
+/// <remarks>A run of two hours has the default checkpoints and log. A shorter one shrinks them in proportion, so it
+/// passes through as many checkpoints, merges and segments.</remarks>
 internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWriter output)
 {
     public const string Name = "soak";
+    public const int SegmentMib = 64;
+
+    private const int FullSeconds = 7_200;
 
     /// <summary>A run that is too short for this many samples takes more than one a minute.</summary>
-    private const int SamplesMin = 20;
+    private const int SamplesMin = 40;
 
-    /// <summary>A fault repeats only the attempts that one node had open, for webhooks and for workers.</summary>
-    private const int RepeatsPerFaultMax = 512;
-
-    private const int UsualP99MsMax = 100;
-    private const int UsualCheckpointSeconds = 180;
-
-    /// <summary>Even a short run has this many checkpoints, so that a leak in them becomes visible.</summary>
-    private const int CheckpointsMin = 20;
+    private const int JudgeEveryMs = 2_000;
 
     private readonly SoakLedger _ledger = new();
     private readonly Report _report = new(Name);
@@ -27,16 +25,22 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
 
     private long LengthMs => options.SoakSeconds * 1_000L;
 
-    /// <summary>Gives the nodes a key, the shortest retention, and in a short run more frequent checkpoints.</summary>
-    public static ChaosOptions Adapt(ChaosOptions options)
+    /// <summary>Gives the nodes a key, the shortest retention, and the checkpoints and log for the run's length.
+    /// </summary>
+    public static ChaosOptions Adapt(ChaosOptions options) => options with
     {
-        var ageSeconds = Math.Clamp(options.SoakSeconds / CheckpointsMin, 1, UsualCheckpointSeconds);
-        return options with
-        {
-            ApiKey = RandomNumberGenerator.GetHexString(48),
-            Settings = ["--DatabaseDefaults:FinishedRetentionMinutes=1", $"--Checkpoints:AgeSecondsMax={ageSeconds}"],
-        };
-    }
+        ApiKey = RandomNumberGenerator.GetHexString(48),
+        Settings =
+        [
+            "--DatabaseDefaults:FinishedRetentionMinutes=1",
+            $"--Checkpoints:AgeSecondsMax={Shrink(180, options)}",
+            $"--Log:SegmentMib={Shrink(SegmentMib, options)}",
+            $"--Log:BatchMib={Shrink(8, options)}",
+            $"--Log:ReserveMib={Shrink(256, options)}",
+            $"--Log:RetainMib={Shrink(256, options)}",
+            $"--Log:RetainSeconds={Shrink(120, options)}",
+        ],
+    };
 
     /// <summary>Performs the run.</summary>
     /// <returns>Whether all checks passed.</returns>
@@ -53,13 +57,15 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
             await foreach (var part in Task.WhenEach(
                 load.ExpectSchedulesAsync(startMs, stop.Token),
                 load.CreateAsync(startMs, stop.Token),
+                JudgeRepeatsAsync(load, startMs, stop.Token),
                 InjectAsync(faults, startMs, stop.Token),
                 SampleAsync(faults.Spared, startMs, stop.Token)))
             {
                 await part;
             }
 
-            await new RunClock().WaitAsync(() => _ledger.OpenCount == 0, SoakLedger.LateMsMax);
+            await new RunClock().WaitAsync(() => _ledger.OpenCount == 0);
+            await load.JudgeRepeatsAsync(_report);
         }
         finally
         {
@@ -71,14 +77,24 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
         _report.Say($"{_ledger.ArrivedCount:N0} jobs arrived in {options.SoakSeconds} s with seed {options.Seed}, "
             + $"and {_ledger.RepeatCount:N0} deliveries were repeats");
         _report.Require(_ledger.Broken());
-        var faultCount = (options.SoakSeconds / options.FaultSeconds) + 1;
-        _report.Require(_ledger.RepeatCount <= faultCount * RepeatsPerFaultMax, "too many jobs were repeated");
-        _report.Require(
-            2 * _samples.Count(static sample => sample.P99Ms > UsualP99MsMax) <= _samples.Count,
-            $"most samples have a p99 above {UsualP99MsMax} ms");
         _report.Require(cluster.Nodes.Sum(static node => node.Ends) == faults.EndCount, "a process ended by itself");
-        Flatness.Judge(_samples, _report);
+        Flatness.Judge(_samples, _report, Shrink(SegmentMib, options));
+        var p99sMs = _samples.ConvertAll(static sample => sample.P99Ms);
+        Flatness.Compare(Slowdown.P99, p99sMs, _report);
+        _report.Compare(Slowdown.UsualP99, Lateness.OfMs(p99sMs).P50Ms, p99sMs.Min());
         return await _report.WriteAsync(output);
+    }
+
+    private static int Shrink(int usual, ChaosOptions options) =>
+        Math.Min(usual, (int)Math.Ceiling((double)usual * options.SoakSeconds / FullSeconds));
+
+    private async Task JudgeRepeatsAsync(SoakLoad load, long startMs, CancellationToken token)
+    {
+        while (SoakLoad.NowMs < startMs + LengthMs)
+        {
+            await Task.Delay(JudgeEveryMs, token);
+            await load.JudgeRepeatsAsync(_report);
+        }
     }
 
     // Each fault is in the middle of its interval, so the quarters of the run have equally many.

@@ -1,25 +1,20 @@
 namespace TimeMachine.Chaos.Upgrades;
 
-/// <summary>Gives jobs to each <see cref="OlderWorker"/> during a fault, and checks that each job runs once.</summary>
+/// <summary>Gives jobs to each <see cref="OlderWorker"/> during a fault, and checks that each job runs.</summary>
 internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunClock clock)
 {
     private const int JobsPerSecond = 20;
-    private const int EndMsMax = 120_000;
 
     /// <param name="isOver">Jobs are created until this is true.</param>
     /// <param name="report">Gets the findings.</param>
     public async Task RunAsync(Func<bool> isOver, Report report)
     {
         var outcomes = await Task.WhenAll(OlderWorker.Kinds.Select(kind => RunAsync(kind, isOver)));
-        foreach (var (kind, jobs, deliveredCount, hasEnded) in outcomes)
+        foreach (var (kind, ledger, deliveredCount, hasEnded) in outcomes)
         {
-            var lostCount = jobs.Count(static job => job.Arrivals.Count == 0);
-            var repeatedCount = jobs.Count(static job => job.Arrivals.Count > 1);
-            report.Say($"older worker {kind}: {jobs.Count:N0} jobs, lost {lostCount}, repeated {repeatedCount}; "
-                + Lateness.Of(jobs));
-            report.Require(lostCount + repeatedCount == 0, $"{kind} did not run each job once");
-            report.Require(!jobs.Any(Verdict.IsEarly), $"{kind} ran jobs early");
-            report.Require(deliveredCount == jobs.Count, $"jobs of {kind} did not finish");
+            report.Say($"older worker {kind}:");
+            await Verdict.JudgeAsync(ledger, new RunJobs(cluster, kind), report);
+            report.Require(deliveredCount == ledger.Jobs.Count, $"jobs of {kind} did not finish");
             report.Require(!hasEnded, $"{kind} has ended by itself");
         }
     }
@@ -28,7 +23,7 @@ internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunCloc
     {
         var ledger = new Ledger(clock);
         var jobs = new RunJobs(cluster, kind);
-        await jobs.Routes.PutAsync(kind, RouteSpec.ForWorkers);
+        await jobs.Routes.PutAsync(kind, RunJobs.ForWorkers);
         var urls = string.Join(',', cluster.Nodes.Select(static node => node.RestUrl));
         using var worker = new OlderWorker(kind, tree, urls, ledger);
         for (var secondMs = clock.NowMs; !isOver(); secondMs += 1_000)
@@ -38,14 +33,14 @@ internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunCloc
         }
 
         // A job whose outcome was lost would run again later. So its first run does not end the wait.
-        var endMs = clock.NowMs + EndMsMax;
+        var endMs = clock.NowMs + RunClock.PatienceMs;
         while (await jobs.CountAsync(JobState.Delivered) < ledger.Jobs.Count && clock.NowMs < endMs)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
         }
 
         await clock.WaitAsync(() => ledger.Arrived == ledger.Jobs.Count, endMs - clock.NowMs);
-        return new Outcome(kind, ledger.Jobs, await jobs.CountAsync(JobState.Delivered), worker.HasEnded);
+        return new Outcome(kind, ledger, await jobs.CountAsync(JobState.Delivered), worker.HasEnded);
     }
 
     private static IEnumerable<(string Id, long TriggerMs)> JobsOfSecond(long firstMs) =>
@@ -53,5 +48,5 @@ internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunCloc
         let dueMs = firstMs + (1_000 * index / JobsPerSecond)
         select ($"w{dueMs}", dueMs);
 
-    private sealed record Outcome(string Kind, IReadOnlyCollection<LedgerJob> Jobs, int DeliveredCount, bool HasEnded);
+    private sealed record Outcome(string Kind, Ledger Ledger, int DeliveredCount, bool HasEnded);
 }

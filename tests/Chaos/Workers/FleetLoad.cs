@@ -8,7 +8,6 @@ internal sealed class FleetLoad(ChaosCluster cluster, string gates, int seed)
     private const int HangSeconds = 60;
     private const string Healthy = "healthy";
     private const string Hopeless = "hopeless";
-    private static readonly TimeSpan EndMax = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private readonly Random _random = new(seed);
     private int _secondCount;
@@ -56,7 +55,7 @@ internal sealed class FleetLoad(ChaosCluster cluster, string gates, int seed)
     public async Task JudgeAsync(Report report)
     {
         Open((_secondCount - 1) / HangSeconds * HangSeconds);
-        using var limit = new CancellationTokenSource(EndMax);
+        using var limit = new CancellationTokenSource(RunClock.PatienceMs);
         foreach (var route in Fleet.Routes)
         {
             List<Job> jobs;
