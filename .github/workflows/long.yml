@@ -5,7 +5,17 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      release:
+        description: Give each run its full length
+        type: boolean
+        default: false
   workflow_call:
+    inputs:
+      release:
+        description: Give each run its full length
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -31,12 +41,12 @@ jobs:
       - name: Allow the network namespaces of the run with cut links
         if: matrix.part == 'chaos'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/long ${{ matrix.part }}
+      - run: .ci/long ${{ matrix.part }} ${{ inputs.release && '--release' || '' }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: logs-${{ matrix.part }}
-          path: artifacts/long/**/node.log
+          path: artifacts/long/**/*.log
           if-no-files-found: ignore
           overwrite: true
 

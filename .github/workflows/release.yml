@@ -45,6 +45,8 @@ jobs:
 
   long:
     uses: ./.github/workflows/long.yml
+    with:
+      release: true
 
   audit:
     uses: ./.github/workflows/audit.yml

@@ -3,7 +3,7 @@ using TimeMachine.StorageFaults.Damage;
 
 namespace TimeMachine.Storage.Tests.FaultLoops;
 
-/// <summary>A few seeds of the damage trial. <c>.ci/long storage</c> runs 300.</summary>
+/// <summary>A few seeds of the damage trial. <c>.ci/long storage</c> runs more.</summary>
 public sealed class DamageTrialTests
 {
     [Fact]
