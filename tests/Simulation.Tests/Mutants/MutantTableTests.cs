@@ -36,6 +36,14 @@ public sealed class MutantTableTests
         Assert.NotEmpty(sample.Except(MutantTable.Sample(40, seed: 8)));
     }
 
+    [Fact]
+    public void Each_mutant_is_in_exactly_one_part()
+    {
+        var parts = Enumerable.Range(1, 8).SelectMany(number => MutantTable.Part(MutantTable.All, number, count: 8));
+
+        Assert.Equal(MutantTable.All.OrderBy(mutant => mutant.Name), parts.OrderBy(mutant => mutant.Name));
+    }
+
     private static bool Exists(string rule)
     {
         if (rule.StartsWith(Violation.InvariantPrefix, StringComparison.Ordinal))

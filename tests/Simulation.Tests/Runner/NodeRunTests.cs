@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
-using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Front;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Lateness;
 using TimeMachine.Simulation.Nodes;
 using TimeMachine.Simulation.Runner;
+using TimeMachine.Simulation.Together;
 
 namespace TimeMachine.Simulation.Tests.Runner;
 
@@ -25,7 +25,17 @@ public sealed class NodeRunTests
         Assert.Equal(SeedCount, totals.SeedCount);
         Assert.True(totals.EventCountLeast >= 20_000);
         Assert.True(totals.Counters[RunFigures.Jobs] >= 500 * SeedCount);
-        Assert.Empty(new ReportTable(totals, wallSeconds: 1).Exceeded);
+        Assert.Equal(SeedCount, totals.Counters[Counter.Reach("runs of a useful size")]);
+    }
+
+    [Fact]
+    public void A_third_of_the_ordinary_seeds_use_all_features_together()
+    {
+        var setup = new NodeSetup();
+
+        var count = Enumerable.Range(1, 3_000).Count(seed => setup.ForSeed((ulong)seed) is TogetherSetup);
+
+        Assert.InRange(count, 980, 1_020);
     }
 
     [Fact, Extended]
@@ -38,8 +48,8 @@ public sealed class NodeRunTests
         var result = new SimRun(new World(seed: 10), new NodeSetup(), lossy).Execute();
 
         Assert.Empty(result.Violations);
-        Assert.True(result.Counters[Excuses.LeaseLateJudged] > 0);
-        Assert.True(result.Counters[Excuses.LaneLateJudged] > 0);
+        Assert.True(result.Counters[Counter.Judged("lease-late")] > 0);
+        Assert.True(result.Counters[Counter.Judged("lane-late")] > 0);
     }
 
     [Theory, Extended]

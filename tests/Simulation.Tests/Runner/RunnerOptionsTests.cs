@@ -15,6 +15,8 @@ public sealed class RunnerOptionsTests
         Assert.Equal("no-sync", Parse("--mutant", "no-sync", "--seeds", "5").MutantName);
         Assert.True(Parse("--seeds", "2", "--files").HasFiles);
         Assert.Equal(40, Parse("--mutants", "--sample", "40").SampleCount);
+        Assert.Equal((2, 8), Parse("--mutants", "--part", "2/8").Part);
+        Assert.Equal(["lease-", "hours-"], Parse("--mutants", "--rule", "lease-,hours-").RulePrefixes);
         Assert.Equal(3, Parse("--threads", "3").ThreadCount);
     }
 
@@ -22,6 +24,8 @@ public sealed class RunnerOptionsTests
     [InlineData("--seeds", "0")]
     [InlineData("--seeds", "many")]
     [InlineData("--sample", "0")]
+    [InlineData("--part", "0/8")]
+    [InlineData("--part", "9/8")]
     [InlineData("--nonsense", "1")]
     [InlineData("--minutes", "-1")]
     public void Anything_else_is_refused_with_the_usage(string name, string value)
@@ -31,6 +35,10 @@ public sealed class RunnerOptionsTests
         Assert.Equal(2, Simulator.Run([name, value], lines.Add));
         Assert.Contains("--first-seed", lines[^1], StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_selection_without_a_mutant_is_refused() =>
+        Assert.Equal(2, Simulator.Run(["--mutants", "--rule", "nonsense"], _ => { }));
 
     private static RunnerOptions Parse(params string[] args) =>
         Assert.IsType<RunnerOptions>(RunnerOptions.Parse(args, out _));

@@ -32,8 +32,8 @@ public sealed class TogetherTests
     }
 
     [Theory]
-    [InlineData(99, true)]
-    [InlineData(100, false)]
+    [InlineData(499, true)]
+    [InlineData(500, false)]
     public void Only_a_large_run_fails_for_a_pair_that_never_met(int runCount, bool isGood)
     {
         var totals = new RunTotals();

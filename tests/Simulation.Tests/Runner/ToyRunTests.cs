@@ -76,18 +76,4 @@ public sealed class ToyRunTests
             && line.EndsWith("<-- never", StringComparison.Ordinal));
         Assert.StartsWith("OK: 1 seeds", lines[^1], StringComparison.Ordinal);
     }
-
-    [Fact]
-    public void A_large_run_that_never_reached_a_state_is_not_good()
-    {
-        CounterCatalog.LoadFrom(typeof(SimRun).Assembly);
-        var totals = new RunTotals();
-        var result = SeedRunner.RunOne(1, new ToySetup());
-        for (var i = 0; i < ReportTable.SeedsForReach; i++)
-        {
-            totals.Add(result, busySeconds: 1);
-        }
-
-        Assert.False(new ReportTable(totals, wallSeconds: 1).IsGood);
-    }
 }

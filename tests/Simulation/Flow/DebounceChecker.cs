@@ -9,7 +9,7 @@ internal sealed class DebounceChecker(FlowChecker flow)
 {
     private static readonly Counter DuringClaim = Counter.Reach("debounced during a claim");
     private static readonly Counter WaitCut = Counter.Reach("debounced at its longest wait");
-    private static readonly Counter Overtaken = Counter.Reach("judged: debounce-starved");
+    private static readonly Counter Overtaken = Counter.Judged("debounce-starved");
     private static readonly Counter LateRepeat = Counter.Reach("report repeated after a debounce");
     private readonly Dictionary<JobKey, DebouncedId> _ids = [];
 

@@ -19,9 +19,10 @@ internal sealed class LaneChecker(FlowChecker flow)
     /// <summary>A gap begins again if the time falls by more than this.</summary>
     private const int StepMsMin = 5_000;
 
-    private static readonly Counter OrderJudged = Counter.Reach("judged: lane-order");
-    private static readonly Counter GapJudged = Counter.Reach("judged: lane-gap");
-    private static readonly Counter ListJudged = Counter.Reach("judged: lane-list");
+    private static readonly Counter OrderJudged = Counter.Judged("lane-order");
+    private static readonly Counter LateJudged = Counter.Judged("lane-late");
+    private static readonly Counter GapJudged = Counter.Judged("lane-gap");
+    private static readonly Counter ListJudged = Counter.Judged("lane-list");
     private readonly Dictionary<string, LaneModel> _lanes = [];
 
     /// <summary>The last version of each job, also after it has left its lane.</summary>
@@ -237,7 +238,7 @@ internal sealed class LaneChecker(FlowChecker flow)
         var isBehind = 1_000 * aheadMs <= flow.Options.ClockErrorUs;
         flow.Require(isBehind, "lane-turn", $"{job} is due {aheadMs} ms before it gets its place");
         var lateUs = flow.NowUs - lane.ChangedUs;
-        flow.Count(Excuses.LaneLateJudged);
+        flow.Count(LateJudged);
         flow.Require(lateUs <= PunctualUs, "lane-late", $"{job} waits {lateUs / 1_000} ms");
     }
 }

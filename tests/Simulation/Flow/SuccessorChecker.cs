@@ -13,8 +13,8 @@ internal sealed class SuccessorChecker(FlowChecker flow, JobKey key)
 
     private const int DoublingsMax = 12;
 
-    private static readonly Counter WorkKept = Counter.Reach("judged: debounce-kept");
-    private static readonly Counter PinOver = Counter.Reach("judged: debounce-pin");
+    private static readonly Counter WorkKept = Counter.Judged("debounce-kept");
+    private static readonly Counter PinOver = Counter.Judged("debounce-pin");
 
     /// <summary>The times of the refused claims. Each may have pinned a version.</summary>
     private readonly List<long> _refusalsMs = [];

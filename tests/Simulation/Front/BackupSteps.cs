@@ -9,7 +9,7 @@ internal sealed class BackupSteps(Tenant tenant)
     /// <summary>Each kind needs those before it.</summary>
     private static readonly string[] Kinds = ["databases", "routes", "jobs", "schedules"];
 
-    private static readonly Counter Judged = Counter.Reach("judged: front-restore");
+    private static readonly Counter Judged = Counter.Judged("front-restore");
 
     public async Task RestoreAsync()
     {

@@ -8,7 +8,7 @@ namespace TimeMachine.Simulation.Front;
 internal sealed class BulkSteps(Tenant tenant)
 {
     private const long MoveMs = 1_000;
-    private static readonly Counter Judged = Counter.Reach("judged: front-operation");
+    private static readonly Counter Judged = Counter.Judged("front-operation");
 
     public async Task MoveAsync()
     {

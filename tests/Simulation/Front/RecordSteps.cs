@@ -13,9 +13,10 @@ internal sealed class RecordSteps(Tenant tenant)
     /// <summary>Each node may add this fraction of the limit, and one job. See docs/databases.md.</summary>
     private const int SharesPerLimit = 64;
 
-    private static readonly Counter KeyJudged = Counter.Reach("judged: front-key");
-    private static readonly Counter CalmQuotaJudged = Counter.Reach("judged: front-quota in calm");
-    private static readonly Counter PatchJudged = Counter.Reach("judged: front-patch");
+    private static readonly Counter KeyJudged = Counter.Judged("front-key");
+    private static readonly Counter QuotaJudged = Counter.Judged("front-quota");
+    private static readonly Counter CalmQuotaJudged = Counter.Judged("front-quota in calm");
+    private static readonly Counter PatchJudged = Counter.Judged("front-patch");
 
     /// <summary>It is paused, so the jobs of a backfill wait too.</summary>
     private static readonly RouteSpec Route =
@@ -68,7 +69,7 @@ internal sealed class RecordSteps(Tenant tenant)
         var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
         var isRight = addedCount >= Room && addedCount <= addedMax;
         tenant.Require(!isJudged || isRight, "front-quota", $"{addedCount} jobs fit into {Room}");
-        Cluster.World.Count(isRight ? Excuses.QuotaJudged : Excuses.UncountedJobs);
+        Cluster.World.Count(isRight ? QuotaJudged : Excuses.UncountedJobs);
         Cluster.World.Count(CalmQuotaJudged, isJudged ? 1 : 0);
     }
 

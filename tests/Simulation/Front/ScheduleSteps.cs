@@ -8,7 +8,7 @@ namespace TimeMachine.Simulation.Front;
 internal sealed class ScheduleSteps(Tenant tenant)
 {
     private const long DayMs = 86_400_000;
-    private static readonly Counter Judged = Counter.Reach("judged: front-backfill");
+    private static readonly Counter Judged = Counter.Judged("front-backfill");
 
     public async Task BackfillAsync()
     {

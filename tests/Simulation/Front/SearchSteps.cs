@@ -7,9 +7,9 @@ namespace TimeMachine.Simulation.Front;
 /// <summary>Compares lists, searches and counts across all vnodes with the tenant's records.</summary>
 internal sealed class SearchSteps(Tenant tenant)
 {
-    private static readonly Counter Listed = Counter.Reach("judged: front-list");
-    private static readonly Counter Searched = Counter.Reach("judged: front-search");
-    private static readonly Counter Counted = Counter.Reach("judged: front-count");
+    private static readonly Counter Listed = Counter.Judged("front-list");
+    private static readonly Counter Searched = Counter.Judged("front-search");
+    private static readonly Counter Counted = Counter.Judged("front-count");
 
     /// <summary>An acknowledged change is there, and a refused one is not.</summary>
     public async Task ListAsync()

@@ -10,6 +10,7 @@ namespace TimeMachine.Simulation.Hours;
 internal sealed class HoursAttempts(HoursChecker checker)
 {
     private const long StepMsMin = 5_000;
+    private static readonly Counter Judged = Counter.Judged("hours-attempt");
     private static readonly Counter Spared = Counter.Reach("jobs retried because their route was closed");
     private static readonly Counter Superseded = Counter.Reach("superseded claims of routes with hours");
     private readonly Dictionary<JobKey, Job> _jobs = [];
@@ -107,7 +108,7 @@ internal sealed class HoursAttempts(HoursChecker checker)
             var isLapse = outcome.Error is AttemptError.LeaderLost or AttemptError.LeaseExpired;
             var isUnknown = isLapse && !claim.AwaitsReceipt;
             var hasBegun = _begun.Contains((group, outcome.Claim));
-            checker.Count!(!hasBegun && isUnknown ? Excuses.UnknownAttempt : Excuses.HoursAttemptJudged);
+            checker.Count!(!hasBegun && isUnknown ? Excuses.UnknownAttempt : Judged);
             checker.Require(hasBegun || isUnknown, "hours-attempt", $"{claim.Key} counts an attempt that never began");
             job.AttemptCount++;
         }

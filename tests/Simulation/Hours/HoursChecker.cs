@@ -22,11 +22,11 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     /// <summary>A node's report may go by a reading of its clocks that differs by this much.</summary>
     private const long ReportErrorMs = 100;
 
-    private const long LagMsMax = 500;
-
     /// <summary>Clocks are inspected in a node's turns, and a send can begin between two of them.</summary>
     private const long NotedMsMax = 100;
 
+    private static readonly Counter ClosedJudged = Counter.Judged("hours-closed");
+    private static readonly Counter LateJudged = Counter.Judged("hours-late");
     private static readonly Counter Refused = Counter.Reach("hours refused below their feature level");
     private static readonly Counter ClosedReports = Counter.Reach("reports of lateness while a route is closed");
     private readonly Dictionary<NodeId, long> _reportedUs = [];
@@ -124,11 +124,12 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
         var fromMs = ((NowUs + leastUs - options.ClockErrorUs) / 1_000) - agoMs;
         var isOpen = hours.IsEverOpen(fromMs, (NowUs + mostUs + options.ClockErrorUs) / 1_000);
         var isBehind = NowUs - _behindUs.GetValueOrDefault(leader) <= 1_000 * (agoMs + NotedMsMax);
-        Count!(!isOpen && isBehind ? Excuses.SlowClock : Excuses.HoursJudged);
+        Count!(!isOpen && isBehind ? Excuses.SlowClock : ClosedJudged);
         Require(isOpen || isBehind, "hours-closed", $"{what} at {(NowUs + mostUs) / 1_000} by node {leader}");
     }
 
-    /// <summary>A route can be late only for as long as it has been open.</summary>
+    /// <summary>A route can be late only for as long as it has been open, at some time between the node's due clock
+    /// and the true time.</summary>
     private void CheckReport(NodeCore core, Route planned, MonoMs now)
     {
         if (!core.Routes.TryGet(planned.Key, out var route) || LatestDueMsOf(core, now) is not { } timeMs)
@@ -138,46 +139,21 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
 
         Require(core.Engine.Level >= FeatureLevel.OpeningHours, "hours-level", $"node {core.Engine.Self} has {route}");
         var hours = Edits.Of(route.TimeoutMs);
-
-        // A due clock lags by up to a heartbeat, so the node's last reading may be nearer to the true time.
         var (leastUs, mostUs) = options.CommonClock!.RangeUs(0);
-        var trueMs = (NowUs + mostUs) / 1_000;
-        var latestMs = Math.Clamp(trueMs, timeMs, timeMs + LagMsMax);
-        if (!hours.IsEverOpen(timeMs - ReportErrorMs, latestMs + ReportErrorMs))
+        long[] timesMs = [timeMs, _sampledMs ?? timeMs, (NowUs + leastUs) / 1_000, (NowUs + mostUs) / 1_000];
+        var earliestMs = timesMs.Min() - ReportErrorMs;
+        var latestMs = timesMs.Max() + ReportErrorMs;
+        var mayBeOpen = hours.IsEverOpen(earliestMs, latestMs);
+        if (!mayBeOpen)
         {
             Count!(ClosedReports);
         }
 
-        if (!core.Trigger.FindLate().ByRoute.TryGetValue(route.Key, out var lag))
+        if (core.Trigger.FindLate().ByRoute.TryGetValue(route.Key, out var lag))
         {
-            return;
-        }
-
-        // The due clock can move after the node's last reading: back for a new voter, or with a step of all clocks.
-        var leastMs = (NowUs + leastUs) / 1_000;
-        if (MayBeLate(hours, lag.OldestMs, timeMs, latestMs))
-        {
-            Count!(Excuses.HoursLateJudged);
-        }
-        else if (_sampledMs is { } sampledMs && MayBeLate(hours, lag.OldestMs, sampledMs, sampledMs))
-        {
-            Count!(Excuses.EarlierReading);
-        }
-        else if (MayBeLate(hours, lag.OldestMs, trueMs, trueMs))
-        {
-            Count!(Excuses.TrueTime);
-        }
-        else if (MayBeLate(hours, lag.OldestMs, leastMs, leastMs))
-        {
-            Count!(Excuses.SteppingClocks);
-        }
-        else
-        {
-            violations.Add("hours-late", $"node {core.Engine.Self} reports {lag} for {route} at {timeMs}");
+            var mayBeLate = mayBeOpen && hours.IsAlwaysOpen(latestMs - lag.OldestMs, earliestMs);
+            Count!(LateJudged);
+            Require(mayBeLate, "hours-late", $"node {core.Engine.Self} reports {lag} for {route} at {timeMs}");
         }
     }
-
-    private static bool MayBeLate(HoursModel hours, long lateMs, long earliestMs, long latestMs) =>
-        hours.IsEverOpen(earliestMs - ReportErrorMs, latestMs + ReportErrorMs)
-        && hours.IsAlwaysOpen(latestMs + ReportErrorMs - lateMs, earliestMs - ReportErrorMs);
 }

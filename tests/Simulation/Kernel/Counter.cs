@@ -9,14 +9,17 @@ public enum CounterKind
     /// <summary>A fault that was really injected; must be above zero over a large run.</summary>
     Fault = 2,
 
-    /// <summary>An interesting state that was really met; must be above zero over a large run.</summary>
+    /// <summary>An interesting state that was really met. Some are so rare that a large run misses them.</summary>
     Reach = 3,
 
-    /// <summary>A kind of command or call that a node has executed; must be above zero over a smaller run.</summary>
+    /// <summary>A kind of command or call that a node has executed; must be above zero over a large run.</summary>
     Executed = 4,
 
     /// <summary>An option of a job and an operation that have met. These have their own table.</summary>
     Pair = 5,
+
+    /// <summary>A case that a rule has judged; must be above zero over a large run.</summary>
+    Judged = 6,
 }
 
 /// <summary>A named counter of all runs. Declare each as a static readonly field: the report lists also untouched
@@ -53,6 +56,9 @@ public sealed class Counter
 
     /// <summary>Declares a pair of an option and an operation.</summary>
     public static Counter Pair(string name) => Declare(name, CounterKind.Pair);
+
+    /// <summary>Declares the cases of a rule.</summary>
+    public static Counter Judged(string rule) => Declare($"judged: {rule}", CounterKind.Judged);
 
     private static Counter Declare(string name, CounterKind kind) =>
         CounterCatalog.Declare(name, kind, index => new Counter(name, kind, index));

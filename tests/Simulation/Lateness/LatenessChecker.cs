@@ -24,43 +24,45 @@ internal sealed class LatenessChecker(TimedCluster cluster)
     /// <summary>The health and the metrics must show a fault when a job has waited this long.</summary>
     private const long ReportedUsMax = 3_000_000;
 
-    /// <summary>After a repair, the health is green before the workers have repeated their lost pulls.</summary>
-    private const long CatchUpUs = 2_500_000;
-
     /// <summary>A node without a share of a route's limits waits for its own and the holder's next request.</summary>
     private const long PermitTurnUs = 750_000;
 
     private const long PlainLeaseUs = 1_100L * (PullTiming.ArrivalMs + Target.PlainLeaseMs);
     private const string RetrySuffix = " (retry)";
+    private static readonly Counter ReportJudged = Counter.Judged("late-unreported");
+
+    private static readonly Dictionary<string, Counter> Judged = Enum.GetValues<WebhookKind>()
+        .Select(static kind => WebhookKinds.RuleOf(kind, isAfterFault: false))
+        .Append(WebhookKinds.RuleOf(WebhookKind.Plain, isAfterFault: true))
+        .Distinct()
+        .ToDictionary(static rule => rule, Counter.Judged);
+
     private readonly List<Expected> _waiting = [];
     private readonly HashSet<string> _failed = [];
     private readonly HashSet<string> _arrived = [];
     private int _sendCount;
     private long _recoveredUs;
-    private long _caughtUpUs;
+    private bool _isFaulty;
     private bool _hasFailed;
 
     public int WaitingCount => _waiting.Count;
 
-    /// <summary>Whether faults overlap so that no bound holds. The bound after a fault counts from their repair.
-    /// </summary>
-    public bool IsSuspended { get; set; }
-
     private World World => cluster.World;
 
-    /// <summary>Called when a fault begins, or when a process ends as planned.</summary>
-    public void OnDisturbed(bool isPlanned)
-    {
-        _recoveredUs = World.NowUs + RecoveryUs;
-        _hasFailed |= !isPlanned;
-    }
+    /// <summary>Called when a process ends as planned.</summary>
+    public void OnPlannedStop() => _recoveredUs = World.NowUs + RecoveryUs;
 
-    /// <summary>Called when faults have ended, and all processes run.</summary>
+    /// <summary>Called when faults begin that will be repaired. No job has to arrive until then.</summary>
+    public void OnStorm() => OnFault(recoveredUs: long.MaxValue);
+
+    /// <summary>Called when a single fault begins that will never be repaired.</summary>
+    public void OnLastingFault() => OnFault(World.NowUs + RecoveryUs);
+
+    /// <summary>Called when the faults of a storm have ended, and all processes run.</summary>
     public void OnRepaired()
     {
-        IsSuspended = false;
+        _isFaulty = false;
         _recoveredUs = World.NowUs + RecoveryUs;
-        _caughtUpUs = World.NowUs + CatchUpUs;
     }
 
     public void Expect(JobKey key, UnixMs due, Target target)
@@ -86,8 +88,14 @@ internal sealed class LatenessChecker(TimedCluster cluster)
             OnSent(sends[_sendCount]);
         }
 
-        _recoveredUs = IsSuspended ? World.NowUs + RecoveryUs : _recoveredUs;
         _waiting.RemoveAll(job => World.NowUs >= job.DueUs && IsOver(job));
+    }
+
+    private void OnFault(long recoveredUs)
+    {
+        _recoveredUs = recoveredUs;
+        _isFaulty = true;
+        _hasFailed = true;
     }
 
     private void OnSent(SendRecord send)
@@ -129,7 +137,6 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         }
 
         CheckReported(job);
-        job.WasSuspended |= IsSuspended;
         job.WaitedUs += World.NowUs < _recoveredUs || job.Target.IsBusy ? 0 : TickUs;
         if (job.WaitedUs <= CalmUsMax + (job.Target.Route.IsLimited ? PermitTurnUs : 0))
         {
@@ -151,18 +158,12 @@ internal sealed class LatenessChecker(TimedCluster cluster)
 
     private Counter CounterOfArrival(Expected job, bool isAfterFault)
     {
-        var isLate = World.NowUs - job.DueUs > CalmUsMax;
-        if (isLate && job.WasSuspended)
-        {
-            return Excuses.OverlappingFaults;
-        }
-
-        if (isLate && !isAfterFault)
+        if (!isAfterFault && World.NowUs - job.DueUs > CalmUsMax)
         {
             return job.Target.Route.IsLimited ? Excuses.LimitedTurn : Excuses.BusyWorker;
         }
 
-        return Excuses.LateJudged[WebhookKinds.RuleOf(job.Target.Kind, isAfterFault)];
+        return Judged[WebhookKinds.RuleOf(job.Target.Kind, isAfterFault)];
     }
 
     /// <summary>If a leader fails between a claim and its request, an at-most-once job is never sent.</summary>
@@ -171,31 +172,20 @@ internal sealed class LatenessChecker(TimedCluster cluster)
 
     /// <summary>Without a receipt, no node can know whether a job reached its worker when something failed.</summary>
     private bool MayBeLost(Expected job) =>
-        _hasFailed && job is { IsExcused: false, Target: { Route.IsPull: true, SendsReceipts: false } }
+        _hasFailed && job is { IsExcused: false, Target.ConfirmsArrivals: false }
         && cluster.Observer.Jobs.Leases.WasClaimed(job.Key);
 
+    /// <summary>While a fault lasts, the health or the metrics show each overdue job whose arrival is confirmed.
+    /// </summary>
     private void CheckReported(Expected job)
     {
-        if (job.IsReported || World.NowUs - job.DueUs < ReportedUsMax)
+        if (!_isFaulty || !job.Target.ConfirmsArrivals || job.IsReported || World.NowUs - job.DueUs < ReportedUsMax)
         {
-            return;
-        }
-
-        if (World.NowUs < _caughtUpUs)
-        {
-            World.Count(Excuses.CatchingUp, job.WasCatchingUp ? 0 : 1);
-            job.WasCatchingUp = true;
             return;
         }
 
         job.IsReported = true;
-        if (job.IsExcused || MayBeLost(job))
-        {
-            World.Count(Excuses.UnknownLoss);
-            return;
-        }
-
-        World.Count(Excuses.HiddenJudged);
+        World.Count(ReportJudged);
         if (cluster.IsGreen() && cluster.Running.TrueForAll(static node => node.Report().LatenessMs < 1_000))
         {
             World.Violate("late-unreported", $"{job.Name} is overdue, but neither health nor metrics show it");
@@ -216,10 +206,6 @@ internal sealed class LatenessChecker(TimedCluster cluster)
         public long WaitedUs { get; set; }
 
         public bool IsExcused { get; set; }
-
-        public bool WasSuspended { get; set; }
-
-        public bool WasCatchingUp { get; set; }
 
         public bool IsReported { get; set; }
     }

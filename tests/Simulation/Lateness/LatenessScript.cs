@@ -117,7 +117,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         }
 
         // The routers of the workers need a timeout to find out that the process has ended.
-        _checker.OnDisturbed(isPlanned: true);
+        _checker.OnPlannedStop();
         node.Host.Crash(CrashKind.ProcessKill);
         yield return new("readiness", () => IsReady(node));
         _cluster.ClearAbsent();
@@ -130,11 +130,10 @@ internal sealed class LatenessScript : IEventTarget, IChecker
         for (var round = 0; round < StormCount; round++)
         {
             var faults = new TimedFaults(_cluster);
+            _checker.OnStorm();
             for (var count = 1 + Draws.Index(3); count > 0; count--)
             {
                 faults.Inject(Draws.Pick(TimedFaults.Repairable));
-                _checker.OnDisturbed(isPlanned: false);
-                _checker.IsSuspended = faults.MayCostMajority;
                 yield return Pause(Draws.Between(200, 6_000));
             }
 
@@ -152,7 +151,7 @@ internal sealed class LatenessScript : IEventTarget, IChecker
     {
         var fault = Faults[World.Seed % (ulong)Faults.Length];
         World.Count(Injected[(int)fault]);
-        _checker.OnDisturbed(isPlanned: false);
+        _checker.OnLastingFault();
         var (node, other) = new TimedFaults(_cluster).Inject(fault);
         if (fault == LastingFault.FullDisk)
         {

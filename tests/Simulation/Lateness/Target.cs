@@ -22,6 +22,9 @@ internal sealed class Target(Route route)
 
     public bool SendsReceipts { get; private init; }
 
+    /// <summary>Whether the nodes learn that a job has arrived, by a response or by a receipt.</summary>
+    public bool ConfirmsArrivals => !route.IsPull || SendsReceipts;
+
     /// <summary>Whether the worker takes all jobs that it can get, and ends none. They share one vnode.</summary>
     public bool IsHoarding { get; private init; }
 

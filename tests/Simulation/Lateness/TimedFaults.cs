@@ -7,37 +7,19 @@ namespace TimeMachine.Simulation.Lateness;
 internal sealed class TimedFaults(TimedCluster cluster)
 {
     private readonly List<Action> _repairs = [];
-    private readonly HashSet<SimNode> _struck = [];
-
-    /// <summary>The nodes at the ends of broken links.</summary>
-    private readonly HashSet<SimNode> _cut = [];
 
     /// <summary>A hanging disk cannot be woken before its time, and a full one soon refuses the run's jobs.</summary>
     public static IReadOnlyList<LastingFault> Repairable { get; } =
         [.. Enum.GetValues<LastingFault>().Except([LastingFault.HungDisk, LastingFault.FullDisk])];
 
-    /// <summary>Whether the faults go beyond one node and one of its links. Some vnodes may then lack a connected
-    /// majority.</summary>
-    public bool MayCostMajority => _struck.Count > 1 || (_cut.Count > 0 && _cut.Union(_struck).Count() > 2);
-
     /// <summary>Strikes a random node. The other node is at the far end of a broken link.</summary>
     public (SimNode Node, SimNode Other) Inject(LastingFault fault)
     {
-        var hasWrongClock = _struck.Any(static node => node.Host.Clock.IsBad);
-        var node = fault == LastingFault.WrongClock && hasWrongClock
-            ? _struck.First(static node => node.Host.Clock.IsBad)
-            : cluster.Draws.Pick(cluster.Nodes);
+        // At most one clock is wrong.
+        var wrong = fault == LastingFault.WrongClock ? cluster.Nodes.Find(static each => each.Host.Clock.IsBad) : null;
+        var node = wrong ?? cluster.Draws.Pick(cluster.Nodes);
         var other = cluster.Draws.Pick(cluster.Nodes.FindAll(each => each != node));
         cluster.World.Trace($"fault {fault} node {node.Host.Address} other {other.Host.Address}");
-        if (fault is LastingFault.CutLink or LastingFault.OneWayLink)
-        {
-            _cut.UnionWith([node, other]);
-        }
-        else
-        {
-            _struck.Add(node);
-        }
-
         _repairs.Add(Strike(fault, node, other.Host.Address));
         return (node, other);
     }

@@ -19,5 +19,10 @@ internal static class HoursMutants
         {
             Rule = "hours-retry",
         },
+        new("closed-route-is-late", "LateJobCounter.cs", "is not { IsZoneKnown: true } hours)",
+            "is not { IsZoneKnown: true } hours || count > 0)")
+        {
+            Rule = "hours-late",
+        },
     ];
 }

@@ -53,7 +53,6 @@ internal static class LatenessMutants
             "claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs", "firstMs") { Rule = "late-after-fault" },
     ];
 
-    /// <summary>Makes the last check before a request delay some webhooks by three seconds.</summary>
     /// <summary>Delays the webhooks that meet a condition by three seconds.</summary>
     public static Mutant Late(string name, string condition, string rule) => new(
         name,

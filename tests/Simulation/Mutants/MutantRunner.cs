@@ -11,7 +11,7 @@ namespace TimeMachine.Simulation.Mutants;
 public sealed class MutantRunner(SharedBuild shared, IReadOnlyList<string> args, Action<string> print)
 {
     /// <summary>A bug that so many seeds do not see was missed.</summary>
-    public const int SeedsDefault = 500;
+    public const int SeedsDefault = 800;
 
     private readonly Lock _gate = new();
     private readonly UnpatchedSeeds _unpatched = new(seed => shared.Build.Run(args, seed));

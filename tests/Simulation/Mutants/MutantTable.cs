@@ -36,6 +36,10 @@ public static class MutantTable
         .. TogetherMutants.All,
     ];
 
+    /// <summary>Returns one of several parts, numbered from 1. Each part has a share of each subject.</summary>
+    public static IReadOnlyList<Mutant> Part(IEnumerable<Mutant> mutants, int number, int count) =>
+        [.. mutants.Where((_, index) => index % count == number - 1)];
+
     /// <summary>Draws different bugs at random. The same seed draws the same ones.</summary>
     public static IReadOnlyList<Mutant> Sample(int count, ulong seed)
     {

@@ -1,6 +1,6 @@
 namespace TimeMachine.Simulation.Mutants;
 
-/// <summary>Deliberate bugs that appear only where lanes meet another feature.</summary>
+/// <summary>Deliberate bugs that only the runs of all features together must catch.</summary>
 internal static class TogetherMutants
 {
     public static IReadOnlyList<Mutant> All { get; } =
@@ -33,5 +33,16 @@ internal static class TogetherMutants
             Rule = "together-order",
         },
         LatenessMutants.Late("reports-three-seconds-late", "claim.Key.Id.Contains(\"{report}@\")", "together-late"),
+        new("failed-webhook-waits-a-minute", "AttemptPolicy.cs", "Backoff.DrawMs(route,",
+            "(route.IsPull ? 0 : 60_000) + Backoff.DrawMs(route,", "Jobs are late long after the cause has ended.")
+        {
+            Rule = "together-late",
+        },
+        Again(NodeMutants.All, "paused-route-sends", "together-early"),
+        Again(WorkerMutants.All, "duplicate-jobs-reach-two-polls", "together-doubled"),
     ];
+
+    /// <summary>Returns a bug of another table, which a rule of these runs must see as well.</summary>
+    private static Mutant Again(IEnumerable<Mutant> table, string name, string rule) =>
+        table.Single(mutant => mutant.Name == name) with { Name = $"together-{name}", Rule = rule };
 }

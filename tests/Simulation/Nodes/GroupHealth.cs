@@ -17,10 +17,7 @@ public sealed class GroupHealth : IEventTarget
     /// <summary>If the pause between two failed writes is longer, a write in between might have succeeded.</summary>
     private const long PauseUsMax = 5_000_000;
 
-    /// <summary>A replica that fell behind during a herd needs snapshots, which a slow disk writes in 30 s. If the
-    /// leader's log fills up meanwhile, the leader has to send new ones.</summary>
-    private const long ExcusedUsMax = 60_000_000;
-
+    private static readonly Counter Judged = Counter.Judged("write-unanswered");
     private static readonly Counter UnansweredInHealth = Counter.Reach("unanswered writes to a healthy majority");
     private readonly SimRun _run;
     private readonly IReadOnlyList<SimNode> _nodes;
@@ -28,10 +25,6 @@ public sealed class GroupHealth : IEventTarget
     private readonly DamagedLeaders _damagedLeaders;
     private readonly Dictionary<GroupId, Majority> _majorities = [];
     private readonly Dictionary<GroupId, (long SinceUs, long LastUs)> _unanswered = [];
-
-    /// <summary>Records when each group was waiting for a snapshot. The records stay after the group answers, because
-    /// a write from that time may still be open.</summary>
-    private readonly List<(GroupId Group, long AtUs)> _snapshotWaits = [];
 
     /// <summary>Creates the checker and schedules its first check.</summary>
     /// <param name="run">The run.</param>
@@ -84,7 +77,7 @@ public sealed class GroupHealth : IEventTarget
     {
         if (IsAnswer(code))
         {
-            _run.World.Count(Excuses.WriteJudged);
+            _run.World.Count(Judged);
             _unanswered.Remove(group);
             return;
         }
@@ -101,8 +94,8 @@ public sealed class GroupHealth : IEventTarget
 
         var healthySinceUs = Math.Max(sinceUs, majority.SinceUs);
         _run.World.Count(UnansweredInHealth);
-        _run.World.Count(nowUs - healthySinceUs > AnswerUsMax ? Excuses.SlowSnapshot : Excuses.WriteJudged);
-        if (UnexcusedUs(group, healthySinceUs) > AnswerUsMax)
+        _run.World.Count(Judged);
+        if (nowUs - healthySinceUs > AnswerUsMax)
         {
             _run.World.Violate("write-unanswered", $"group {group} answered no write for "
                 + $"{(nowUs - sinceUs) / 1_000} ms, the last got {code}; nodes {string.Join(' ', majority.Nodes)} are "
@@ -125,13 +118,12 @@ public sealed class GroupHealth : IEventTarget
     private void Look(GroupId group)
     {
         // New members count as soon as a change is begun, and the change may need one that cannot be reached.
-        var (newest, leader, committed) = (default(RaftCore), default(RaftCore), default(LogIndex));
+        var (newest, committed) = (default(RaftCore), default(LogIndex));
         for (var i = 0; i < _nodes.Count; i++)
         {
             if (_nodes[i].Core?.Engine.Find(group) is { } raft)
             {
                 newest = newest is null || raft.ConfigurationIndex > newest.ConfigurationIndex ? raft : newest;
-                leader ??= raft.Role == RaftRole.Leader ? raft : null;
                 committed = raft.CommitIndex > committed ? raft.CommitIndex : committed;
             }
         }
@@ -141,7 +133,6 @@ public sealed class GroupHealth : IEventTarget
             && IsHealthy(majority, group, configuration);
         if (isSame)
         {
-            ExcuseSnapshots(group, leader);
             return;
         }
 
@@ -150,28 +141,6 @@ public sealed class GroupHealth : IEventTarget
         {
             _majorities.Add(group, found);
         }
-    }
-
-    /// <summary>A voter that needs a snapshot can acknowledge nothing while its slow disk writes snapshots.</summary>
-    private void ExcuseSnapshots(GroupId group, RaftCore? leader)
-    {
-        foreach (var (number, _) in _majorities[group].Nodes)
-        {
-            var node = _nodes[number - 1];
-            if (leader is not null && node.WritesSnapshotSlowly
-                && node.Core!.Engine.Find(group)!.Log.LastIndex < leader.Log.SnapshotIndex)
-            {
-                _snapshotWaits.Add((group, _run.World.NowUs));
-                return;
-            }
-        }
-    }
-
-    /// <summary>Returns the time that has passed, minus the time that the group has waited for snapshots.</summary>
-    private long UnexcusedUs(GroupId group, long sinceUs)
-    {
-        var waitCount = _snapshotWaits.Count(wait => wait.Group == group && wait.AtUs > sinceUs);
-        return _run.World.NowUs - sinceUs - Math.Min(waitCount * EveryUs, ExcusedUsMax);
     }
 
     private bool IsHealthy(Majority majority, GroupId group, Configuration configuration)
@@ -190,7 +159,7 @@ public sealed class GroupHealth : IEventTarget
     }
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
-        _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
+        _nodes[node - 1] is { IsHealthy: true, WritesSnapshotSlowly: false } && IsLinked(node, NodeSetup.FirstClient)
         && !FirstStart.IsWaiting(_run.Swarm.ExpectedNodes, _nodes[node - 1].Core!.Engine.Level)
         && _nodes[node - 1].Core!.Engine.Find(group) is { } raft
         && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter;

@@ -119,6 +119,9 @@ public sealed class NodeSetup(
         return driver;
     }
 
+    /// <summary>Returns whether a seed's run has pull routes and workers.</summary>
+    internal bool HasWorkers(ulong seed) => hasWorkers || seed % 4 == 2;
+
     private static bool HasLevel(List<SimNode> nodes, FeatureLevel level) =>
         nodes.Exists(node => node.Core?.Engine.Level >= level);
 
@@ -146,12 +149,14 @@ public sealed class NodeSetup(
 
     private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker, VersionMix versions)
     {
-        if (run.Swarm.HasLargeHerd || !(hasWorkers || run.World.Seed % 4 == 2))
+        if (run.Swarm.HasLargeHerd || !HasWorkers(run.World.Seed))
         {
             return;
         }
 
         checker.Count = counter => run.World.Count(counter);
+        var hasWrongClocks = run.Swarm.Faults.Any(FaultSchedule.IsClock);
+        checker.ClocksRightUs = hasWrongClocks ? EpochUs + run.Swarm.FaultsEndUs + SimProducer.SettledUs : 0;
         checker.Concurrency.Limit = versions.IsMixed || run.World.Seed % 3 == 0 ? 0 : 3 + (int)(run.World.Seed % 2);
         var producer = new SimProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);

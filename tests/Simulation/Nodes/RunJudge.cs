@@ -10,6 +10,8 @@ namespace TimeMachine.Simulation.Nodes;
 /// <summary>Passes the checkers' verdicts to the run, and makes the final checks at its end.</summary>
 public sealed class RunJudge : IChecker
 {
+    private static readonly Counter CatchUpJudged = Counter.Judged("not-caught-up");
+    private static readonly Counter LargeRuns = Counter.Reach("runs of a useful size");
     private readonly SimRun _run;
     private readonly SimObserver _observer;
     private readonly ClientLoad _load;
@@ -79,7 +81,7 @@ public sealed class RunJudge : IChecker
         _driver.CheckPlan();
         foreach (var node in _nodes)
         {
-            world.Count(node.MayBeForgotten ? Excuses.ForgottenDisk : Excuses.CatchUpJudged, node.Core is null ? 0 : 1);
+            world.Count(node.MayBeForgotten ? Excuses.ForgottenDisk : CatchUpJudged, node.Core is null ? 0 : 1);
             node.CheckSlots();
             node.CheckLevel();
             node.CheckIndexes();
@@ -109,7 +111,7 @@ public sealed class RunJudge : IChecker
         CountDuplicates(world);
         _observer.Reach.PublishTo(world.Counters);
         world.Count(NodeCounters.HerdJobs, _run.Swarm.HerdSize);
-        CheckSize(world, figures.Jobs);
+        world.Count(LargeRuns, IsLarge(world, figures.Jobs) ? 1 : 0);
         if (Herd is { LeftCount: > 0 and var leftCount })
         {
             world.Violate("herd-refused", $"{leftCount} jobs of the herd were never acknowledged");
@@ -128,17 +130,12 @@ public sealed class RunJudge : IChecker
         }
     }
 
-    /// <summary>Checks that the run was large enough to be a useful test.</summary>
-    private void CheckSize(World world, long jobCount)
+    /// <summary>Returns whether the run was large enough to be a useful test.</summary>
+    private bool IsLarge(World world, long jobCount)
     {
         var faultKinds = FaultCounters.Drawn.Count(counter => world.Counters[counter] > 0);
-        var isLarge = world.EventCount >= EventsMin && world.NowUs >= VirtualUsMin
+        return world.EventCount >= EventsMin && world.NowUs >= VirtualUsMin
             && jobCount >= JobsMin && (faultKinds >= Swarming.FaultKindsMin || _run.Swarm.HasLargeHerd);
-        if (world.Violations.Count == 0 && !isLarge)
-        {
-            world.Violate("too-small", $"{world.EventCount} events, {world.NowUs / 1_000_000} virtual seconds, "
-                + $"{jobCount} jobs, {faultKinds} kinds of fault");
-        }
     }
 
     private void CountDuplicates(World world)

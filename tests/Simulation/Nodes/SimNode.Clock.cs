@@ -90,11 +90,6 @@ public sealed partial class SimNode
         var errorMs = core.Clock.Own(Now).Value - SimClock.EpochMs - _run.World.NowMs;
         var isStepAhead = _hasHeardClocks && errorMs - (_clockErrorMs ?? errorMs) > StepMsMax;
         _clockErrorMs = errorMs;
-        if (IsDueClockBad)
-        {
-            _observer.Jobs.Leases.NoteBadClock();
-        }
-
         if (errorMs - (_run.World.CommonClock.OffsetUs / 1_000) <= -BadMs)
         {
             _observer.Jobs.Hours.NoteClockBehind(Id);

@@ -34,12 +34,13 @@ public sealed class SimScheduler : ISimProcess
     {
         _routes = routes;
         (_run, _draws) = (run, run.World.Draws.Schedules);
-
-        // Alerts change a whole run, so most seeds have none and keep what they have found.
-        _definitions = new ScheduleDraws(_draws, run.World.Seed % 3 == 2 ? run.World.Draws.Alerts : null);
+        _definitions = new ScheduleDraws(_draws, HasAlerts(run.World.Seed) ? run.World.Draws.Alerts : null);
         _process = _draws.Next();
         _router = new SimRouter(run, plan, _draws.Next());
     }
+
+    /// <summary>Alerts change a whole run, so most seeds have none.</summary>
+    internal static bool HasAlerts(ulong seed) => seed % 3 == 2;
 
     /// <summary>The client's machine.</summary>
     public SimHost Host { get; set; } = null!;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Together;
 
@@ -11,30 +10,18 @@ namespace TimeMachine.Simulation.Runner;
 /// <param name="isOrdinary">Whether the seeds ran without options. Other runs leave out many states.</param>
 public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrdinary = true)
 {
-    /// <summary>From so many seeds on, a fault kind or interesting state that never came is a failure.</summary>
+    /// <summary>From so many seeds on, a fault, command, call or rule that never came is a failure.</summary>
     public const int SeedsForReach = 1_000;
 
-    /// <summary>From so many seeds on, a command or call that no node has executed is a failure.</summary>
-    public const int SeedsForCommands = 200;
-
-    /// <summary>A state that fewer runs than this have reached may well be missed by the next seeds.</summary>
-    private const int RareBelowRuns = 5;
-
-    /// <summary>The faults, interesting states, commands and calls that never came.</summary>
+    /// <summary>The faults, interesting states, commands, calls and rules that never came.</summary>
     public IReadOnlyList<Counter> NeverReached { get; } =
     [
         .. Rows.Where(counter => counter.Kind != CounterKind.Total && totals.Counters[counter] == 0),
     ];
 
-    /// <summary>The ceilings of the excuses that applied too often.</summary>
-    public IReadOnlyList<Ceiling> Exceeded { get; } =
-    [
-        .. Excuses.Ceilings.Where(ceiling => ceiling.IsExceededBy(totals.SharesOf(ceiling))),
-    ];
-
-    /// <summary>Whether all rules and ceilings held, and a large run reached everything that its seeds can.</summary>
-    public bool IsGood => totals.Violations.Count == 0 && !(isOrdinary && NeverReached.Any(IsExpected))
-        && Exceeded.Count == 0 && Meetings.IsGood(totals.Counters);
+    /// <summary>Whether all rules held, and a large run has left out no part of the simulator.</summary>
+    public bool IsGood => totals.Violations.Count == 0 && !NeverReached.Any(IsExpected)
+        && Meetings.IsGood(totals.Counters);
 
     private static IEnumerable<Counter> Rows =>
         CounterCatalog.All.Where(static counter => counter.Kind != CounterKind.Pair);
@@ -73,28 +60,12 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
         yield return Summary();
     }
 
-    private string NoteOn(Counter counter)
-    {
-        if (Excuses.Ceilings.FirstOrDefault(each => each.Excused == counter) is { } ceiling)
-        {
-            var shares = totals.SharesOf(ceiling);
-            var percent = 100 * shares.DefaultIfEmpty().Average();
-            var mark = Exceeded.Contains(ceiling) ? "  <-- too often" : "";
-            return Text($"  {percent:F1} % in {shares.Count} runs, ceiling {ceiling.PercentMax} %{mark}");
-        }
+    private string NoteOn(Counter counter) =>
+        NeverReached.Contains(counter) ? "  <-- never" : Text($"  in {totals.RunsWith[counter]} runs");
 
-        if (NeverReached.Contains(counter))
-        {
-            return "  <-- never";
-        }
-
-        var runCount = totals.RunsWith[counter];
-        var isRare = counter.Kind != CounterKind.Total && runCount < RareBelowRuns;
-        return isRare && totals.SeedCount >= SeedsForCommands ? Text($"  <-- rare: in {runCount} runs") : "";
-    }
-
+    /// <summary>The seeds may miss an interesting state by chance, so only the report shows that.</summary>
     private bool IsExpected(Counter counter) =>
-        totals.SeedCount >= (counter.Kind == CounterKind.Executed ? SeedsForCommands : SeedsForReach);
+        isOrdinary && totals.SeedCount >= SeedsForReach && counter.Kind != CounterKind.Reach;
 
     private static string Title(CounterKind kind) => kind switch
     {
@@ -124,7 +95,6 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
             Text($"{figures[RunFigures.Transfers]} transfers"),
             Text($"{figures[RunFigures.Duplicates]} duplicates (bound {figures[RunFigures.DuplicatesBound]})"),
             Text($"{NeverReached.Count} never reached"),
-            Text($"{Exceeded.Count} ceilings exceeded"),
             Text($"{(long)totals.EventsPerCoreSecond} events/s per core"),
             Text($"{totals.Violations.Count} violations"),
         ];

@@ -1,4 +1,3 @@
-using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Runner;
@@ -7,8 +6,6 @@ namespace TimeMachine.Simulation.Runner;
 public sealed class RunTotals
 {
     private readonly List<Violation> _violations = [];
-    private readonly Dictionary<Ceiling, List<double>> _shares =
-        Excuses.Ceilings.ToDictionary(static ceiling => ceiling, static _ => new List<double>());
 
     /// <summary>Runs.</summary>
     public long SeedCount { get; private set; }
@@ -43,9 +40,6 @@ public sealed class RunTotals
     /// <summary>Events for each second of one core.</summary>
     public double EventsPerCoreSecond => BusySeconds > 0 ? EventCount / BusySeconds : 0;
 
-    /// <summary>Returns an excuse's share in each run in which its rule had a case.</summary>
-    public IReadOnlyList<double> SharesOf(Ceiling ceiling) => _shares[ceiling];
-
     /// <summary>Adds a run.</summary>
     public void Add(RunResult result, double busySeconds)
     {
@@ -60,12 +54,5 @@ public sealed class RunTotals
         FailedSeedCount += result.Violations.Count > 0 ? 1 : 0;
         _violations.AddRange(result.Violations);
         RunsWith.CountPositive(result.Counters);
-        foreach (var (ceiling, shares) in _shares)
-        {
-            if (ceiling.ShareIn(result.Counters) is { } share)
-            {
-                shares.Add(share);
-            }
-        }
     }
 }

@@ -11,9 +11,11 @@ public sealed record RunnerOptions
           --seeds N [--first-seed S]   run N seeds (default 100) from S (default 1)
           --minutes M [--first-seed S] run seeds for M minutes
           --seed S                     run one seed with a readable trace
-          --mutants [--seeds N]        switch each deliberate bug on; each is to be caught within N seeds (500)
+          --mutants [--seeds N]        switch each deliberate bug on; each is to be caught within N seeds (800)
           --mutant NAMES [--seeds N]   the same for one, or several with commas between
           --mutants --sample N         the same for N of them, which --first-seed draws at random
+          --mutants --rule PREFIXES    the same for those whose rules begin with one of these, with commas between
+          --mutants --part K/N         the same for the K-th of N parts
           --sizes                      print what a node needs in idle clusters of 3, 9 and 64 nodes
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
@@ -21,7 +23,7 @@ public sealed record RunnerOptions
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
           --front                      send every run's requests through the product's grains; else one run in 19 does
-          --together                   use all features at once in every run; else one run in 17 does
+          --together                   use all features at once in every run; else one run in three does
           --months                     let half a year pass in every run, with bits that flip in cold files
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
@@ -51,6 +53,12 @@ public sealed record RunnerOptions
 
     /// <summary>How many mutants to draw at random; null for all.</summary>
     public int? SampleCount { get; init; }
+
+    /// <summary>The beginnings of the rules whose mutants run.</summary>
+    public IReadOnlyList<string> RulePrefixes { get; init; } = [""];
+
+    /// <summary>Which part of the chosen mutants runs, counted from 1.</summary>
+    public (int Number, int Count) Part { get; init; } = (1, 1);
 
     /// <summary>Worker threads.</summary>
     public int ThreadCount { get; init; } = Environment.ProcessorCount;
@@ -142,6 +150,14 @@ public sealed record RunnerOptions
         return options;
     }
 
+    private static (int Number, int Count)? PartOf(string text) =>
+        text.Split('/') is [var first, var second]
+        && int.TryParse(first, CultureInfo.InvariantCulture, out var number)
+        && int.TryParse(second, CultureInfo.InvariantCulture, out var count)
+        && number >= 1 && number <= count
+            ? (number, count)
+            : null;
+
     private RunnerOptions? With(string name, string value)
     {
         var invariant = CultureInfo.InvariantCulture;
@@ -158,6 +174,8 @@ public sealed record RunnerOptions
             "--sample" when int.TryParse(value, invariant, out var sample) && sample > 0 =>
                 this with { RunsMutants = true, SampleCount = sample },
             "--mutant" when value.Length > 0 => this with { RunsMutants = true, MutantName = value },
+            "--rule" when value.Length > 0 => this with { RunsMutants = true, RulePrefixes = value.Split(',') },
+            "--part" when PartOf(value) is { } part => this with { RunsMutants = true, Part = part },
             _ => null,
         };
     }

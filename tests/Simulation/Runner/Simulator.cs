@@ -80,15 +80,16 @@ public static class Simulator
     private static int RunMutants(IReadOnlyList<string> args, RunnerOptions options, Action<string> print)
     {
         var names = options.MutantName?.Split(',') ?? [];
-        var chosen = options switch
-        {
-            { MutantName: not null } => [.. MutantTable.All.Where(mutant => names.Contains(mutant.Name))],
-            { SampleCount: { } count } => MutantTable.Sample(count, options.FirstSeed),
-            _ => MutantTable.All,
-        };
         if (names.FirstOrDefault(name => MutantTable.All.All(mutant => mutant.Name != name)) is { } unknown)
         {
             print($"There is no mutant '{unknown}'.");
+            return 2;
+        }
+
+        var chosen = MutantsOf(options, names);
+        if (chosen.Count == 0)
+        {
+            print("These options select no mutant.");
             return 2;
         }
 
@@ -103,5 +104,14 @@ public static class Simulator
         }
 
         return results.All(result => result.IsCaught) ? 0 : 1;
+    }
+
+    private static IReadOnlyList<Mutant> MutantsOf(RunnerOptions options, string[] names)
+    {
+        var drawn = options.SampleCount is { } count ? MutantTable.Sample(count, options.FirstSeed) : MutantTable.All;
+        var chosen = drawn
+            .Where(mutant => names.Length == 0 || names.Contains(mutant.Name))
+            .Where(mutant => options.RulePrefixes.Any(each => mutant.Rule.StartsWith(each, StringComparison.Ordinal)));
+        return MutantTable.Part(chosen, options.Part.Number, options.Part.Count);
     }
 }

@@ -28,8 +28,7 @@ internal sealed class Handler(Shop shop)
         var route = Routes.Single(each => webhook.Route == $"{shop.Tenant.Database}/{each}");
         var id = webhook.Key.Split('/')[^1];
         var meta = Encoding.UTF8.GetString(webhook.Meta.Span);
-        var sent = new Arrival(route, id, webhook.Version.Value, webhook.Attempt, webhook.Claim.Value, meta);
-        var arrival = Run(sent with { Sender = webhook.Node });
+        var arrival = Run(new Arrival(route, id, webhook.Version.Value, webhook.Attempt, webhook.Claim.Value, meta));
         return new RecipientPlan
         {
             AfterMs = (arrival.During.ToUs - arrival.During.FromUs) / 1_000,

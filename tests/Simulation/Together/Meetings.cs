@@ -6,7 +6,7 @@ namespace TimeMachine.Simulation.Together;
 internal static class Meetings
 {
     /// <summary>With at least this many runs of this kind, a pair that never met is a failure.</summary>
-    public const int RunsForAllPairs = 100;
+    public const int RunsForAllPairs = 500;
 
     public static readonly Counter Runs = Counter.Reach("runs of all features together");
 

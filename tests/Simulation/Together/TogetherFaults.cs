@@ -5,15 +5,12 @@ using TimeMachine.Simulation.Nodes;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>Injects one fault at a time, with calm between them. In half of the runs, one clock is always wrong.
-/// </summary>
-internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
+/// <summary>Injects one fault at a time, as far as the kind of the run allows. In half of the runs, one clock is always
+/// wrong.</summary>
+internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline, IEnumerable<ShopRoute> routes)
 {
     /// <summary>The largest error of a clock. The manual allows it.</summary>
     private const long SkewMsMax = 400;
-
-    /// <summary>Enough for an election, a lost pull, a lapsed lease and its backoff.</summary>
-    private const long RecoveryUs = 5_000_000;
 
     private Draws Draws => cluster.Draws;
 
@@ -24,9 +21,9 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
             Draws.Pick(cluster.Nodes).Host.Clock.Step(1_000 * SkewMsMax * (Draws.Chance(2, 3) ? -1 : 1));
         }
 
-        Func<Task>[] faults = [CrashAsync, CrashAsync, FreezeAsync, HandOverAsync, StepClocksAsync, StepClocksAsync];
+        var faults = FaultsOfKind();
         await cluster.PauseAsync(3_000, 20_000);
-        while (cluster.World.NowUs < untilUs)
+        while (faults.Length > 0 && cluster.World.NowUs < untilUs)
         {
             await Draws.Pick(faults)();
             await cluster.PauseAsync(11_000, 24_000);
@@ -35,10 +32,23 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
 
     private static bool IsReady(SimNode node) => node.Core is not null && OwnReadiness.ReasonOf(node.Loop!) is "";
 
+    private Func<Task>[] FaultsOfKind()
+    {
+        // After leaders have moved, the free slots of a pull route can stay unused. See docs/develop/leases.md.
+        var hasSlots = routes.Any(static route => route is { IsPull: true, Spec.Concurrency: not null });
+        return timeline.Kind switch
+        {
+            TogetherKind.Faulty =>
+                [CrashAsync, CrashAsync, FreezeAsync, HandOverAsync, StepClocksAsync, StepClocksAsync],
+            TogetherKind.Punctual when hasSlots => [],
+            _ => [HandOverAsync],
+        };
+    }
+
     private async Task CrashAsync()
     {
         var node = Draws.Pick(cluster.Nodes);
-        timeline.BeginFault();
+        timeline.LoseNode();
         node.Host.Crash(Draws.Chance(1, 2) ? CrashKind.ProcessKill : CrashKind.DropAll);
         await RecoverAsync(node);
     }
@@ -46,7 +56,7 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
     private async Task FreezeAsync()
     {
         var node = Draws.Pick(cluster.Nodes);
-        timeline.BeginFault();
+        timeline.LoseNode();
         node.Host.Freeze();
         await cluster.PauseAsync(200, 4_000);
         node.Host.Thaw(timerFirst: Draws.Chance(1, 2));
@@ -63,7 +73,6 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
             node.BeginTransfer(raft.Group, raft.Self);
         }
 
-        timeline.LeaderChanges.Add(new Period(cluster.World.NowUs, cluster.World.NowUs));
         return Task.CompletedTask;
     }
 
@@ -76,11 +85,9 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
 
         var byMs = Draws.Between(1_000, 40_000) * (Draws.Chance(2, 3) ? -1 : 1);
         cluster.World.Trace($"all clocks step by {byMs} ms");
-        timeline.BeginFault();
         timeline.StepClocks(byMs);
         cluster.World.CommonClock.Step(1_000 * byMs);
         cluster.Nodes.ForEach(node => node.Host.Clock.StepBase(1_000 * byMs));
-        timeline.EndFault(RecoveryUs);
     }
 
     private async Task RecoverAsync(SimNode node)
@@ -91,7 +98,6 @@ internal sealed class TogetherFaults(FrontCluster cluster, Timeline timeline)
         }
 
         cluster.World.Trace($"node {node.Name} is ready again");
-        timeline.LeaderChanges.Add(timeline.Faults[^1] with { ToUs = cluster.World.NowUs });
-        timeline.EndFault(RecoveryUs);
+        timeline.RegainNode();
     }
 }

@@ -8,8 +8,14 @@ namespace TimeMachine.Simulation.Together;
 /// </summary>
 internal sealed class TogetherScript : IChecker
 {
+    /// <summary>Requests, faults and moves of leaders begin only before this time.</summary>
+    public const long BusyUs = 80_000_000;
+
     private const int ShopCount = 2;
-    private const long BusyUs = 80_000_000;
+
+    private static readonly TogetherKind[] Kinds =
+        [TogetherKind.Punctual, TogetherKind.Failing, TogetherKind.Faulty, TogetherKind.Faulty];
+
     private readonly FrontCluster _cluster;
     private readonly Timeline _timeline;
     private readonly List<Handler> _handlers;
@@ -17,7 +23,8 @@ internal sealed class TogetherScript : IChecker
     public TogetherScript(FrontCluster cluster)
     {
         _cluster = cluster;
-        _timeline = new Timeline(cluster.World);
+        _timeline = new Timeline(cluster.World, cluster.Draws.Pick(Kinds));
+        cluster.World.Trace($"the run is {_timeline.Kind}");
         var tenants = Enumerable.Range(1, ShopCount).Select(number => new Tenant(cluster, $"shop-{number}"));
         _handlers = [.. tenants.Select(tenant => new Handler(new Shop(tenant, _timeline)))];
         cluster.World.Count(Meetings.Runs);
@@ -46,7 +53,8 @@ internal sealed class TogetherScript : IChecker
         }
 
         var tasks = _cluster.Run.Tasks;
-        var faults = tasks.Start(() => new TogetherFaults(_cluster, _timeline).RunAsync(BusyUs));
+        var routes = _handlers.SelectMany(static handler => handler.Shop.Routes);
+        var faults = tasks.Start(() => new TogetherFaults(_cluster, _timeline, routes).RunAsync(BusyUs));
         await Task.WhenAll([faults, .. _handlers.Select(handler => tasks.Start(() => WorkAsync(handler)))]);
         foreach (var shop in _handlers.Select(static handler => handler.Shop))
         {

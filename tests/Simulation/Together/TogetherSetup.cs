@@ -11,11 +11,14 @@ namespace TimeMachine.Simulation.Together;
 /// checkers see only requests, responses and deliveries. See docs/develop/together.md.</summary>
 public sealed class TogetherSetup : ISimulationSetup
 {
-    private const int Every = 17;
-    private const int First = 7;
+    /// <summary>No other choice of a run depends on the seed's remainder by this prime.</summary>
+    private const int Cycle = 31;
+
+    /// <summary>The other special kinds take a fifth of these seeds, which leaves a third of all.</summary>
+    private const int SeedsInCycle = 13;
 
     /// <summary>Returns whether an ordinary seed has this kind of run, unless it has another special kind.</summary>
-    public static bool IsFor(ulong seed) => seed % Every == First;
+    public static bool IsFor(ulong seed) => seed % Cycle >= Cycle - SeedsInCycle;
 
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn)

@@ -21,9 +21,14 @@ internal sealed class WorkDraws(Shop shop)
     /// <summary>Returns the content that has this meta; null if no request had it.</summary>
     public Work? Find(string meta) => _byMeta.GetValueOrDefault(meta);
 
-    /// <summary>Gives a content its own meta.</summary>
+    /// <summary>Gives a content its own meta. In a punctual run, it also makes each webhook healthy.</summary>
     public Work Register(Work work)
     {
+        if (shop.Timeline.Kind == TogetherKind.Punctual && !work.Route.IsPull)
+        {
+            work = work with { Health = Health.Healthy };
+        }
+
         work = work with { Spec = work.Spec with { Meta = Encoding.UTF8.GetBytes($"{_byMeta.Count}") } };
         _byMeta.Add(work.Meta, work);
         return work;

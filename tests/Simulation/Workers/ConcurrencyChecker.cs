@@ -11,6 +11,7 @@ public sealed class ConcurrencyChecker(ViolationLog violations, Action<Counter> 
     /// <summary>With the 2 s for which a node trusts a confirmation, this stays within the 5 s of the manual.</summary>
     private const long LeaderlessUsMax = 2_500_000;
 
+    private static readonly Counter Judged = Counter.Judged("lease-concurrency");
     private readonly Dictionary<GroupId, (long LedUs, long GapEndedUs)> _groups = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), (GroupId Group, long ClaimedUs)> _running = [];
 
@@ -47,7 +48,7 @@ public sealed class ConcurrencyChecker(ViolationLog violations, Action<Counter> 
 
         _running[(job.Key, job.Lease.Claim)] = (job.Group, claimedUs);
         var counted = _running.Values.Count(lease => GapEndedUsOf(lease.Group) < lease.ClaimedUs);
-        count(counted <= Limit && _running.Count > Limit ? Excuses.UncountedLeases : Excuses.ConcurrencyJudged);
+        count(counted <= Limit && _running.Count > Limit ? Excuses.UncountedLeases : Judged);
         if (counted > Limit)
         {
             violations.Add("lease-concurrency", $"workers run {counted} jobs of a route whose limit is {Limit}");

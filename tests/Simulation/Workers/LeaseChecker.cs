@@ -15,18 +15,15 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>Well below the interval at which a node repeats its watch.</summary>
     private const long PunctualUs = 400_000;
 
-    /// <summary>A slot of a limited route moves to another node after its holder's turn, and with the next regular
-    /// requests of both.</summary>
-    private const long PermitTurnUs = 750_000;
-
     /// <summary>The step back of the clocks that docs/workers.md allows between a job's response and its receipt.
     /// </summary>
     private const long EarlyReceiptMsMax = 500;
 
+    private static readonly Counter LateJudged = Counter.Judged("lease-late");
+    private static readonly Counter TimeoutJudged = Counter.Judged("lease-timeout");
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
     private readonly Dictionary<(JobKey Key, CommandNumber Claim), LeaseRecord> _leases = [];
     private readonly ProgressChecker _progress = new(violations);
-    private long _badClockUs = long.MinValue;
 
     /// <summary>Counts how often a rule has judged or excused.</summary>
     public Action<Counter> Count { get; set; } = static _ => { };
@@ -36,11 +33,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>The level whose rules apply to the present entry.</summary>
     public FeatureLevel Rules { get; set; }
 
-    private long NowUs => violations.NowUs;
+    /// <summary>From this time on, no clock is wrong. Only later leases must time out punctually.</summary>
+    public long ClocksRightUs { get; set; }
 
-    /// <summary>Suspends the rule <c>lease-timeout</c> while any node has a wrong due clock. A group that misses the
-    /// clock of a voter goes by the slower of the others, so its timeouts may come late.</summary>
-    public void NoteBadClock() => _badClockUs = NowUs;
+    private long NowUs => violations.NowUs;
 
     /// <summary>A command about a job was applied for the first time anywhere.</summary>
     public void Committed(CommandNumber number, KeyedCommand command, in JobAnswer answer)
@@ -130,10 +126,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             var isStopped = job.StoppedUs < sentUs;
             reach.Hit(Reach.WorkerToldOfCancel, isStopped ? 1 : 0);
             Require(!isStopped || view.Status == LeaseStatus.Cancelled, "lease-cancel", $"{lease} hides a cancel");
-            var overUs = sentUs - lease.HandedUs - (1_000L * WorkPlan.TimeoutMs);
-            var isOver = overUs > (10 * options.ClockErrorUs) + ClockSpreadUs(NowUs - lease.HandedUs!.Value);
-            Require(!isOver || _badClockUs >= sentUs, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms late");
-            Count(isOver ? Excuses.WrongClock : Excuses.TimeoutJudged);
+            CheckTimeout(lease, sentUs);
         }
         else if (answer.IsOk && call is EndLease { Result: WorkResult.Done })
         {
@@ -254,15 +247,21 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             // A create that needed a second try may be stored after its job's time.
             var offsetUs = options.CommonClock?.RangeUs(NowUs).LeastUs ?? 0;
             var leastUs = Math.Min(LateUsOf(job) + offsetUs, NowUs - job.StoredUs);
-            var isLimited = Concurrency.Covers(job.Create.Content.Route);
-            var mostUs = PunctualUs + (isLimited ? PermitTurnUs : 0);
-            Count(isLimited && leastUs > PunctualUs ? Excuses.PermitTurn : Excuses.LeaseLateJudged);
-            Require(leastUs <= mostUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
+            Count(LateJudged);
+            Require(leastUs <= PunctualUs, "lease-late", $"{lease} reaches an idle worker after {leastUs / 1_000} ms");
         }
     }
 
-    private long ClockSpreadUs(long withinUs) =>
-        options.CommonClock?.RangeUs(withinUs) is var (leastUs, mostUs) ? mostUs - leastUs : 0;
+    private void CheckTimeout(LeaseRecord lease, long sentUs)
+    {
+        if (lease.HandedUs >= ClocksRightUs)
+        {
+            var overUs = sentUs - lease.HandedUs - (1_000L * WorkPlan.TimeoutMs);
+            Count(TimeoutJudged);
+            var isInTime = overUs <= 10 * options.ClockErrorUs;
+            Require(isInTime, "lease-timeout", $"{lease} is renewed {overUs / 1_000} ms late");
+        }
+    }
 
     private void Require(bool holds, string rule, string otherwise)
     {

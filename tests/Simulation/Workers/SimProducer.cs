@@ -11,6 +11,9 @@ namespace TimeMachine.Simulation.Workers;
 /// <summary>A client that creates the pull routes, and then creates and cancels their jobs.</summary>
 public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker checker) : ISimProcess
 {
+    /// <summary>So long after the faults, all nodes have the right time again.</summary>
+    public const long SettledUs = 30_000_000;
+
     private const int PunctualCount = 8;
     private const long PunctualBeforeEndUs = 25_000_000;
     private readonly Draws _draws = run.World.Draws.Workers;
@@ -25,6 +28,9 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
 
     /// <summary>The client's machine.</summary>
     public SimHost Host { get; set; } = null!;
+
+    /// <summary>The route whose jobs have one attempt. It has no limit.</summary>
+    private static RouteKey Once => WorkPlan.Routes[1].Key;
 
     private long NowUs => run.World.NowUs;
 
@@ -66,13 +72,21 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
 
         if (NowUs >= punctualUs)
         {
-            Create(Work.Punctual, delayMs: 500);
+            // On a route with a limit, a job may wait for a slot that another node has.
+            Create(Work.Punctual, checker.Concurrency.Limit > 0 ? Once : DrawRoute(), delayMs: 500);
             return ++_punctualCount < PunctualCount ? NowUs + 830_000 : long.MaxValue;
+        }
+
+        var settledUs = run.Swarm.FaultsEndUs + SettledUs;
+        if (NowUs >= settledUs)
+        {
+            Create(Work.Endless, Once, delayMs: 0);
+            return punctualUs;
         }
 
         if (NowUs >= run.Swarm.FaultsEndUs - 30_000_000)
         {
-            return punctualUs;
+            return settledUs;
         }
 
         if (_jobCount > 0 && _draws.Chance(1, 4))
@@ -84,7 +98,7 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
         var delayMs = _draws.Between(0, 3_000);
         for (var count = _draws.Chance(1, 6) ? _draws.Between(2, 8) : 1; count > 0; count--)
         {
-            Create(DrawWork(), delayMs);
+            Create(DrawWork(), DrawRoute(), delayMs);
         }
 
         return NowUs + _draws.Between(500_000, 6_000_000);
@@ -99,7 +113,9 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
         _ => Work.Quick,
     };
 
-    private void Create(Work work, long delayMs) => Submit(new JobRequest
+    private RouteKey DrawRoute() => _draws.Chance(1, 4) ? Once : WorkPlan.Routes[0].Key;
+
+    private void Create(Work work, RouteKey route, long delayMs) => Submit(new JobRequest
     {
         Kind = JobRequestKind.Create,
         Key = KeyOf(++_jobCount),
@@ -107,7 +123,7 @@ public sealed class SimProducer(SimRun run, ClusterPlan plan, LeaseChecker check
         TriggerTime = new UnixMs(SimClock.EpochMs + ((NowUs + run.World.CommonClock.OffsetUs) / 1_000) + delayMs),
         Content = new JobContent
         {
-            Route = WorkPlan.Routes[_draws.Chance(1, 4) ? 1 : 0].Key,
+            Route = route,
             Meta = new[] { (byte)work },
         },
     });

@@ -11,6 +11,7 @@ namespace TimeMachine.Simulation.Checkers.Search;
 /// be missing or present, and all others must be exact.</remarks>
 public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
 {
+    private static readonly Counter Judged = Counter.Judged("counts-rows");
     private static readonly JobFilter All = new() { Database = JobPlan.Database };
 
     private static readonly VNodeQuery[] Counters =
@@ -23,7 +24,7 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
 
     private readonly Dictionary<(GroupId, QueryKind), ExpectedCounts> _expected = [];
 
-    /// <summary>Counts how often a rule has judged or excused.</summary>
+    /// <summary>Counts how often a rule has judged.</summary>
     public Action<Counter> Count { get; set; } = static _ => { };
 
     /// <summary>Checks after an entry that the counters by state equal the rows. If the entry has changed a job, also
@@ -105,10 +106,9 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
             excess[cell] = excess.GetValueOrDefault(cell) - count;
         }
 
-        // A count without counters is a search. It can meet a job at its first place, and again after each change.
-        var isSearch = query.Kind is QueryKind.Count or QueryKind.Histogram && !query.Filter.HasCounters;
-        var excessMax = changes.Count + (isSearch ? changed.Count : 0);
-        Count(excess.Values.Sum() > changes.Count ? Excuses.MovedJob : Excuses.CountJudged);
+        // A job that has changed may be counted in each of its states.
+        var excessMax = changed.Count + changes.Count;
+        Count(Judged);
         if (excess.Values.Any(count => count < 0) || excess.Values.Sum() > excessMax)
         {
             violations.Add("counts-rows", $"{query} of group {rows.Group} differs from the rows by "

@@ -1,4 +1,3 @@
-using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Clocks;
@@ -6,24 +5,20 @@ using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Together;
 
-/// <summary>No attempt is early, and none waits without a reason that its user can see. So the failure of one job is
-/// its own.</summary>
+/// <summary>No attempt is early. Once nothing disturbs the cluster, no job waits without a reason that its user can
+/// see.</summary>
 internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes)
 {
     /// <summary>The longest wait without a reason. It includes a wrong clock, a lane's gap and a change of leaders.
     /// </summary>
     public const long SlackUs = 1_500_000;
 
-    /// <summary>How long the free slots of a pull route can stay unused. See docs/develop/leases.md.</summary>
-    private const long SlotsUs = 7_000_000;
-
-    /// <summary>The largest fall of the clock that does not count as a step. See ADR 0055.</summary>
-    private const long StepToleranceMs = 5_000;
+    /// <summary>How long a fault, a failed webhook or a move of leaders may delay jobs after it has ended.</summary>
+    private const long SettleUs = 10_000_000;
 
     private const long ClockErrorMs = 15;
-    private static readonly long HoldUs = 1_000L * new TriggerOptions().HoldMaxMs;
-    private static readonly int FailuresToHold = new TriggerOptions().FailuresToHold;
 
+    private readonly long _calmUs = CalmUsOf(shop);
     private readonly ILookup<string, Arrival> _arrivalsById = shop.Ledger.Arrivals.ToLookup(static each => each.Id);
 
     private Timeline Timeline => shop.Timeline;
@@ -44,6 +39,19 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         }
 
         CheckTimesOfSchedule();
+    }
+
+    /// <summary>Returns the time from which jobs must be punctual.</summary>
+    private static long CalmUsOf(Shop shop)
+    {
+        if (shop.Timeline.Kind == TogetherKind.Punctual)
+        {
+            return 0;
+        }
+
+        var failures = shop.Ledger.Arrivals.Where(static each => each is { IsFailure: true, Route.IsPull: false });
+        var endsUs = failures.Select(static each => each.During.ToUs);
+        return endsUs.Append(shop.Timeline.FaultsOverUs).Append(TogetherScript.BusyUs).Max() + SettleUs;
     }
 
     /// <summary>A version whose attempt was cut short during a debounce goes on until its successor is due.</summary>
@@ -73,17 +81,18 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         var route = arrival.Route;
         var isStopped = route.ConfirmedPauses.Concat(ClosedTimes(route))
             .Any(stop => new Period(stop.FromUs + SlackUs, stop.ToUs - (1_000 * ClockErrorMs)).Contains(beginUs));
-        Rule.Early.RequireInCalm(shop, arrival.During, !isStopped, () => $"{arrival} comes while {route} is stopped");
+        Rule.Early.RequireAfterFaults(shop, arrival, !isStopped, () => $"{arrival} comes while {route} is stopped");
     }
 
     private void CheckWait(Promise promise, Period wait)
     {
-        if (wait.FromUs >= wait.ToUs)
+        var inCalm = wait with { FromUs = Math.Max(wait.FromUs, _calmUs) };
+        if (inCalm.FromUs >= inCalm.ToUs)
         {
             return;
         }
 
-        var unexplained = Without([wait], NotDue(promise, wait));
+        var unexplained = Without([inCalm], NotDue(promise, wait));
         foreach (var (excuse, periods) in ExcusesOf(promise, wait).TakeWhile(_ => unexplained.Count > 0))
         {
             unexplained = Without(unexplained, periods);
@@ -128,80 +137,23 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         if (promise.Work.Lane is { } lane && lanes[lane].MayLackPlace(promise, wait))
         {
             yield return (Excuses.InLane, lanes[lane].Blocks(promise, wait));
-            yield return (Excuses.SmallStep, UntilGapBeginsAgain(promise, wait));
         }
 
-        var others = shop.Ledger.Arrivals.FindAll(each => each.Route == route && each.Id != promise.Id);
         if (route.IsLimited)
         {
+            var others = shop.Ledger.Arrivals.Where(each => each.Route == route && each.Id != promise.Id);
             yield return (Excuses.RouteLimit, others.Select(static each => each.During));
         }
-
-        yield return (Excuses.LateInFault, Timeline.Faults);
-        if (route is { IsPull: true, Spec.Concurrency: not null })
-        {
-            var changes = Timeline.LeaderChanges;
-            yield return (Excuses.UnusedSlots, changes.Select(static each => each with { ToUs = each.ToUs + SlotsUs }));
-        }
-
-        if (!route.IsPull)
-        {
-            yield return (Excuses.HeldRoute, HoldsOf(promise, wait, others.FindAll(static each => each.IsFailure)));
-        }
-    }
-
-    /// <summary>After a step back, a gap is shortened when the clock reaches the job's trigger time. If the gap began
-    /// within the tolerance after that time, it stays as it is.</summary>
-    private IEnumerable<Period> UntilGapBeginsAgain(Promise promise, Period wait) =>
-        from arrival in shop.Ledger.Arrivals
-        where promise.Work.Spec.Lane?.GapMs > 0 && arrival.During.ToUs < wait.ToUs
-            && shop.Ledger.Current.GetValueOrDefault(arrival.Id)?.Work.Lane == promise.Work.Lane
-        let beganMs = Timeline.WallMsMaxAt(arrival.During.ToUs)
-        where beganMs - promise.Position.TriggerTimeMs <= StepToleranceMs
-        from period in Timeline.Before(beganMs)
-        where period.FromUs > arrival.During.ToUs
-        select period;
-
-    /// <summary>A recipient that seems to be down gets only probes. A job that has failed may wait for the next one.
-    /// A job that has never failed waits only for other such jobs.</summary>
-    private IEnumerable<Period> HoldsOf(Promise promise, Period wait, List<Arrival> failures)
-    {
-        var own = _arrivalsById[promise.Id].Where(each => each.IsFailure && each.During.FromUs < wait.ToUs).ToList();
-        if (own.Count == 0)
-        {
-            return failures.Where(static each => each.Number == 1).Select(static each => each.During);
-        }
-
-        var held = own.FindAll(MayLeaveRouteHeld);
-        return failures.Concat(held)
-            .Select(static each => each.During with { ToUs = each.During.ToUs + HoldUs })
-            .Concat(held.SelectMany(UntilHoldEndsAgain));
-    }
-
-    /// <summary>The hold is part of the job's due time, so a step back prolongs it as it does a backoff.</summary>
-    private IEnumerable<Period> UntilHoldEndsAgain(Arrival failure) => Timeline
-        .Before(Timeline.WallMsMaxAt(failure.During.ToUs) + (HoldUs / 1_000))
-        .Where(period => period.FromUs > failure.During.ToUs);
-
-    /// <summary>Returns whether the route may be on hold after a failure. A hold lasts until a later job from the same
-    /// node succeeds, so it can delay a retry long after the other jobs have failed.</summary>
-    private bool MayLeaveRouteHeld(Arrival failure)
-    {
-        var earlier = shop.Ledger.Arrivals.FindAll(each => each.Route == failure.Route
-            && each.Sender == failure.Sender && each.During.ToUs <= failure.During.ToUs);
-        var acceptedUs = earlier.FindLast(static each => each.Outcome == WorkOutcome.Done)?.During.FromUs ?? 0;
-        var failed = earlier.Where(each => each.IsFailure && each.During.ToUs >= acceptedUs);
-        return failed.DistinctBy(static each => each.Id).Count() >= FailuresToHold;
     }
 
     private IEnumerable<Period> ClosedTimes(ShopRoute route) =>
         route.Spec.Hours is null ? [] : Timeline.When(route.Closed.FromMs, route.Closed.ToMs);
 
-    /// <summary>Without a rule for overlaps, each time that the clocks reach in calm has a job.</summary>
+    /// <summary>Without faults and without a rule for overlaps, each time of a schedule has a job.</summary>
     private void CheckTimesOfSchedule()
     {
         var schedule = shop.Schedule;
-        if (schedule.Spec.Overlap != ScheduleOverlap.Allow)
+        if (Timeline.Kind == TogetherKind.Faulty || schedule.Spec.Overlap != ScheduleOverlap.Allow)
         {
             return;
         }
@@ -210,15 +162,12 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         var created = shop.Listed.Select(static job => job.NominalTimeMs).ToHashSet();
         for (var timeMs = SimClock.EpochMs; timeMs < Timeline.WallMs; timeMs += everyMs)
         {
-            // After a step back, a time lies ahead again, and a pause withdraws its job.
-            var first = Around(Timeline.After(timeMs).First());
-            var passes = Timeline.When(timeMs, timeMs).Select(Around).Prepend(first);
-            if (!passes.Any(pass => schedule.Idle.Exists(pass.Overlaps)))
+            var atUs = 1_000 * (timeMs - SimClock.EpochMs);
+            var around = new Period(atUs - (1_000 * everyMs), atUs + SlackUs);
+            if (!schedule.Idle.Exists(around.Overlaps))
             {
-                Rule.Lost.RequireInCalm(shop, first, created.Contains(timeMs), () => $"the time {timeMs} has no job");
+                Rule.Lost.Require(shop, created.Contains(timeMs), () => $"the time {timeMs} has no job");
             }
         }
-
-        Period Around(Period pass) => new(pass.FromUs - (1_000 * everyMs), pass.FromUs + SlackUs);
     }
 }

@@ -1,4 +1,5 @@
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Simulation.Checkers;
 
 namespace TimeMachine.Simulation.Together;
 
@@ -51,7 +52,7 @@ internal sealed class WorkRules(Shop shop)
         else
         {
             // The count is that of a later version. An old attempt may have been on its way for long.
-            Rule.Stale.RequireInCalm(shop, stale.During, holds: false, Story);
+            Rule.Stale.RequireAfterFaults(shop, stale, holds: false, Story);
         }
     }
 
@@ -60,11 +61,15 @@ internal sealed class WorkRules(Shop shop)
         foreach (var (first, second) in promise.Attempts.Zip(promise.Attempts.Skip(1)))
         {
             Rule.Doubled.Require(shop, !promise.Work.IsAtMostOnce, () => $"{second} is of an at-most-once job");
-            Rule.Doubled.RequireInCalm(
-                shop,
-                new Period(first.During.FromUs, first.During.ToUs + TimeRules.SlackUs),
-                !first.IsFinal && first.During.ToUs <= second.During.FromUs,
-                () => $"{second} follows {first}");
+            var isRepeat = first.IsFinal || first.During.ToUs > second.During.FromUs;
+            var open = first.During with { ToUs = first.During.ToUs + TimeRules.SlackUs };
+            if (isRepeat && shop.Timeline.HasLostNode(open))
+            {
+                shop.World.Count(Excuses.DoubledWithNode);
+                continue;
+            }
+
+            Rule.Doubled.Require(shop, !isRepeat, () => $"{second} follows {first}");
         }
     }
 
@@ -87,14 +92,13 @@ internal sealed class WorkRules(Shop shop)
             JobStatus.Cancelled => promise.IsCancelled,
             _ => job.FinishedAtMs >= job.TriggerTimeMs + promise.Work.Spec.ExpireAfterMs,
         };
-        string Story() => $"{promise} is {state} after {last?.ToString() ?? "no attempt"}";
-        if (state == JobStatus.Unknown && promise.Work.IsAtMostOnce)
+        var isUnknown = state == JobStatus.Unknown && promise.Work.IsAtMostOnce;
+        if (!hasCause && isUnknown && shop.Timeline.HasLostNode(new Period(promise.Request.FromUs, promise.OverUs)))
         {
-            Rule.Lost.RequireInCalm(shop, new Period(promise.Request.FromUs, promise.OverUs), hasCause, Story);
+            shop.World.Count(Excuses.LostWithNode);
+            return;
         }
-        else
-        {
-            Rule.Lost.Require(shop, hasCause, Story);
-        }
+
+        Rule.Lost.Require(shop, hasCause, () => $"{promise} is {state} after {last?.ToString() ?? "no attempt"}");
     }
 }

@@ -8,7 +8,7 @@ namespace TimeMachine.Simulation.Together;
 /// operation changes the jobs that it covers and no others, and counts them correctly.</summary>
 internal sealed class OperationSteps(Shop shop)
 {
-    private static readonly Counter Judged = Counter.Reach("judged: together-bulk");
+    private static readonly Counter Judged = Counter.Judged("together-bulk");
 
     private Ledger Ledger => shop.Ledger;
 

@@ -9,7 +9,7 @@ namespace TimeMachine.Simulation.Together;
 internal sealed class RestoreSteps(Shop shop, ControlSteps controls)
 {
     private const int WaitsMax = 3;
-    private static readonly Counter Judged = Counter.Reach("judged: together-restore");
+    private static readonly Counter Judged = Counter.Judged("together-restore");
 
     private Tenant Tenant => shop.Tenant;
 

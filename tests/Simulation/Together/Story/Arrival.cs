@@ -11,9 +11,6 @@ internal sealed record Arrival(ShopRoute Route, string Id, long Version, int Num
     /// <summary>The response. A recipient has only those for done, retry and dead.</summary>
     public WorkOutcome Outcome { get; init; }
 
-    /// <summary>The node that has sent a webhook.</summary>
-    public NodeId Sender { get; init; }
-
     public bool HasBegun => Outcome != WorkOutcome.Release;
 
     public bool IsFinal => Outcome is WorkOutcome.Done or WorkOutcome.Dead;

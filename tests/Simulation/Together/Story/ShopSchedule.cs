@@ -63,9 +63,7 @@ internal sealed class ShopSchedule
         }
 
         // Only without a rule for overlaps does the schedule itself promise a job at its time.
-        var promisedUs = Spec.Overlap == ScheduleOverlap.Allow
-            ? _shop.Timeline.ReturnUsOf(job.NominalTimeMs.Value)
-            : _shop.Timeline.LastUsOf(job.CreatedAtMs);
+        var promisedUs = Spec.Overlap == ScheduleOverlap.Allow ? 0 : _shop.Timeline.LastUsOf(job.CreatedAtMs);
         var isMoved = job.TriggerTimeMs != job.NominalTimeMs;
         var request = new Period(0, isMoved ? _shop.NowUs : promisedUs);
         var position = new Position(job.TriggerTimeMs, _shop.NextRequest());
