@@ -185,12 +185,12 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
 
     public void OnFailed(Exception error) => _fail(error);
 
-    void IBackground.Run(BackgroundQueue queue, Action work) =>
-        (queue switch
+    void IBackground.Run(BackgroundKind kind, Action work) =>
+        (kind switch
         {
-            BackgroundQueue.Snapshots => _snapshots,
-            BackgroundQueue.Notes => _notes,
-            BackgroundQueue.Merges => _merges,
+            BackgroundKind.Snapshots => _snapshots,
+            BackgroundKind.Notes => _notes,
+            BackgroundKind.Merges => _merges,
             _ => _checkpoints,
         }).Run(work);
 

@@ -99,7 +99,7 @@ public sealed partial class NodeLoop
                 store.BeginCheckpoint(replica.Point.Index, jobs?.PurgeFilter ?? default, jobs?.StoredBytes ?? 0);
                 Core.OnCheckpointBegun(group, freshBytes - replica.Store.FreshBytes, replica.Store.FreshBytes);
                 _running.Add(group, store);
-                _background.Run(BackgroundQueue.Checkpoints, () => RunCheckpoint(group, store));
+                _background.Run(BackgroundKind.Checkpoints, () => RunCheckpoint(group, store));
             }
             catch (DiskFullException)
             {

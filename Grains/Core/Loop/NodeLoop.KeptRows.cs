@@ -52,13 +52,13 @@ public sealed partial class NodeLoop
 
         foreach (var (_, replica) in _orphans.FindAll(rows => rows.Group == group))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => _rows.Delete(group, replica));
+            _background.Run(BackgroundKind.Snapshots, () => _rows.Delete(group, replica));
         }
 
         _orphans.RemoveAll(rows => rows.Group == group);
         if (_unreplaced.Remove(group.Value))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => _rows.DeleteSetAside(group));
+            _background.Run(BackgroundKind.Snapshots, () => _rows.DeleteSetAside(group));
             _observer.OnReplaced(group);
         }
     }
@@ -97,13 +97,13 @@ public sealed partial class NodeLoop
 
         if (!_toSetAside.Remove(replica))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => _rows.Delete(group, replica));
+            _background.Run(BackgroundKind.Snapshots, () => _rows.Delete(group, replica));
             return;
         }
 
         // The replacement may have been completed while these rows waited for a checkpoint to end.
         _unreplaced.Add(group.Value);
-        _background.Run(BackgroundQueue.Snapshots, () => _rows.SetAside(group, replica));
+        _background.Run(BackgroundKind.Snapshots, () => _rows.SetAside(group, replica));
     }
 
     private void DeleteReplaced()

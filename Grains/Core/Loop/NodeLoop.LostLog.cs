@@ -129,7 +129,7 @@ public sealed partial class NodeLoop
         if (noted != Identity && !_isNoting)
         {
             _isNoting = true;
-            _background.Run(BackgroundQueue.Notes, () => WriteNote(noted));
+            _background.Run(BackgroundKind.Notes, () => WriteNote(noted));
         }
     }
 

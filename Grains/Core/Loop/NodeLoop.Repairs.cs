@@ -26,7 +26,7 @@ public sealed partial class NodeLoop
     }
 
     /// <summary>A start reads few rows, so it would otherwise take the store for intact.</summary>
-    private void RememberDamage(GroupId group, ReplicaId replica) => _background.Run(BackgroundQueue.Snapshots, () =>
+    private void RememberDamage(GroupId group, ReplicaId replica) => _background.Run(BackgroundKind.Snapshots, () =>
     {
         try
         {
@@ -70,7 +70,7 @@ public sealed partial class NodeLoop
     {
         if (Core.Engine.Find(snapshot.Group) is { LacksRows: true } && !_stores.ContainsKey(snapshot.Group))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => _rows.SetAsideAndEmpty(snapshot.Group, snapshot.Replica));
+            _background.Run(BackgroundKind.Snapshots, () => _rows.SetAsideAndEmpty(snapshot.Group, snapshot.Replica));
         }
     }
 }

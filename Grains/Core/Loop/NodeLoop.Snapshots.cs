@@ -64,7 +64,7 @@ public sealed partial class NodeLoop
         }
 
         snapshot.IsTakingPart = true;
-        _background.Run(BackgroundQueue.Snapshots, () => TakePart(snapshot, arrival));
+        _background.Run(BackgroundKind.Snapshots, () => TakePart(snapshot, arrival));
     }
 
     /// <summary>Runs in the background.</summary>
@@ -145,7 +145,7 @@ public sealed partial class NodeLoop
         }
     }
 
-    private void Finish(IncomingSnapshot snapshot) => _background.Run(BackgroundQueue.Snapshots, () =>
+    private void Finish(IncomingSnapshot snapshot) => _background.Run(BackgroundKind.Snapshots, () =>
     {
         try
         {
@@ -210,7 +210,7 @@ public sealed partial class NodeLoop
         if (!Core.InstallSnapshot(snapshot.Last!.Value, store.Rows, Now, _output))
         {
             store.Dispose();
-            _background.Run(BackgroundQueue.Snapshots, () => Revert(snapshot));
+            _background.Run(BackgroundKind.Snapshots, () => Revert(snapshot));
             return;
         }
 
@@ -220,7 +220,7 @@ public sealed partial class NodeLoop
         _stores.GetValueOrDefault(group)?.Dispose();
         _stores[group] = store;
         _checkpoints[group] = snapshot.Last.Value.Index;
-        _background.Run(BackgroundQueue.Snapshots, snapshot.Install!.DeleteBefore);
+        _background.Run(BackgroundKind.Snapshots, snapshot.Install!.DeleteBefore);
         SnapshotsInstalled++;
         _observer.OnInstalled(snapshot.Last.Value);
     }
@@ -254,7 +254,7 @@ public sealed partial class NodeLoop
     {
         foreach (var snapshot in _unreverted.Where(snapshot => _incoming.GetValueOrDefault(snapshot.Group) == snapshot))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => Revert(snapshot));
+            _background.Run(BackgroundKind.Snapshots, () => Revert(snapshot));
         }
 
         _unreverted.Clear();
@@ -275,7 +275,7 @@ public sealed partial class NodeLoop
     {
         if (_incoming.Remove(group, out var snapshot))
         {
-            _background.Run(BackgroundQueue.Snapshots, () => snapshot.Install?.Dispose());
+            _background.Run(BackgroundKind.Snapshots, () => snapshot.Install?.Dispose());
         }
     }
 

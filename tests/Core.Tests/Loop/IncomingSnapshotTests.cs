@@ -45,7 +45,7 @@ public sealed class IncomingSnapshotTests
     {
         // The snapshot has several parts.
         CreateLargeJobs(count: 10);
-        Follower.HeldLane = BackgroundQueue.Snapshots;
+        Follower.HeldKind = BackgroundKind.Snapshots;
         Follower.Loop.LoseRows(VNode);
 
         // The note of the damage waits first, and then one part of the snapshot.
@@ -88,7 +88,7 @@ public sealed class IncomingSnapshotTests
 
     private void FillLogOfFollower()
     {
-        Follower.HeldLane = BackgroundQueue.Checkpoints;
+        Follower.HeldKind = BackgroundKind.Checkpoints;
         Follower.Disk.IsPrepareHanging = true;
         CreateLargeJobs(count: 30);
         var stored = Follower.Loop.Core.Engine.Find(VNode)!.PersistedIndex;

@@ -26,7 +26,7 @@ public sealed class PassProgressTests
         var options = new NodeOptions { Scrub = new ScrubOptions { PeriodMs = 20_000, StepBytes = 512 } };
         var passes = new DiskPasses(process.Loop, ports, options);
 
-        process.HeldLane = BackgroundQueue.Notes;
+        process.HeldKind = BackgroundKind.Notes;
         Run(8_000);
         Assert.Equal(1, process.HeldCount);
 

@@ -121,7 +121,7 @@ public sealed class CoveredDamageTests
     public void A_lost_sector_with_a_needed_entry_stops_only_its_vnode_and_the_later_entries_stay()
     {
         var cluster = AClusterAtRest(nodeCount: 1, new LogOptions { RetainMs = 1 });
-        cluster.Running[1].HeldLane = BackgroundQueue.Checkpoints;
+        cluster.Running[1].HeldKind = BackgroundKind.Checkpoints;
         var lost = PlaceOf(cluster, cluster.Create("lost").Version.Index);
         var kept = cluster.Create("kept").Version.Index;
         cluster.Run(3_000);
@@ -151,7 +151,7 @@ public sealed class CoveredDamageTests
     public void A_lost_last_entry_is_never_taken_for_covered()
     {
         var cluster = AClusterAtRest(nodeCount: 1);
-        cluster.Running[1].HeldLane = BackgroundQueue.Checkpoints;
+        cluster.Running[1].HeldKind = BackgroundKind.Checkpoints;
         var lost = PlaceOf(cluster, cluster.Create("lost").Version.Index);
         cluster.Run(100);
         var disk = cluster.Kill(1);

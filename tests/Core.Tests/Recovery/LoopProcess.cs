@@ -26,15 +26,15 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
 
     public MonoMs Now => _cluster.Now;
 
-    /// <summary>The work of this queue waits for <see cref="ReleaseHeld"/>.</summary>
-    public BackgroundQueue? HeldLane { get; set; }
+    /// <summary>The work of this kind waits for <see cref="ReleaseHeld"/>.</summary>
+    public BackgroundKind? HeldKind { get; set; }
 
     /// <summary>How many pieces of work are held.</summary>
     public int HeldCount => _held.Count;
 
     public void ReleaseHeld()
     {
-        HeldLane = null;
+        HeldKind = null;
         while (_held.TryDequeue(out var work))
         {
             Post(work);
@@ -54,7 +54,7 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
 
     public (MonoMs Mono, UnixMs Wall) Sample() => (Now, _cluster.Wall);
 
-    public void Run(BackgroundQueue queue, Action work) => (queue == HeldLane ? _held : _inputs).Enqueue(work);
+    public void Run(BackgroundKind kind, Action work) => (kind == HeldKind ? _held : _inputs).Enqueue(work);
 
     public void Fetch(FetchPriority priority, Action read) => Post(read);
 

@@ -38,10 +38,10 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
 
     /// <summary>Whether a slow disk is writing a part of a snapshot.</summary>
     public bool WritesSnapshotSlowly => _snapshots.Work.Count > 0
-        && (run.Swarm.CheckpointDisk.IsSlow || IsSlow(BackgroundQueue.Snapshots, run.World));
+        && (run.Swarm.CheckpointDisk.IsSlow || IsSlow(BackgroundKind.Snapshots, run.World));
 
     /// <inheritdoc/>
-    public void Run(BackgroundQueue lane, Action work)
+    public void Run(BackgroundKind lane, Action work)
     {
         var (world, options) = (run.World, run.Swarm.CheckpointDisk);
         var queue = Of(lane);
@@ -91,16 +91,16 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         _checkpoints.EndUs = Math.Max(_checkpoints.EndUs, run.World.NowUs + forUs);
 
     /// <summary>Completes the oldest work of a lane.</summary>
-    public void End(BackgroundQueue lane) => node.TryRun(() => Complete(lane));
+    public void End(BackgroundKind lane) => node.TryRun(() => Complete(lane));
 
-    private void Complete(BackgroundQueue lane)
+    private void Complete(BackgroundKind lane)
     {
         Do(Of(lane).Work.Dequeue());
-        if (lane == BackgroundQueue.Snapshots)
+        if (lane == BackgroundKind.Snapshots)
         {
             node.CrashIf(CrashPoint.WithinSnapshotInstall);
         }
-        else if (lane == BackgroundQueue.Checkpoints)
+        else if (lane == BackgroundKind.Checkpoints)
         {
             node.CrashIf(CrashPoint.WithinCheckpoint);
             run.World.Count(NodeCounters.Checkpoints);
@@ -174,17 +174,17 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
     }
 
     /// <summary>Snapshots are slow only until the faults end, because one may have hundreds of parts.</summary>
-    private bool IsSlow(BackgroundQueue lane, World world) => (lane, world.Seed % SlowLaneEvery) switch
+    private bool IsSlow(BackgroundKind lane, World world) => (lane, world.Seed % SlowLaneEvery) switch
     {
-        (BackgroundQueue.Checkpoints, SlowCheckpointsAt) => true,
-        (BackgroundQueue.Snapshots, SlowSnapshotsAt) => world.NowUs < run.Swarm.FaultsEndUs,
+        (BackgroundKind.Checkpoints, SlowCheckpointsAt) => true,
+        (BackgroundKind.Snapshots, SlowSnapshotsAt) => world.NowUs < run.Swarm.FaultsEndUs,
         _ => false,
     };
 
-    private Lane Of(BackgroundQueue lane) => lane switch
+    private Lane Of(BackgroundKind lane) => lane switch
     {
-        BackgroundQueue.Snapshots => _snapshots,
-        BackgroundQueue.Notes => _notes,
+        BackgroundKind.Snapshots => _snapshots,
+        BackgroundKind.Notes => _notes,
         _ => _checkpoints,
     };
 

@@ -54,7 +54,7 @@ public sealed partial class SimNode
                 loop.OnPrepared((int)argument, Host.LogDisk.TryPrepare((int)argument));
                 break;
             case BackgroundWork:
-                _background.End((BackgroundQueue)argument);
+                _background.End((BackgroundKind)argument);
                 break;
             case FetchWork:
                 _background.EndFetch((Action)payload!);

@@ -137,7 +137,7 @@ internal sealed partial class SteppedNode : ILoopOutlets, IBackground, IDisposab
 
     void ILoopOutlets.Answer(in CallAnswer answer) => _answers[answer.Token] = answer.Answer;
 
-    void IBackground.Run(BackgroundQueue queue, Action work) => _inputs.Enqueue(_ => work());
+    void IBackground.Run(BackgroundKind kind, Action work) => _inputs.Enqueue(_ => work());
 
     void IBackground.Fetch(FetchPriority priority, Action read) => _inputs.Enqueue(_ => read());
 

@@ -113,7 +113,7 @@ public sealed class DiskPasses
         _eraser.Progress.Write(writer, now);
         var progress = writer.Written.ToArray();
         _openSaveCount++;
-        _ports.Background.Run(BackgroundQueue.Notes, () => Save(progress));
+        _ports.Background.Run(BackgroundKind.Notes, () => Save(progress));
     }
 
     /// <summary>Runs in the background.</summary>

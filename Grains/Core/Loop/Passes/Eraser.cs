@@ -40,7 +40,7 @@ internal sealed class Eraser(NodeLoop loop, LoopPorts ports, long erasureMs, lon
 
         _waitedMs = 0;
         var floors = isAllDurable && replica.Machine is JobStateMachine jobs ? jobs.PurgeFilter : default;
-        Ports.Background.Run(BackgroundQueue.Merges, () => RunOnStore(replica.Group, files, () =>
+        Ports.Background.Run(BackgroundKind.Merges, () => RunOnStore(replica.Group, files, () =>
             files.TryErase(floors) ? EndStore : () => Fail("a snapshot or a failed checkpoint still uses its files")));
     }
 

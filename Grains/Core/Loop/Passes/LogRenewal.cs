@@ -48,7 +48,7 @@ internal sealed class LogRenewal(NodeLoop loop, LoopPorts ports, long checkpoint
         if (Log.TryTakeWipe(out var slot))
         {
             _isWiping = true;
-            ports.Background.Run(BackgroundQueue.Merges, () => Wipe(slot));
+            ports.Background.Run(BackgroundKind.Merges, () => Wipe(slot));
         }
         else if (now >= _giveUpAt)
         {

@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Loop;
 
 /// <summary>Kinds of work that must not delay a node's turns. Work of one kind runs in the order in which it was
 /// submitted; only checkpoints may overlap.</summary>
-public enum BackgroundQueue
+public enum BackgroundKind
 {
     /// <summary>Writes arriving snapshots and deletes rows that are no longer needed.</summary>
     Snapshots = 1,
@@ -23,7 +23,7 @@ public enum BackgroundQueue
 public interface IBackground
 {
     /// <summary>Runs work later. An exception that the work does not handle ends the process.</summary>
-    public void Run(BackgroundQueue queue, Action work);
+    public void Run(BackgroundKind kind, Action work);
 
     /// <summary>Like <see cref="Run"/>, for a read of the disk. Many run at once, and end in any order.</summary>
     public void Fetch(FetchPriority priority, Action read);

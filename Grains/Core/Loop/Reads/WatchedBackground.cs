@@ -9,7 +9,7 @@ internal sealed class WatchedBackground(NodeLoop loop, LoopPorts ports, ApplyQue
 
     private DataDiskWatch Watch => loop.Core.Fitness.DataDisk;
 
-    public void Run(BackgroundQueue queue, Action work) => ports.Background.Run(queue, work);
+    public void Run(BackgroundKind kind, Action work) => ports.Background.Run(kind, work);
 
     public void Post(Action input) => ports.Background.Post(input);
 

@@ -178,7 +178,7 @@ internal sealed class TrialNode : ILoopOutlets, IBackground, INodeClock, INodeOb
         }
     }
 
-    void IBackground.Run(BackgroundQueue queue, Action work) => _inputs.Enqueue(_ => work());
+    void IBackground.Run(BackgroundKind kind, Action work) => _inputs.Enqueue(_ => work());
 
     void IBackground.Fetch(FetchPriority priority, Action read) => _inputs.Enqueue(_ => read());
 
