@@ -22,6 +22,8 @@ public readonly record struct MonoMs(long Value) : IComparable<MonoMs>
         return earliest;
     }
 
+    public static MonoMs Max(MonoMs left, MonoMs right) => left >= right ? left : right;
+
     /// <summary>Adds a count of milliseconds.</summary>
     public static MonoMs operator +(MonoMs left, long right) => new(left.Value + right);
 

@@ -13,7 +13,8 @@ internal static class FlowMutants
         {
             Rule = "lane-stuck",
         },
-        new("lane-never-refilled", "LaneRounds.cs", "if (applied.IsArmed)", "if (now == MonoMs.Never)")
+        new("lane-never-refilled", "VNodeDuty.cs", "if (applied.IsArmed)",
+            "if (applied.IsArmed && this is not LaneRounds)")
         {
             Rule = "lane-stuck",
         },

@@ -56,7 +56,7 @@ internal static class SearchMutants
             "row.Spec.Id == Spec.Id && !row.IsFinished") { Rule = Cover },
         new("removed-marks-still-counted", Advance, "operation.MarkCount - marksRemoved", "operation.MarkCount")
         {
-            Also = ("BulkOperations.cs", "isHeld: !answer.IsOk", "isHeld: true"),
+            Also = ("BulkOperations.cs", "mustWait: !answer.IsOk", "mustWait: true"),
             Rule = Stuck,
         },
     ];

@@ -1,7 +1,5 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
-using TimeMachine.Core.Raft;
-using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
 
@@ -9,7 +7,7 @@ namespace TimeMachine.Core.Node;
 /// </summary>
 /// <remarks>A lane whose first job waits for its route to open is not blocked. So the oldest entry of the index is not
 /// enough: a pass reads the lanes in the order of their waits, until no later one can have waited longer.</remarks>
-internal sealed class BlockedLanes(NodeContext node) : Duty
+internal sealed class BlockedLanes(NodeContext node) : VNodeDuty<BlockedLanes.Pass>(node)
 {
     /// <summary>The time between two pages of one vnode, in ms.</summary>
     private const int EveryMs = 1_000;
@@ -17,8 +15,6 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
     private const int LanesPerPage = 16;
     private const int RowsPerPage = 256;
 
-    private readonly Dictionary<GroupId, Pass> _passes = [];
-    private readonly Queue<Pass> _ready = [];
     private MonoMs _nextAt = MonoMs.Never;
 
     /// <summary>The longest wait that the last passes have found, in ms.</summary>
@@ -27,7 +23,7 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
         get
         {
             var longestMs = 0L;
-            foreach (var pass in _passes.Values)
+            foreach (var pass in Led.Values)
             {
                 longestMs = Math.Max(longestMs, pass.ResultMs);
             }
@@ -36,88 +32,53 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
         }
     }
 
-    public override bool HasWork(MonoMs now) => _ready.Count > 0 || _nextAt <= now;
-
-    public override MonoMs NextDeadline(MonoMs now) => _ready.Count > 0 ? now : _nextAt;
+    public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(base.NextDeadline(now), _nextAt);
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        if (_nextAt <= now && _ready.Count == 0)
+        if (_nextAt <= now && QueuedCount == 0)
         {
-            _nextAt = _passes.Count > 0 ? now + EveryMs : MonoMs.Never;
-            new List<Pass>(_passes.Values).ForEach(_ready.Enqueue);
-        }
-
-        if (_ready.TryDequeue(out var pass) && _passes.GetValueOrDefault(pass.Replica.Group) == pass)
-        {
-            Continue(pass, now, output);
-        }
-    }
-
-    public override void OnApplied(in AppliedEntry applied, MonoMs now)
-    {
-        if (applied.IsArmed)
-        {
-            Watch(applied.Replica, now);
-        }
-    }
-
-    public override void OnLeading(GroupReplica replica, RaftCore core, MonoMs now)
-    {
-        _passes.Remove(replica.Group);
-        Watch(replica, now);
-    }
-
-    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) =>
-        _passes.Remove(replica.Group);
-
-    private void Watch(GroupReplica replica, MonoMs now)
-    {
-        if (replica.Machine is JobStateMachine { VNode.Jobs.Lanes.Waits.Count: > 0 } jobs
-            && !_passes.ContainsKey(replica.Group))
-        {
-            _passes.Add(replica.Group, new Pass(replica, jobs.VNode));
-            if (_nextAt == MonoMs.Never)
+            _nextAt = Led.Count > 0 ? now + EveryMs : MonoMs.Never;
+            foreach (var pass in Led.Values)
             {
-                _nextAt = now + EveryMs;
+                Queue(pass, now);
             }
         }
+
+        base.Advance(now, output);
     }
 
-    private void Continue(Pass pass, MonoMs now, NodeOutput output)
+    protected override Pass? TryBegin(GroupReplica replica, JobStateMachine jobs, MonoMs now)
     {
-        var group = pass.Replica.Group;
-        if (pass.VNode.Jobs.Lanes.Waits.Count == 0)
+        if (jobs.VNode.Jobs.Lanes.Waits.Count == 0)
         {
-            _passes.Remove(group);
-            return;
+            return null;
         }
 
-        if (pass.Rows.IsWaiting || !node.Clock.TryNow(group, now, out var time))
-        {
-            return;
-        }
+        _nextAt = MonoMs.Min(_nextAt, now + EveryMs);
+        return new Pass(replica);
+    }
 
-        try
+    protected override void Step(Pass pass, MonoMs now, NodeOutput output)
+    {
+        if (pass.Jobs.VNode.Jobs.Lanes.Waits.Count == 0)
         {
-            pass.Rows.Begin(pass.VNode.Jobs.Probe);
-            ReadPage(pass, time);
-            if (pass.Rows.End(pass.VNode.Jobs.Probe, group) is { } fetch)
-            {
-                output.Fetches.Add(fetch with { Resume = (_, _) => _ready.Enqueue(pass) });
-            }
+            End(pass.Group);
         }
-        catch (RowsDamagedException)
+        else if (Node.Clock.TryNow(pass.Group, now, out var time)
+            && TryPlan(pass, () => ReadPage(pass, time), output, out var page))
         {
-            node.Replicas.MarkDamaged(pass.Replica, now, output);
+            pass.From = page.Next;
+            pass.ResultMs = page.Next is null ? page.LongestMs : Math.Max(pass.ResultMs, page.LongestMs);
+            pass.LongestMs = page.Next is null ? 0 : page.LongestMs;
         }
     }
 
-    /// <summary>It has no effect if the probe misses.</summary>
-    private void ReadPage(Pass pass, UnixMs time)
+    /// <returns>The start of the next page, or null at the end of the pass; and the longest wait so far.</returns>
+    private (byte[]? Next, long LongestMs) ReadPage(Pass pass, UnixMs time)
     {
         var entries = new List<(long Rank, JobKey Lane)>();
-        var next = pass.VNode.Jobs.Lanes.Waits.ReadPage(pass.From, RowsPerPage, entries);
+        var next = pass.Jobs.VNode.Jobs.Lanes.Waits.ReadPage(pass.From, RowsPerPage, entries);
         var longestMs = pass.LongestMs;
         for (var i = 0; i < entries.Count; i++)
         {
@@ -129,15 +90,10 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
                 break;
             }
 
-            longestMs = Math.Max(longestMs, WaitMsOf(pass.VNode, lane, new UnixMs(since), time));
+            longestMs = Math.Max(longestMs, WaitMsOf(pass.Jobs.VNode, lane, new UnixMs(since), time));
         }
 
-        if (!pass.VNode.Jobs.Probe.HasMissed)
-        {
-            pass.From = next;
-            pass.ResultMs = next is null ? longestMs : Math.Max(pass.ResultMs, longestMs);
-            pass.LongestMs = next is null ? 0 : longestMs;
-        }
+        return (next, longestMs);
     }
 
     private long WaitMsOf(ApplyContext vnode, JobKey lane, UnixMs since, UnixMs time)
@@ -145,8 +101,8 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
         var row = vnode.Jobs.Lanes.Peek(lane) is { Holders: [{ Position.Job: var job }, ..] } && vnode.Probe.HasJob(job)
             ? vnode.Jobs.Find(job)
             : null;
-        if (row is null || !node.Routes.TryGet(row.Route, out var route)
-            || node.Routes.OpeningTimesOf(route)?.At(time) is not { } period)
+        if (row is null || !Node.Routes.TryGet(row.Route, out var route)
+            || Node.Routes.OpeningTimesOf(route)?.At(time) is not { } period)
         {
             return time - since;
         }
@@ -154,14 +110,8 @@ internal sealed class BlockedLanes(NodeContext node) : Duty
         return period.IsOpen ? Math.Min(time - since, time - period.Start) : 0;
     }
 
-    private sealed class Pass(GroupReplica replica, ApplyContext vnode)
+    internal sealed class Pass(GroupReplica replica) : VNodeWork(replica, new RowWait(FetchPriority.Bulk))
     {
-        public GroupReplica Replica => replica;
-
-        public ApplyContext VNode => vnode;
-
-        public RowWait Rows { get; } = new(FetchPriority.Bulk);
-
         /// <summary>Null before the first page.</summary>
         public byte[]? From { get; set; }
 

@@ -26,13 +26,13 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private const int SmallMetaBytesMax = 4 * 1024;
     private const int RetimeRowsMax = 32;
 
-    /// <summary>While a herd is held, the other schedules get a round this often. That is well within
+    /// <summary>While a herd waits, the other schedules get a round this often. That is well within
     /// <see cref="ScheduleRow.LeadMs"/>.</summary>
     private const int PassingMs = 2 * StepMs;
     private readonly AlertHours _hours = new(routes);
     private JobKey _retimedUpTo;
     private MonoMs _nextRetime;
-    private MonoMs _heldUntil;
+    private MonoMs _retryAt;
     private MonoMs _plannedAt;
     private UnixMs? _wakeSeen;
 
@@ -51,13 +51,13 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     public bool HasHerd { get; private set; }
 
     /// <summary>Whether the herd must wait for the node's open rounds. Other schedules pass it.</summary>
-    public bool IsHerdHeld { get; set; }
+    public bool MustHerdWait { get; set; }
 
     /// <summary>Whether schedules with large metas must wait, as new jobs do.</summary>
     public bool IsMemoryShort { get; set; }
 
     /// <summary>Whether the route table has not been confirmed since the node started. It may be of any age, so no
-    /// schedule is skipped, held, released or reported because of it.</summary>
+    /// schedule is skipped, suspended, resumed or reported because of it.</summary>
     public bool AreRoutesUnproven { get; set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
@@ -93,8 +93,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         _wakeSeen = vnode.NextWake;
         var untilMs = _wakeSeen is { } wake ? ((wake.Value + StepMs - 1) / StepMs * StepMs) - time.Value : SleepMsMax;
         var at = MonoMs.Min(now + Math.Clamp(untilMs, 0, SleepMsMax), NeedsRetime ? _nextRetime : MonoMs.Never);
-        var earliest = IsHerdHeld ? _plannedAt + PassingMs : _heldUntil;
-        return at > earliest ? at : earliest;
+        var earliest = MustHerdWait ? _plannedAt + PassingMs : _retryAt;
+        return MonoMs.Max(at, earliest);
     }
 
     /// <summary>Plans a round. The caller proposes each command, and reports its result.</summary>
@@ -135,8 +135,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
                 Closed = planner.Level >= FeatureLevel.OpenAlerts ? _hours.Of(row, time) : default,
                 AwaitedSince = row.Watch.AwaitedSince,
             };
-            var isHeld = command.ZoneEdition == ScheduleRow.SuspendedEdition;
-            if (AreRoutesUnproven && (command.IsRouteDeleted || isHeld != row.IsSuspended || NeedsHours(row, time)))
+            var suspends = command.ZoneEdition == ScheduleRow.SuspendedEdition;
+            if (AreRoutesUnproven && (command.IsRouteDeleted || suspends != row.IsSuspended || NeedsHours(row, time)))
             {
                 continue;
             }
@@ -147,7 +147,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
         if (commands.Count == 0 && keys.Count > 0)
         {
-            _heldUntil = now + StepMs;
+            _retryAt = now + StepMs;
         }
 
         _plannedAt = now;
@@ -162,7 +162,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         OpenCount--;
         if (code is not (ErrorCode.None or ErrorCode.VersionMismatch))
         {
-            _heldUntil = now + StepMs;
+            _retryAt = now + StepMs;
         }
     }
 

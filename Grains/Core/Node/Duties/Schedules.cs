@@ -1,13 +1,13 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
-using TimeMachine.Core.Raft;
-using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
 
 namespace TimeMachine.Core.Node;
 
 /// <summary>Proposes the steps that <see cref="ScheduleRounds"/> plans for the vnodes that this node leads.</summary>
-internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
+/// <remarks>The vnodes take turns instead of waiting in the queue, because a herd's limit applies to all of them
+/// together. A vnode that has had no schedule in this term is never visited.</remarks>
+internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSchedules>(node)
 {
     /// <summary>After this many schedules, the other vnodes wait for the next turn.</summary>
     private const int SchedulesPerTurn = 64;
@@ -21,21 +21,15 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
     private const int BytesPerSchedule = 16 * 1024;
 
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
-    private readonly Dictionary<GroupId, ScheduleRounds> _led = [];
-
-    /// <summary>The led vnodes that had schedules at some time in this term. Rounds never visit the others.</summary>
-    private readonly List<GroupReplica> _scheduling = [];
-
-    /// <summary>All commands of a round have the same token.</summary>
-    private readonly Awaited<(ScheduleRounds Rounds, MonoMs ProposedAt)> _openRounds = new();
     private readonly RecentCommands _uncommitted = new();
 
     private MonoMs _nextRoundAt = MonoMs.Never;
     private int _firstPlanned;
+    private int _schedulesLeft;
     private CommandNumber _routesSeen;
 
     /// <summary>A change of the routes may resume suspended schedules.</summary>
-    public override bool HasWork(MonoMs now) => _nextRoundAt <= now || _routesSeen != node.Routes.Revision;
+    public override bool HasWork(MonoMs now) => _nextRoundAt <= now || _routesSeen != Node.Routes.Revision;
 
     public override MonoMs NextDeadline(MonoMs now) => _nextRoundAt;
 
@@ -47,152 +41,115 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
         }
 
         _nextRoundAt = MonoMs.Never;
-        _routesSeen = node.Routes.Revision;
-        _planner.Level = node.Engine.Level;
-        var (replicas, left, first) = (_scheduling, SchedulesPerTurn, _firstPlanned);
-        var isHerdWaiting = false;
-        for (var i = 0; i < replicas.Count; i++)
+        _routesSeen = Node.Routes.Revision;
+        _planner.Level = Node.Engine.Level;
+        _schedulesLeft = SchedulesPerTurn;
+        var first = _firstPlanned;
+        var isAnyWaiting = false;
+        for (var i = 0; i < Led.Count; i++)
         {
-            var replica = replicas[(first + i) % replicas.Count];
-            var rounds = _led[replica.Group];
-            if (rounds.TrySleep())
+            var index = (first + i) % Led.Count;
+            var led = Led.GetAt(index).Value;
+            if (led.Rounds.TrySleep())
             {
                 continue;
             }
 
-            if (left <= 0)
+            var mustHerdWait = led.Rounds.HasHerd
+                && _uncommitted.CountAt(now, RecentCommands.CountedMsMax) >= Node.Trigger.HerdOpenMax;
+            if (!isAnyWaiting && (mustHerdWait || _schedulesLeft <= 0))
+            {
+                // The end of any round brings the next turn, and the first vnode that had to wait begins it.
+                _firstPlanned = index;
+                isAnyWaiting = true;
+            }
+
+            if (_schedulesLeft <= 0)
             {
                 _nextRoundAt = now;
-                if (!isHerdWaiting)
-                {
-                    _firstPlanned = (first + i) % replicas.Count;
-                }
-
                 return;
             }
 
-            rounds.IsHerdHeld = rounds.HasHerd
-                && _uncommitted.CountAt(now, RecentCommands.CountedMsMax) >= node.Trigger.HerdOpenMax;
-            if (rounds.IsHerdHeld)
+            led.Rounds.MustHerdWait = mustHerdWait;
+            RunStep(led, now, output);
+            if (led.IsOver)
             {
-                // The end of any round brings the next turn, and the first vnode that had to wait begins it.
-                if (!isHerdWaiting)
-                {
-                    _firstPlanned = (first + i) % replicas.Count;
-                }
-
-                isHerdWaiting = true;
+                // The damaged vnode has left the list, so this loop may skip another one.
+                _nextRoundAt = now;
             }
-
-            var next = RunRound(replica, rounds, ref left, now, output);
-            _nextRoundAt = MonoMs.Min(_nextRoundAt, next);
         }
     }
 
-    public override void OnApplied(in AppliedEntry applied, MonoMs now)
+    protected override LedSchedules? TryBegin(GroupReplica replica, JobStateMachine jobs, MonoMs now)
     {
-        if (applied.IsArmed && (_led.TryGetValue(applied.Replica.Group, out var rounds)
-            ? rounds.HasNews
-            : TryBegin(applied.Replica)))
+        if (jobs.ScheduleCount == 0 || Node.Options.Trigger.IsInspected)
+        {
+            return null;
+        }
+
+        _nextRoundAt = now;
+        return new LedSchedules(replica, new ScheduleRounds(jobs, _planner, Node.Routes));
+    }
+
+    protected override void OnChanged(LedSchedules led, MonoMs now)
+    {
+        if (led.Rounds.HasNews)
         {
             _nextRoundAt = now;
         }
     }
 
-    public override void OnLeading(GroupReplica replica, RaftCore core, MonoMs now)
+    protected override void OnFetched(LedSchedules led, MonoMs now) => _nextRoundAt = now;
+
+    protected override void Step(LedSchedules led, MonoMs now, NodeOutput output)
     {
-        End(replica);
-        if (TryBegin(replica))
-        {
-            _nextRoundAt = now;
-        }
+        var next = RunRound(led, now, output);
+        _nextRoundAt = MonoMs.Min(_nextRoundAt, next);
     }
 
-    public override void OnLeadingEnded(GroupReplica replica, MonoMs now, NodeOutput output) => End(replica);
-
-    public void OnResult(ulong token, in JobAnswer answer, MonoMs now, NodeOutput output)
+    protected override void OnAnswer(LedSchedules led, in JobAnswer answer, MonoMs proposedAt, MonoMs now)
     {
-        var (rounds, proposedAt) = _openRounds[token];
         _uncommitted.Remove(proposedAt);
-        rounds.OnAnswer(answer.Code, now);
-        if (rounds.OpenCount == 0)
+        led.Rounds.OnAnswer(answer.Code, now);
+        if (led.Rounds.OpenCount == 0)
         {
-            _openRounds.Remove(token);
             _nextRoundAt = now;
-        }
-    }
-
-    private bool TryBegin(GroupReplica replica)
-    {
-        if (replica.Machine is not JobStateMachine { ScheduleCount: > 0 } jobs || node.Options.Trigger.IsInspected)
-        {
-            return false;
-        }
-
-        _led.Add(replica.Group, new ScheduleRounds(jobs, _planner, node.Routes));
-        _scheduling.Add(replica);
-        return true;
-    }
-
-    private void End(GroupReplica replica)
-    {
-        if (_led.Remove(replica.Group))
-        {
-            _scheduling.Remove(replica);
         }
     }
 
     /// <returns>When to look at the vnode again.</returns>
-    private MonoMs RunRound(GroupReplica replica, ScheduleRounds rounds, ref int left, MonoMs now, NodeOutput output)
+    private MonoMs RunRound(LedSchedules led, MonoMs now, NodeOutput output)
     {
         const int BlockedRetryMs = 100;
-        var group = replica.Group;
-        if (!node.Clock.TryNow(group, now, out var time) || node.Room.IsFull(group, now)
-            || node.Engine.Level < FeatureLevel.Schedules)
+        if (!Node.Clock.TryNow(led.Group, now, out var time) || Node.Room.IsFull(led.Group, now)
+            || Node.Engine.Level < FeatureLevel.Schedules)
         {
             return now + BlockedRetryMs;
         }
 
-        if (rounds.NextRound(now, time) is var at && at > now)
+        if (led.Rounds.NextRound(now, time) is var at && at > now)
         {
             return at;
         }
 
-        try
-        {
-            left -= Math.Max(RoundRowsMin, ProposeRound(replica, rounds, time, now, output));
-        }
-        catch (RowsDamagedException)
-        {
-            // This removes the vnode from the list that the caller visits, so the caller may skip another one.
-            node.Replicas.MarkDamaged(replica, now, output);
-            return now;
-        }
-
-        return rounds.TrySleep() ? MonoMs.Never : rounds.NextRound(now, time);
+        _schedulesLeft -= Math.Max(RoundRowsMin, ProposeRound(led, time, now, output));
+        return led.Rounds.TrySleep() ? MonoMs.Never : led.Rounds.NextRound(now, time);
     }
 
     /// <returns>The round's share of <see cref="SchedulesPerTurn"/>.</returns>
-    private int ProposeRound(GroupReplica replica, ScheduleRounds rounds, UnixMs time, MonoMs now, NodeOutput output)
+    private int ProposeRound(LedSchedules led, UnixMs time, MonoMs now, NodeOutput output)
     {
-        var rowsMax = Math.Clamp(RotationRows / _led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
-        var probe = ((JobStateMachine)replica.Machine).Probe;
-        rounds.IsMemoryShort = node.Replicas.Checkpoints.IsShort || replica.Store.IsBehind;
-        rounds.AreRoutesUnproven = node.Gate.LatestConfirmedRequest() == 0;
-        rounds.Rows.Begin(probe);
-        var planned = rounds.Plan(now, time, rounds.IsHerdHeld ? 1 : rowsMax);
-        if (rounds.Rows.End(probe, replica.Group) is { } fetch)
-        {
-            output.Fetches.Add(fetch with { Resume = (at, _) => _nextRoundAt = at });
-        }
-
-        if (planned.Count == 0)
+        var rounds = led.Rounds;
+        var share = Math.Clamp(RotationRows / Led.Count, RoundRowsMin, ScheduleRounds.RowsMax);
+        var rowsMax = rounds.MustHerdWait ? 1 : share;
+        rounds.IsMemoryShort = Node.Replicas.Checkpoints.IsShort || led.Replica.Store.IsBehind;
+        rounds.AreRoutesUnproven = Node.Gate.LatestConfirmedRequest() == 0;
+        if (!TryPlan(led, () => rounds.Plan(now, time, rowsMax), output, out var planned) || planned.Count == 0)
         {
             return 0;
         }
 
         _uncommitted.Add(planned.Count, now);
-        var waiter = new Waiter(this, _openRounds.Add((rounds, now)));
         var bytes = 0L;
         foreach (var (command, growth) in planned)
         {
@@ -200,18 +157,23 @@ internal sealed class Schedules(NodeContext node) : Duty, IWaiterOwner
             var reserved = default(Reservation);
             var verdict = command.Occurrence is null
                 ? ErrorCode.None
-                : node.Usage.Reserve(node.Usage.RoomOf(command.Key.Database, now), growth, now, ref reserved);
+                : Node.Usage.Reserve(Node.Usage.RoomOf(command.Key.Database, now), growth, now, ref reserved);
             if (verdict == DatabaseUsage.MustWait)
             {
                 // The next round plans this step again.
-                waiter.Answer(new JobAnswer(verdict), now, output);
+                OnAnswer(led, new JobAnswer(verdict), proposedAt: now, now);
                 continue;
             }
 
-            var step = command with { Salt = node.NextSalt(), Terms = new DatabaseTerms(0, 0, verdict) };
-            node.Proposer.Add(replica, step, waiter with { Reserved = reserved }, now, output);
+            var step = command with { Salt = Node.NextSalt(), Terms = new DatabaseTerms(0, 0, verdict) };
+            Propose(led, step, now, output, reserved);
         }
 
         return planned.Count + (int)(bytes / BytesPerSchedule);
+    }
+
+    internal sealed class LedSchedules(GroupReplica replica, ScheduleRounds rounds) : VNodeWork(replica, rounds.Rows)
+    {
+        public ScheduleRounds Rounds { get; } = rounds;
     }
 }

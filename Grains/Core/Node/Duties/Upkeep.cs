@@ -6,16 +6,11 @@ namespace TimeMachine.Core.Node;
 
 /// <summary>The background work of one vnode's leader: its index, then its bulk operations in turn.</summary>
 internal sealed class Upkeep(GroupReplica replica, JobStateMachine jobs)
+    : VNodeWork(replica, new RowWait(FetchPriority.Bulk))
 {
     private readonly Dictionary<CommandNumber, OperationPlanner> _planners = [];
     private readonly Dictionary<CommandNumber, long> _firstMisses = [];
     private int _turn;
-
-    public GroupReplica Replica => replica;
-
-    public JobStateMachine Jobs => jobs;
-
-    public RowWait Rows { get; } = new(FetchPriority.Bulk);
 
     public bool IsDone => jobs.IsIndexed && jobs.Operations.RunningCount == 0;
 
