@@ -17,6 +17,8 @@ public readonly record struct UnixMs(long Value) : IComparable<UnixMs>
     /// <summary>Returns the later of two times.</summary>
     public static UnixMs Max(UnixMs left, UnixMs right) => left > right ? left : right;
 
+    public static UnixMs Min(UnixMs left, UnixMs right) => left < right ? left : right;
+
     public int CompareTo(UnixMs other) => Value.CompareTo(other.Value);
 
     public static bool operator <(UnixMs left, UnixMs right) => left.Value < right.Value;

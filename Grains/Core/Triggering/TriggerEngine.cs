@@ -249,16 +249,13 @@ public sealed class TriggerEngine
     /// <summary>Returns whether a scan's result is still needed. The scan may have timed out, or the leadership may
     /// have ended.</summary>
     public bool IsAwaited(in ScanRequest request) =>
-        _groups.Find(request.Group) is { } group && _due.IsAwaited(group, request.Id);
+        _groups.Find(request.Group) is { } group && group.Scans.IsOpen(request.Id);
 
     /// <summary>Handles the result of a scan. Ignores results that are no longer needed.</summary>
     public void OnScanned(in ScanAnswer answer, MonoMs now)
     {
         NoteInput(now);
-        if (_groups.Find(answer.Group) is { } group && _due.IsAwaited(group, answer.Id))
-        {
-            _due.OnScanned(group, answer);
-        }
+        _groups.Find(answer.Group)?.Scans.OnAnswer(answer);
     }
 
     /// <summary>Unblocks a route that has changed or received a larger permit. Without this call, the route is checked

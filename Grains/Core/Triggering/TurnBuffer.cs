@@ -51,10 +51,13 @@ internal sealed class TurnBuffer(TriggerContext context)
         ProposeAt = MonoMs.Min(ProposeAt ?? at, at);
     }
 
-    public void Scan(LedGroup group, in ScanRequest request)
+    /// <summary>Requests a cursor's next page. The answer goes to <paramref name="onAnswer"/>, unless it is lost.
+    /// </summary>
+    public void Scan(LedGroup group, ScanCursor cursor, UnixMs toExclusive, int rowsMax, Action<ScanAnswer> onAnswer)
     {
-        group.Scans.Begin(request.Id);
-        _scans.Add(request);
+        var id = context.NextId();
+        group.Scans.Begin(id, cursor, context.Now + Options.ScanLostMs, onAnswer);
+        _scans.Add(cursor.BeginScan(group.Id, id, toExclusive, rowsMax, context.Now));
     }
 
     public void Send(in ReadySend send) => _sends.Add(send);

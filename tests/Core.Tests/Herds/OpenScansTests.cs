@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering;
 using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Tests.Herds;
@@ -16,14 +17,14 @@ public sealed class OpenScansTests
     [InlineData(2, 1)]
     public void A_change_is_kept_until_all_earlier_scans_have_ended_although_a_later_one_is_open(int first, int second)
     {
-        _scans.Begin(1);
-        _scans.Begin(2);
+        Begin(1);
+        Begin(2);
         Change();
-        _scans.Begin(3);
+        Begin(3);
 
-        _scans.End(first);
+        End(first);
         var afterFirst = Known(Version);
-        _scans.End(second);
+        End(second);
 
         Assert.Equal((true, true), afterFirst);
         Assert.Equal((false, false), Known(Version));
@@ -32,12 +33,12 @@ public sealed class OpenScansTests
     [Fact]
     public void A_repeated_change_is_kept_for_the_later_scan_and_hides_older_versions()
     {
-        _scans.Begin(1);
+        Begin(1);
         Change();
-        _scans.Begin(2);
+        Begin(2);
         Change();
 
-        _scans.End(1);
+        End(1);
 
         Assert.Equal((true, true), Known(new CommandNumber(6)));
     }
@@ -45,10 +46,10 @@ public sealed class OpenScansTests
     [Fact]
     public void No_change_is_kept_without_an_open_scan()
     {
-        _scans.Begin(1);
+        Begin(1);
         Change();
 
-        _scans.End(1);
+        End(1);
         Change();
 
         Assert.Equal((false, false), Known(Version));
@@ -57,7 +58,7 @@ public sealed class OpenScansTests
     [Fact]
     public void A_change_hides_neither_a_newer_version_nor_a_job_that_waits_again()
     {
-        _scans.Begin(1);
+        Begin(1);
         Change();
 
         var newer = Known(new CommandNumber(8));
@@ -67,6 +68,10 @@ public sealed class OpenScansTests
         Assert.Equal((false, false), newer);
         Assert.Equal((false, false), Known(Version));
     }
+
+    private void Begin(long id) => _scans.Begin(id, new ScanCursor(default), MonoMs.Never, static _ => { });
+
+    private void End(long id) => _scans.OnAnswer(new ScanAnswer { Id = id });
 
     private void Change()
     {

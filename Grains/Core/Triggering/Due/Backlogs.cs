@@ -13,7 +13,6 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     /// <summary>While older jobs fail, this many of the newest untried jobs stay in memory to overtake them.</summary>
     private const int OvertakersKept = 128;
 
-    private readonly Dictionary<long, (RouteQueue Queue, GroupBacklog Backlog)> _backlogScans = [];
     private readonly List<int> _leaving = [];
 
     private TriggerOptions Options => context.Options;
@@ -41,19 +40,11 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
         var backlog = queue.FindBacklog(group);
         if (backlog is null)
         {
-            backlog = new GroupBacklog(group, place);
+            backlog = new GroupBacklog(queue.Key, group, place);
             queue.Backlogs.Add(backlog);
         }
-        else if (backlog.HasMore || backlog.Cursor.ScanId != 0)
-        {
-            backlog.Cursor.Lower(place.Due, place.Key);
-        }
-        else
-        {
-            backlog.Cursor.EndScan(place);
-            backlog.HasMore = true;
-        }
 
+        backlog.Cursor.Lower(place.Due, place.Key);
         backlog.FiledCount++;
         queues.OnSupplied(queue);
     }
@@ -73,11 +64,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     {
         foreach (var queue in queues.All)
         {
-            if (queue.FindBacklog(group) is { } backlog)
-            {
-                _backlogScans.Remove(backlog.Cursor.ScanId);
-                queue.Backlogs.Remove(backlog);
-            }
+            queue.Backlogs.RemoveAll(backlog => backlog.Group == group);
         }
     }
 
@@ -97,7 +84,7 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
     }
 
     /// <summary>Requests the oldest jobs of each group's backlog. The route is activated when they arrive.</summary>
-    /// <remarks>For a long queue, only the backlogs that hold it up are read. The others would fill the memory.
+    /// <remarks>For a long queue, only the backlogs that delay it are read. The others would fill the memory.
     /// </remarks>
     public void Read(RouteQueue queue)
     {
@@ -107,55 +94,11 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
         foreach (var backlog in queue.Backlogs)
         {
             var isAhead = isLong && backlog.Cursor.Position.Due >= waiting[queue.Jobs.Min.Id].Due;
-            if (queue.IsOpen(backlog) && !isAhead && backlog.Cursor.ScanId == 0)
+            if (queue.IsOpen(backlog) && !isAhead && !backlog.Cursor.IsScanning)
             {
                 ReadPage(queue, backlog);
             }
         }
-    }
-
-    /// <summary>Gives up a group's scans that have timed out, including those of routes that no longer read.</summary>
-    public void GiveUpLostScans(LedGroup group)
-    {
-        foreach (var (id, (_, backlog)) in _backlogScans)
-        {
-            if (backlog.Group == group && context.Now - backlog.Cursor.ScanSince >= Options.ScanLostMs)
-            {
-                _backlogScans.Remove(id);
-                group.Scans.End(id);
-                backlog.Cursor.GiveUpScan(context.Now);
-            }
-        }
-    }
-
-    public bool IsAwaited(long scanId) => _backlogScans.ContainsKey(scanId);
-
-    public void OnScanned(in ScanAnswer answer)
-    {
-        var (queue, backlog) = _backlogScans[answer.Id];
-        _backlogScans.Remove(answer.Id);
-        var next = answer.Next;
-        var isComplete = answer.IsComplete;
-        foreach (var job in answer.Jobs)
-        {
-            if (waiting.IsFull)
-            {
-                next = new DuePosition(job.Due, job.Key);
-                isComplete = false;
-                break;
-            }
-
-            if (!waiting.IsKnown(backlog.Group, job) && waiting.TrySupersede(backlog.Group, job))
-            {
-                waiting.Add(backlog.Group, job, inBacklog: true);
-                backlog.FiledCount--;
-            }
-        }
-
-        backlog.HasMore = !isComplete || backlog.Cursor.IsLowered;
-        backlog.FiledCount = backlog.HasMore ? Math.Max(1, backlog.FiledCount) : 0;
-        backlog.Cursor.EndScan(isComplete ? new DuePosition(new UnixMs(long.MaxValue), default) : next);
-        queues.Activate(queue);
     }
 
     /// <summary>Moves jobs from the end of a queue to the backlogs, if the route is blocked, its overflow is late, or
@@ -225,18 +168,22 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
 
     private void ReadPage(RouteQueue queue, GroupBacklog backlog)
     {
-        var cursor = backlog.Cursor;
         var rowsMax = Math.Clamp(Options.BacklogRows * FullPagesMax / queue.Backlogs.Count, 1, Options.BacklogRows);
-        cursor.BeginScan(context.NextId(), default, context.Now);
-        _backlogScans.Add(cursor.ScanId, (queue, backlog));
-        buffer.Scan(backlog.Group, new ScanRequest(
-            backlog.Group.Id,
-            cursor.ScanId,
-            ScanKind.Backlog,
-            queue.Key,
-            cursor.Position,
-            default,
-            rowsMax));
+        buffer.Scan(backlog.Group, backlog.Cursor, default, rowsMax, answer => OnScanned(queue, backlog, answer));
+    }
+
+    private void OnScanned(RouteQueue queue, GroupBacklog backlog, in ScanAnswer answer)
+    {
+        backlog.Cursor.TakeJobs(answer, waiting, job =>
+        {
+            if (!waiting.IsKnown(backlog.Group, job) && waiting.TrySupersede(backlog.Group, job))
+            {
+                waiting.Add(backlog.Group, job, inBacklog: true);
+                backlog.FiledCount--;
+            }
+        });
+        backlog.FiledCount = backlog.HasMore ? Math.Max(1, backlog.FiledCount) : 0;
+        queues.Activate(queue);
     }
 
     /// <summary>A pause may last a long time, so a paused route keeps no jobs. A held or busy route will soon need its

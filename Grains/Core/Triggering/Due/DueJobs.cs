@@ -20,7 +20,7 @@ internal sealed class DueJobs
         Waiting = new WaitingJobs(context, groups, queues);
         Backlogs = new Backlogs(context, buffer, queues, Waiting);
         _overflows = new Overflows(context, buffer, queues, Waiting);
-        _window = new DueWindow(context, buffer, Waiting, _overflows);
+        _window = new DueWindow(context, groups, buffer, Waiting, _overflows);
         _sweep = new DueSweep(context, groups, buffer, Waiting, _overflows);
     }
 
@@ -130,44 +130,17 @@ internal sealed class DueJobs
         while (_groups.TakeExpired() is { } group)
         {
             ResumeClaimsIfDue(group);
-            Backlogs.GiveUpLostScans(group);
+            group.Scans.GiveUpLost(now);
 
             // Timers are aligned to multiples of SweepMs, so that one turn handles all idle groups.
             var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
             next = MonoMs.Min(next, _window.Run(group), _sweep.Run(group));
             _sweep.MoveFinishedFloor(group);
-            _groups.SetTimer(group, next);
+            _groups.SetTimer(group, MonoMs.Min(next, group.Scans.NextDeadline));
         }
     }
 
     public void ReadOverflows() => _overflows.Run();
-
-    public bool IsAwaited(LedGroup group, long scanId) => group.Window.ScanId == scanId || group.Sweep.ScanId == scanId
-        || Backlogs.IsAwaited(scanId) || _overflows.IsAwaited(scanId);
-
-    /// <summary>The caller must check <see cref="IsAwaited"/> first.</summary>
-    public void OnScanned(LedGroup group, in ScanAnswer answer)
-    {
-        if (group.Window.ScanId == answer.Id)
-        {
-            _window.OnScanned(group, answer);
-            _groups.SetTimer(group, _context.Now);
-        }
-        else if (group.Sweep.ScanId == answer.Id)
-        {
-            _sweep.OnScanned(group, answer);
-        }
-        else if (Backlogs.IsAwaited(answer.Id))
-        {
-            Backlogs.OnScanned(answer);
-        }
-        else
-        {
-            _overflows.OnScanned(answer);
-        }
-
-        group.Scans.End(answer.Id);
-    }
 
     private void ResumeClaimsIfDue(LedGroup group)
     {

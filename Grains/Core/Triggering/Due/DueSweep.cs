@@ -35,7 +35,8 @@ internal sealed class DueSweep(
     public void OnChanged(LedGroup group)
     {
         group.Sweep.HasChanged = true;
-        if (group.Sweep.PausedAt is null)
+        var isPaused = group.Sweep is { IsInPass: true, Cursor.IsScanning: false };
+        if (!isPaused)
         {
             group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, context.Now + Options.SweepMs);
         }
@@ -53,15 +54,9 @@ internal sealed class DueSweep(
     public MonoMs Run(LedGroup group)
     {
         var sweep = group.Sweep;
-        if (sweep.ScanId != 0)
+        if (sweep.Cursor.IsScanning)
         {
-            if (context.Now - sweep.ScanSince < Options.ScanLostMs)
-            {
-                return sweep.ScanSince + Options.ScanLostMs;
-            }
-
-            group.Scans.End(sweep.ScanId);
-            sweep.ScanId = 0;
+            return MonoMs.Never;
         }
 
         if (context.Now < sweep.NextAt)
@@ -69,22 +64,64 @@ internal sealed class DueSweep(
             return sweep.NextAt;
         }
 
-        if (sweep.PausedAt is { } next)
+        sweep.NextAt = context.Now + Options.SweepMs;
+        if (sweep.IsInPass || TryBeginPass(group))
         {
-            sweep.PausedAt = null;
-            sweep.NextAt = context.Now + Options.SweepMs;
-            ReadPage(group, next);
-            return sweep.NextAt;
+            ReadPage(group);
         }
 
-        BeginPass(group);
         return sweep.NextAt;
     }
 
-    public void OnScanned(LedGroup group, in ScanAnswer answer)
+    public void MoveFinishedFloor(LedGroup group)
+    {
+        var isOverdue = group.InheritedMoveAt != default
+            && Math.Abs(group.Clock.Now - group.InheritedMoveAt) >= Options.FinishedFloorEveryMs;
+        if (!group.Clock.IsValid || (context.Now < group.NextFinishedFloorAt && !isOverdue))
+        {
+            return;
+        }
+
+        group.InheritedMoveAt = default;
+        group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
+        buffer.Post(group, new AdvanceFinishedFloor
+        {
+            Time = group.Clock.Now,
+            Floor = group.Clock.Now - Options.FinishedRetentionMs,
+            DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
+        });
+    }
+
+    private bool TryBeginPass(LedGroup group)
     {
         var sweep = group.Sweep;
-        sweep.ScanId = 0;
+        sweep.IsCalm = !sweep.HasChanged;
+        sweep.Until = group.Clock.Now - Options.SweepMs;
+        var reach = sweep.IsCalm ? group.Clock.Now + Options.QuietSweepMs : sweep.Until;
+        sweep.To = UnixMs.Min(reach, group.Window.Position.Due);
+        if (!group.Clock.IsValid || sweep.To <= group.Watermark)
+        {
+            return false;
+        }
+
+        sweep.Counts = !sweep.HasForgotten;
+        sweep.HasForgotten = false;
+        sweep.HasChanged = false;
+        sweep.FirstFound = null;
+        sweep.Lowered = null;
+        sweep.AsOf = null;
+        sweep.IsInPass = true;
+        sweep.Cursor.MoveTo(new DuePosition(group.Watermark, default));
+        return true;
+    }
+
+    private void ReadPage(LedGroup group) =>
+        buffer.Scan(group, group.Sweep.Cursor, group.Sweep.To, Options.ScanRowsMax, answer => OnScanned(group, answer));
+
+    private void OnScanned(LedGroup group, in ScanAnswer answer)
+    {
+        var sweep = group.Sweep;
+        sweep.Cursor.MoveTo(answer.Next);
         sweep.AsOf ??= answer.AsOf;
         sweep.NumbersAhead = answer.NumbersAhead;
         var overflowCount = 0;
@@ -109,65 +146,14 @@ internal sealed class DueSweep(
         else if (sweep.Counts && !sweep.HasForgotten)
         {
             var pageMs = overflowCount == answer.RowCount ? OverflowPageMs : SweepPageMs;
-            sweep.PausedAt = answer.Next;
             sweep.NextAt = context.Now + (pageMs * groups.All.Count);
             groups.HastenTimer(group, sweep.NextAt);
         }
         else
         {
             // The pass does not pause: a job was dropped from memory, and only a sweep finds it again.
-            ReadPage(group, answer.Next);
+            ReadPage(group);
         }
-    }
-
-    public void MoveFinishedFloor(LedGroup group)
-    {
-        var isOverdue = group.InheritedMoveAt != default
-            && Math.Abs(group.Clock.Now - group.InheritedMoveAt) >= Options.FinishedFloorEveryMs;
-        if (!group.Clock.IsValid || (context.Now < group.NextFinishedFloorAt && !isOverdue))
-        {
-            return;
-        }
-
-        group.InheritedMoveAt = default;
-        group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
-        buffer.Post(group, new AdvanceFinishedFloor
-        {
-            Time = group.Clock.Now,
-            Floor = group.Clock.Now - Options.FinishedRetentionMs,
-            DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
-        });
-    }
-
-    private void BeginPass(LedGroup group)
-    {
-        var sweep = group.Sweep;
-        sweep.NextAt = context.Now + Options.SweepMs;
-        sweep.IsCalm = !sweep.HasChanged;
-        sweep.Until = group.Clock.Now - Options.SweepMs;
-        var reach = sweep.IsCalm ? group.Clock.Now + Options.QuietSweepMs : sweep.Until;
-        sweep.To = reach < group.Window.Position.Due ? reach : group.Window.Position.Due;
-        if (!group.Clock.IsValid || sweep.To <= group.Watermark)
-        {
-            return;
-        }
-
-        sweep.Counts = !sweep.HasForgotten;
-        sweep.HasForgotten = false;
-        sweep.HasChanged = false;
-        sweep.FirstFound = null;
-        sweep.Lowered = null;
-        sweep.AsOf = null;
-        ReadPage(group, new DuePosition(group.Watermark, default));
-    }
-
-    private void ReadPage(LedGroup group, DuePosition from)
-    {
-        var sweep = group.Sweep;
-        sweep.ScanId = context.NextId();
-        sweep.ScanSince = context.Now;
-        var rowsMax = Options.ScanRowsMax;
-        buffer.Scan(group, new ScanRequest(group.Id, sweep.ScanId, ScanKind.Due, default, from, sweep.To, rowsMax));
     }
 
     private void OnFound(LedGroup group, in DueJob job)
@@ -179,18 +165,11 @@ internal sealed class DueSweep(
             return;
         }
 
-        if (overflows.Contains(group, job))
+        if (!overflows.Contains(group, job) && !waiting.IsFull && waiting.TryAdopt(group, job))
         {
-            return;
+            CountMissed(group, job);
+            overflows.AddOrOverflow(group, job);
         }
-
-        if (waiting.IsKnownOrSpilled(group, job) || waiting.IsFull || !waiting.TrySupersede(group, job))
-        {
-            return;
-        }
-
-        CountMissed(group, job);
-        overflows.AddOrOverflow(group, job);
     }
 
     /// <summary>Counts a job as missed if it was not in memory although it was written before the last pass.</summary>
@@ -208,19 +187,14 @@ internal sealed class DueSweep(
     private void EndPass(LedGroup group)
     {
         var sweep = group.Sweep;
+        sweep.IsInPass = false;
         var seen = sweep.FirstFound ?? sweep.To;
         var lagging = group.Clock.Now - Options.WatermarkLagMs;
         var lowered = sweep.Lowered ?? lagging;
-        group.Watermark = Lowest(seen, lagging, lowered);
+        group.Watermark = UnixMs.Min(seen, UnixMs.Min(lagging, lowered));
         sweep.KnownThrough = sweep.AsOf ?? sweep.KnownThrough;
         sweep.NextAt = context.Now + (sweep.IsCalm && !sweep.HasChanged ? Options.QuietSweepMs : Options.SweepMs);
         MoveDueFloor(group);
-    }
-
-    private static UnixMs Lowest(UnixMs first, UnixMs second, UnixMs third)
-    {
-        var lower = first < second ? first : second;
-        return lower < third ? lower : third;
     }
 
     /// <summary>Proposes to raise the due floor to the watermark. The floor stays below open claims, because a released
@@ -230,10 +204,7 @@ internal sealed class DueSweep(
         var floor = group.Watermark;
         foreach (var claim in group.Claims)
         {
-            if (claim.Due < floor)
-            {
-                floor = claim.Due;
-            }
+            floor = UnixMs.Min(floor, claim.Due);
         }
 
         var isWorthIt = group.HasDoneSinceFloor && floor >= group.FloorProposed + Options.FloorStepMs;

@@ -4,7 +4,8 @@ namespace TimeMachine.Core.Triggering.Due;
 
 /// <summary>Keeps the jobs of the next minute in memory. New jobs come from applied entries, older ones from a scan of
 /// the due index. The window shrinks when the memory is full.</summary>
-internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, WaitingJobs waiting, Overflows overflows)
+internal sealed class DueWindow(
+    TriggerContext context, LedGroups groups, TurnBuffer buffer, WaitingJobs waiting, Overflows overflows)
 {
     private int _windowMs = context.Options.WindowMs;
 
@@ -29,19 +30,12 @@ internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, Waiti
     }
 
     /// <summary>Continues the scan if less than half of the window is in memory.</summary>
-    /// <returns>The time for the next call.</returns>
+    /// <returns>The time for the next call; Never during a scan.</returns>
     public MonoMs Run(LedGroup group)
     {
-        var window = group.Window;
-        if (window.ScanId != 0)
+        if (group.Window.IsScanning)
         {
-            if (context.Now - window.ScanSince < Options.ScanLostMs)
-            {
-                return window.ScanSince + Options.ScanLostMs;
-            }
-
-            group.Scans.End(window.ScanId);
-            window.GiveUpScan(context.Now);
+            return MonoMs.Never;
         }
 
         if (!group.Clock.IsValid)
@@ -50,7 +44,7 @@ internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, Waiti
         }
 
         Grow();
-        var missingMs = group.Clock.Now + (_windowMs / 2) - window.Position.Due;
+        var missingMs = group.Clock.Now + (_windowMs / 2) - group.Window.Position.Due;
         if (missingMs <= 0)
         {
             return context.Now + (1 - missingMs);
@@ -62,38 +56,22 @@ internal sealed class DueWindow(TriggerContext context, TurnBuffer buffer, Waiti
             return context.Now + WaitingJobs.FullRetryMs;
         }
 
-        Read(group, Math.Min(room, Options.ScanRowsMax));
-        return window.ScanSince + Options.ScanLostMs;
+        var to = group.Clock.Now + _windowMs;
+        buffer.Scan(group, group.Window, to, Math.Min(room, Options.ScanRowsMax), answer => OnScanned(group, answer));
+        return MonoMs.Never;
     }
 
-    public void OnScanned(LedGroup group, in ScanAnswer answer)
+    private void OnScanned(LedGroup group, in ScanAnswer answer)
     {
-        var next = answer.Next;
-        foreach (var job in answer.Jobs)
+        var hasTakenAll = group.Window.TakeJobs(answer, waiting, job =>
         {
-            if (waiting.IsFull)
-            {
-                next = new DuePosition(job.Due, job.Key);
-                group.Sweep.HasForgotten = true;
-                break;
-            }
-
-            if (!waiting.IsKnownOrSpilled(group, job) && waiting.TrySupersede(group, job))
+            if (waiting.TryAdopt(group, job))
             {
                 overflows.AddOrOverflow(group, job);
             }
-        }
-
-        group.Window.EndScan(next);
-    }
-
-    private void Read(LedGroup group, int rowsMax)
-    {
-        var window = group.Window;
-        var to = group.Clock.Now + _windowMs;
-        window.BeginScan(context.NextId(), to, context.Now);
-        buffer.Scan(group, new ScanRequest(
-            group.Id, window.ScanId, ScanKind.Due, default, window.Position, to, rowsMax));
+        });
+        group.Sweep.HasForgotten |= !hasTakenAll;
+        groups.SetTimer(group, context.Now);
     }
 
     private void Grow()

@@ -6,26 +6,38 @@ namespace TimeMachine.Core.Triggering.Due;
 /// <remarks>A change is kept until all earlier scans have ended. A busy group may never be without a scan.</remarks>
 internal sealed class OpenScans
 {
-    private readonly List<long> _ids = [];
+    private readonly SortedList<long, OpenScan> _scans = [];
     private readonly Dictionary<JobKey, Change> _gone = [];
     private readonly Dictionary<JobKey, Change> _spilled = [];
 
-    /// <summary>Each scan must have a higher id than the one before.</summary>
-    public void Begin(long id) => _ids.Add(id);
+    /// <summary>When the oldest scan counts as lost.</summary>
+    public MonoMs NextDeadline => _scans.Count > 0 ? _scans.GetValueAtIndex(0).LostAt : MonoMs.Never;
 
-    public void End(long id)
+    private long OldestId => _scans.GetKeyAtIndex(0);
+
+    /// <summary>Each scan must have a higher id than the one before.</summary>
+    public void Begin(long id, ScanCursor cursor, MonoMs lostAt, Action<ScanAnswer> onAnswer) =>
+        _scans.Add(id, new OpenScan(cursor, lostAt, onAnswer));
+
+    public bool IsOpen(long id) => _scans.ContainsKey(id);
+
+    /// <summary>Passes an answer to its reader, unless the scan was given up.</summary>
+    public void OnAnswer(in ScanAnswer answer)
     {
-        var wasOpen = _ids.Remove(id);
-        Invariant.Require(wasOpen);
-        if (_ids.Count == 0)
+        if (_scans.TryGetValue(answer.Id, out var scan))
         {
-            _gone.Clear();
-            _spilled.Clear();
+            scan.OnAnswer(answer);
+            End(answer.Id);
         }
-        else if (id < _ids[0])
+    }
+
+    /// <summary>Gives up the scans that have timed out, including those of routes that no longer read.</summary>
+    public void GiveUpLost(MonoMs now)
+    {
+        while (NextDeadline <= now)
         {
-            RemoveOutdated(_gone);
-            RemoveOutdated(_spilled);
+            _scans[OldestId].Cursor.GiveUpScan(now);
+            End(OldestId);
         }
     }
 
@@ -49,11 +61,26 @@ internal sealed class OpenScans
     private static bool Covers(Dictionary<JobKey, Change> changes, JobKey key, CommandNumber version) =>
         changes.TryGetValue(key, out var change) && change.Version >= version;
 
+    private void End(long id)
+    {
+        _scans.Remove(id);
+        if (_scans.Count == 0)
+        {
+            _gone.Clear();
+            _spilled.Clear();
+        }
+        else if (id < OldestId)
+        {
+            RemoveOutdated(_gone);
+            RemoveOutdated(_spilled);
+        }
+    }
+
     private void Record(Dictionary<JobKey, Change> changes, JobKey key, CommandNumber version)
     {
-        if (_ids.Count > 0)
+        if (_scans.Count > 0)
         {
-            changes[key] = new Change(version, _ids[^1]);
+            changes[key] = new Change(version, _scans.GetKeyAtIndex(_scans.Count - 1));
         }
     }
 
@@ -61,12 +88,14 @@ internal sealed class OpenScans
     {
         foreach (var (key, change) in changes)
         {
-            if (change.NewestScanId < _ids[0])
+            if (change.NewestScanId < OldestId)
             {
                 changes.Remove(key);
             }
         }
     }
+
+    private readonly record struct OpenScan(ScanCursor Cursor, MonoMs LostAt, Action<ScanAnswer> OnAnswer);
 
     private readonly record struct Change(CommandNumber Version, long NewestScanId);
 }

@@ -22,7 +22,6 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
     private const int OverflowRows = 256;
     private const int OverflowRetryMs = 10;
     private readonly List<RouteQueue> _overflowing = [];
-    private readonly Dictionary<long, GroupOverflow> _overflowScans = [];
     private readonly List<GroupOverflow> _readable = [];
     private MonoMs _overflowAt = MonoMs.Never;
 
@@ -84,37 +83,6 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
         }
     }
 
-    public bool IsAwaited(long scanId) => _overflowScans.ContainsKey(scanId);
-
-    public void OnScanned(in ScanAnswer answer)
-    {
-        var overflow = _overflowScans[answer.Id];
-        _overflowScans.Remove(answer.Id);
-        var next = answer.Next;
-        foreach (var job in answer.Jobs)
-        {
-            if (waiting.IsFull)
-            {
-                next = new DuePosition(job.Due, job.Key);
-                break;
-            }
-
-            if (job.Route == overflow.Queue.Key && !waiting.IsKnownOrSpilled(overflow.Group, job)
-                && waiting.TrySupersede(overflow.Group, job))
-            {
-                waiting.Add(overflow.Group, job, inBacklog: false);
-                overflow.Count--;
-            }
-        }
-
-        overflow.Cursor.EndScan(next);
-        _overflowAt = context.Now;
-        if (overflow.FirstDue > overflow.LastDue)
-        {
-            Remove(overflow.Queue, overflow.Group);
-        }
-    }
-
     public void RemoveAll(LedGroup group)
     {
         for (var index = _overflowing.Count - 1; index >= 0; index--)
@@ -160,13 +128,26 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
                 return;
             }
 
-            var (group, cursor) = (overflow.Group, overflow.Cursor);
-            var to = new UnixMs(Math.Min(group.Clock.Now.Value + aheadMs, overflow.LastDue.Value + 1));
-            cursor.BeginScan(context.NextId(), to, context.Now);
-            _overflowScans.Add(cursor.ScanId, overflow);
-            buffer.Scan(group, new ScanRequest(
-                group.Id, cursor.ScanId, ScanKind.Due, default, cursor.Position, to, OverflowRows));
+            var to = UnixMs.Min(overflow.Group.Clock.Now + aheadMs, overflow.LastDue + 1);
+            buffer.Scan(overflow.Group, overflow.Cursor, to, OverflowRows, answer => OnScanned(overflow, answer));
             scanCount++;
+        }
+    }
+
+    private void OnScanned(GroupOverflow overflow, in ScanAnswer answer)
+    {
+        overflow.Cursor.TakeJobs(answer, waiting, job =>
+        {
+            if (job.Route == overflow.Queue.Key && waiting.TryAdopt(overflow.Group, job))
+            {
+                waiting.Add(overflow.Group, job, inBacklog: false);
+                overflow.Count--;
+            }
+        });
+        _overflowAt = context.Now;
+        if (overflow.FirstDue > overflow.LastDue)
+        {
+            Remove(overflow.Queue, overflow.Group);
         }
     }
 
@@ -177,16 +158,11 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
         _readable.Clear();
         foreach (var (group, overflow) in queue.Overflows)
         {
-            var cursor = overflow.Cursor;
-            if (cursor.ScanId != 0 && context.Now - cursor.ScanSince >= Options.ScanLostMs)
+            if (overflow.Cursor.IsScanning)
             {
-                _overflowScans.Remove(cursor.ScanId);
-                group.Scans.End(cursor.ScanId);
-                cursor.GiveUpScan(context.Now);
+                scanCount++;
             }
-
-            scanCount += cursor.ScanId == 0 ? 0 : 1;
-            if (cursor.ScanId == 0 && group.HeldUntil is null && group.Clock.IsValid && overflow.LateMs >= -aheadMs / 2)
+            else if (group.HeldUntil is null && group.Clock.IsValid && overflow.LateMs >= -aheadMs / 2)
             {
                 _readable.Add(overflow);
             }
@@ -198,11 +174,7 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
 
     private void Remove(RouteQueue queue, LedGroup group)
     {
-        if (queue.Overflows.Remove(group, out var overflow))
-        {
-            _overflowScans.Remove(overflow.Cursor.ScanId);
-        }
-
+        queue.Overflows.Remove(group);
         if (queue.Overflows.Count == 0)
         {
             _overflowing.Remove(queue);

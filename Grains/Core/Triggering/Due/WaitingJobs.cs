@@ -53,9 +53,10 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         return _pending.TryFind(group, job.Key, out var id) && _pending[id].Version >= job.Version;
     }
 
-    /// <summary>Returns whether a job from a scan of the due index can be ignored.</summary>
-    public bool IsKnownOrSpilled(LedGroup group, in DueJob job) =>
-        group.Scans.IsSpilled(job.Key, job.Version) || IsKnown(group, job);
+    /// <summary>Returns whether a job from a scan of the due index is new to the memory. If so, its outdated entry is
+    /// removed, and the caller must add the job.</summary>
+    public bool TryAdopt(LedGroup group, in DueJob job) =>
+        !group.Scans.IsSpilled(job.Key, job.Version) && !IsKnown(group, job) && TrySupersede(group, job);
 
     /// <summary>Returns whether a job is in memory but neither in the wheel nor in a queue, which is a bug.</summary>
     public bool IsOverlooked(LedGroup group, in DueJob job, out int id) =>

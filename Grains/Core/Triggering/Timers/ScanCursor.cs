@@ -1,10 +1,14 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Triggering.Due;
 
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>A position in due order. Jobs before it have been read; jobs at or after it are only on disk. A scan moves
-/// it forward. A job that is left on disk before it moves it back, even during a scan.</summary>
-internal sealed class ScanCursor(DuePosition position)
+/// <summary>A reader's position in due order. Jobs before it have been read; jobs at or after it are only on disk. A
+/// scan moves it forward. A job that is left on disk before it moves it back, even during a scan. A lost scan does not
+/// move it, so the reader's next scan repeats that one.</summary>
+/// <param name="position">The first position to read.</param>
+/// <param name="backlogOf">The route whose backlog is read; null for the due index.</param>
+internal sealed class ScanCursor(DuePosition position, RouteKey? backlogOf = null)
 {
     /// <summary>A lost scan is repeated within this time, unless its route is blocked. It must exceed
     /// <see cref="TriggerOptions.BlockedRetryMs"/>.</summary>
@@ -15,12 +19,12 @@ internal sealed class ScanCursor(DuePosition position)
     private MonoMs _unansweredSince;
     private MonoMs? _lostAt;
 
+    /// <summary>The position after all jobs.</summary>
+    public static DuePosition End => new(new UnixMs(long.MaxValue), default);
+
     public DuePosition Position { get; private set; } = position;
 
-    /// <summary>The scan in progress; 0 if there is none.</summary>
-    public long ScanId { get; private set; }
-
-    public MonoMs ScanSince { get; private set; }
+    public bool IsScanning => _scanTo is not null;
 
     /// <summary>How long the cursor has been waiting for an answer, including lost scans; 0 if it is not.</summary>
     public long UnansweredMs(MonoMs now) => IsWaiting(now) ? now - _unansweredSince : 0;
@@ -37,34 +41,48 @@ internal sealed class ScanCursor(DuePosition position)
         _lowered = _lowered is { } before ? Min(before, place) : place;
     }
 
-    public void BeginScan(long id, UnixMs toExclusive, MonoMs now)
+    public ScanRequest BeginScan(GroupId group, long id, UnixMs toExclusive, int rowsMax, MonoMs now)
     {
+        Invariant.Require(!IsScanning);
         if (!IsWaiting(now))
         {
             _unansweredSince = now;
         }
 
-        ScanId = id;
-        ScanSince = now;
         _scanTo = new DuePosition(toExclusive, default);
         _lowered = null;
+        var kind = backlogOf is null ? ScanKind.Due : ScanKind.Backlog;
+        return new ScanRequest(group, id, kind, backlogOf ?? default, Position, toExclusive, rowsMax);
     }
 
-    /// <summary>Abandons a lost scan without advancing the cursor, so the next scan repeats it.</summary>
     public void GiveUpScan(MonoMs now)
     {
-        ScanId = 0;
         _scanTo = null;
         _lostAt = now;
     }
 
-    /// <summary>Whether <see cref="Lower"/> was called since the scan began.</summary>
-    public bool IsLowered => _lowered is not null;
-
-    /// <summary>Ends a scan that has read everything before <paramref name="next"/>.</summary>
-    public void EndScan(DuePosition next)
+    /// <summary>Passes the jobs of a scan to the reader while the memory has room, and moves past those jobs.</summary>
+    /// <returns>False if the memory became full before the last job.</returns>
+    public bool TakeJobs(in ScanAnswer answer, WaitingJobs waiting, Action<DueJob> take)
     {
-        ScanId = 0;
+        foreach (var job in answer.Jobs)
+        {
+            if (waiting.IsFull)
+            {
+                MoveTo(new DuePosition(job.Due, job.Key));
+                return false;
+            }
+
+            take(job);
+        }
+
+        MoveTo(answer.Next);
+        return true;
+    }
+
+    /// <summary>Ends the scan, if there is one. Everything before <paramref name="next"/> counts as read.</summary>
+    public void MoveTo(DuePosition next)
+    {
         _scanTo = null;
         _lostAt = null;
         Position = _lowered is { } lowered ? Min(lowered, next) : next;
@@ -77,7 +95,7 @@ internal sealed class ScanCursor(DuePosition position)
         return order != 0 ? order : left.Key.CompareTo(right.Key);
     }
 
-    public static DuePosition Min(DuePosition left, DuePosition right) => Compare(left, right) <= 0 ? left : right;
+    private static DuePosition Min(DuePosition left, DuePosition right) => Compare(left, right) <= 0 ? left : right;
 
-    private bool IsWaiting(MonoMs now) => ScanId != 0 || (_lostAt is { } lostAt && now - lostAt <= RepeatWithinMs);
+    private bool IsWaiting(MonoMs now) => IsScanning || (_lostAt is { } lostAt && now - lostAt <= RepeatWithinMs);
 }

@@ -39,7 +39,7 @@ public readonly record struct ScanRequest(
         }
 
         var rest = reader.ScanBacklog(Route, From, RowsMax, jobs, out var backlogRows);
-        return new ScanAnswer(Group, Id, reader.Applied, jobs, rest ?? default, rest is null)
+        return new ScanAnswer(Group, Id, reader.Applied, jobs, rest ?? ScanCursor.End, rest is null)
         {
             RowCount = backlogRows,
         };

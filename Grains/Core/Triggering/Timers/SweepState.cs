@@ -3,10 +3,10 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>The state of a group's sweep. Each pass scans the due index from the watermark to the present.</summary>
 internal sealed class SweepState
 {
-    /// <summary>The scan in progress; 0 if there is none.</summary>
-    public long ScanId { get; set; }
+    public ScanCursor Cursor { get; } = new(default);
 
-    public MonoMs ScanSince { get; set; }
+    /// <summary>Whether a pass has begun, and has pages left to read.</summary>
+    public bool IsInPass { get; set; }
 
     /// <summary>The end of the pass's range, exclusive.</summary>
     public UnixMs To { get; set; }
@@ -38,9 +38,6 @@ internal sealed class SweepState
 
     /// <summary>Whether this pass counts the jobs that it finds as missed.</summary>
     public bool Counts { get; set; }
-
-    /// <summary>Where the pass continues after its pause; null if it is not paused.</summary>
-    public Jobs.DuePosition? PausedAt { get; set; }
 
     public MonoMs NextAt { get; set; }
 
