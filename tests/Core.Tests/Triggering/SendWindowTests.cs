@@ -1,5 +1,7 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
+using static TimeMachine.Core.Triggering.SendEvent;
+using static TimeMachine.Core.Triggering.SendState;
 
 namespace TimeMachine.Core.Tests.Triggering;
 
@@ -9,13 +11,54 @@ public sealed class SendWindowTests
     private readonly SendWindow _window = new(Options);
     private MonoMs _now = new(1_000_000);
 
+    [Fact]
+    public void Each_event_leads_from_each_state_to_the_state_in_the_table()
+    {
+        SendState[] from = [Open, Suspect, Held, Paced];
+        var expected = new Dictionary<SendEvent, SendState[]>
+        {
+            [Refused] = [Suspect, Held, Held, Paced],
+            [DelayRequested] = [Held, Held, Held, Paced],
+            [PaceRequested] = [Paced, Paced, Held, Paced],
+            [Failing] = [Held, Held, Held, Paced],
+            [ProbeAccepted] = [Open, Open, Open, Paced],
+            [PaceEnded] = [Open, Suspect, Held, Held],
+            [JobsAtFault] = [Open, Open, Open, Open],
+        };
+
+        Assert.Equal(Enum.GetValues<SendState>(), from);
+        Assert.All(Enum.GetValues<SendEvent>(), happened =>
+            Assert.Equal(expected[happened], from.Select(state => SendWindow.Next(state, happened))));
+    }
+
+    [Fact]
+    public void The_results_of_attempts_lead_through_all_states()
+    {
+        Action<int> refuse = probe => _window.OnRefused(probe, askedMs: 0, isRepeated: false, _now);
+        Action<int> delay = probe => _window.OnRefused(probe, askedMs: 1_000, isRepeated: false, _now);
+        Action<int> accept = probe => _window.OnAccepted(probe, openCount: 1, _now);
+        Action<int> acceptEarlier = _ => _window.OnAccepted(probe: 0, openCount: 2, _now);
+        var states = new List<SendState>();
+
+        foreach (var respond in new[] { refuse, refuse, accept, delay, accept, acceptEarlier, accept })
+        {
+            _now += _window.HeldForMs(_now);
+            var probe = _window.Begin(isOvertaking: false, _now);
+            respond(probe);
+            _window.End(probe, isOvertaking: false);
+            states.Add(_window.State);
+        }
+
+        Assert.Equal([Suspect, Held, Open, Paced, Paced, Held, Open], states);
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(120_000, false)]
     public void It_keeps_a_requested_pace_unless_the_route_was_idle(int idleMs, bool isHeld)
     {
         Accept(1);
-        _window.OnHeld(probe: 0, askedMs: 2_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 2_000, isRepeated: false, _now);
         _now += 2_000 + idleMs;
 
         _window.OnAccepted(_window.Begin(isOvertaking: false, _now), openCount: 1, _now);
@@ -85,7 +128,7 @@ public sealed class SendWindowTests
     public void A_recipient_that_asks_for_time_gets_it_and_then_one_two_four_jobs()
     {
         Accept(40);
-        _window.OnHeld(probe: 0, askedMs: 7_200_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 7_200_000, isRepeated: false, _now);
         Assert.False(_window.HasRoom(0, _now + 7_199_999));
         _now += 7_200_000;
         Assert.True(_window.HasRoom(0, _now));
@@ -105,7 +148,7 @@ public sealed class SendWindowTests
     [Fact]
     public void Probes_that_fail_come_at_longer_intervals_of_five_seconds_at_most()
     {
-        _window.OnHeld(probe: 0, askedMs: 0, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 0, isRepeated: false, _now);
         var waits = new List<long>();
         for (var i = 0; i < 9; i++)
         {
@@ -113,7 +156,7 @@ public sealed class SendWindowTests
             _now += waits[^1];
             Assert.True(_window.HasRoom(0, _now));
             var probe = _window.Begin(isOvertaking: false, _now);
-            _window.OnHeld(probe, askedMs: 0, isRepeated: false, _now);
+            _window.OnRefused(probe, askedMs: 0, isRepeated: false, _now);
             _window.End(probe, isOvertaking: false);
         }
 
@@ -123,9 +166,9 @@ public sealed class SendWindowTests
     [Fact]
     public void What_was_sent_before_a_hold_neither_ends_nor_prolongs_it()
     {
-        _window.OnHeld(probe: 0, askedMs: 3_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 3_000, isRepeated: false, _now);
 
-        _window.OnHeld(probe: 0, askedMs: 0, isRepeated: false, _now + 10);
+        _window.OnRefused(probe: 0, askedMs: 0, isRepeated: false, _now + 10);
         _window.OnAccepted(probe: 0, openCount: 5, _now + 20);
 
         Assert.True(_window.IsHeld);
@@ -135,10 +178,10 @@ public sealed class SendWindowTests
     [Fact]
     public void An_accepted_probe_does_not_shorten_the_time_that_was_asked_for_meanwhile()
     {
-        _window.OnHeld(probe: 0, askedMs: 1_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 1_000, isRepeated: false, _now);
         _now += 1_000;
         var probe = _window.Begin(isOvertaking: false, _now);
-        _window.OnHeld(probe: 0, askedMs: 3_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 3_000, isRepeated: false, _now);
 
         _window.OnAccepted(probe, openCount: 1, _now);
 
@@ -149,12 +192,12 @@ public sealed class SendWindowTests
     [Fact]
     public void A_probe_is_not_written_if_an_earlier_request_was_just_told_to_wait()
     {
-        _window.OnHeld(probe: 0, askedMs: 1_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 1_000, isRepeated: false, _now);
         _now += 1_000;
         var probe = _window.Begin(isOvertaking: false, _now);
         Assert.True(_window.MayWrite(probe, _now));
 
-        _window.OnHeld(probe: 0, askedMs: 3_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 3_000, isRepeated: false, _now);
 
         Assert.False(_window.MayWrite(probe, _now));
     }
@@ -162,9 +205,9 @@ public sealed class SendWindowTests
     [Fact]
     public void A_probe_of_an_earlier_hold_does_not_end_a_later_one()
     {
-        _window.OnHeld(probe: 0, askedMs: 0, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 0, isRepeated: false, _now);
         var early = _window.Begin(isOvertaking: false, _now);
-        _window.OnHeld(probe: 0, askedMs: 60_000, isRepeated: false, _now);
+        _window.OnRefused(probe: 0, askedMs: 60_000, isRepeated: false, _now);
 
         _window.OnAccepted(early, openCount: 1, _now);
 

@@ -47,11 +47,11 @@ internal static class RecipientMutants
             Rule = "hold",
         },
         new("retry-after-cut", Window,
-            "_heldUntil = Later(_heldUntil, now + Math.Max(askedMs, _holdMs));", "_heldUntil = now + _holdMs;")
+            "_heldUntil = MonoMs.Max(_heldUntil, now + Math.Max(askedMs, _holdMs));", "_heldUntil = now + _holdMs;")
         {
             Rule = "hold",
         },
-        new("old-answers-end-a-hold", Window, "if (_isDoubt || probe == _hold)", "if (probe <= _hold)",
+        new("old-answers-end-a-hold", Window, "if (State == Suspect || probe == _hold)", "if (probe <= _hold)",
             "What was sent before the recipient asked for time is taken for its end.")
         {
             Also = (Window, "if (now < _heldUntil)", "if (now.Value < 0)"),
@@ -61,7 +61,7 @@ internal static class RecipientMutants
         {
             Rule = "stampede",
         },
-        new("hold-never-ends", Window, "if (_isDoubt || probe == _hold)", "if (probe < 0)",
+        new("hold-never-ends", Window, "if (State == Suspect || probe == _hold)", "if (probe < 0)",
             "The route sends only one job at a time.")
         {
             Rule = "hold-kept",

@@ -203,7 +203,7 @@ internal sealed class Outcomes(
         }
         else
         {
-            window.OnHeld(claim.Probe, askedMs, isRepeated, context.Now);
+            window.OnRefused(claim.Probe, askedMs, isRepeated, context.Now);
         }
 
         if (isOfLane || (!result.WroteNothing && askedMs == 0))

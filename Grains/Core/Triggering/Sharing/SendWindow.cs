@@ -1,4 +1,6 @@
 using TimeMachine.Core.Jobs;
+using static TimeMachine.Core.Triggering.SendEvent;
+using static TimeMachine.Core.Triggering.SendState;
 
 namespace TimeMachine.Core.Triggering;
 
@@ -6,7 +8,7 @@ namespace TimeMachine.Core.Triggering;
 /// the recipient accepts nothing, the route is held: after a delay, it sends one probe at a time until one is
 /// accepted.</summary>
 /// <remarks>Failing jobs look like a failing recipient. So <see cref="Overtaking"/> lets untried jobs pass them, with
-/// separate room and probes, and <see cref="Lanes"/> limits a refusal to its lane.</remarks>
+/// separate room and probes, and <see cref="Lanes"/> limits a refusal to its lane. Both work in every state.</remarks>
 internal sealed class SendWindow(TriggerOptions options)
 {
     /// <summary>Takes the place of a hold's number for the probe of an overtaking job.</summary>
@@ -32,12 +34,11 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>The hold whose probe is open; 0 if there is none.</summary>
     private int _probing;
 
-    /// <summary>The delay that the recipient requests after each accepted job, in ms; 0 for none.</summary>
+    /// <summary>The delay that the recipient requests after each accepted job of a paced route, in ms.</summary>
     private long _paceMs;
-    private int _acceptedCount;
 
-    /// <summary>Set after a single refusal. The job may be the cause, so the next job is tried at once.</summary>
-    private bool _isDoubt;
+    /// <summary>The accepted jobs since the route was last held, including the probe that ended the hold.</summary>
+    private int _acceptedCount;
 
     /// <summary>The shortest durations of accepted requests in the current and the previous period, in ms.</summary>
     private (int Now, int Before) _fastestMs = (int.MaxValue, int.MaxValue);
@@ -49,7 +50,9 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>When the newest accepted request was sent; the epoch if none was accepted.</summary>
     public UnixMs AcceptedSentAt { get; private set; }
 
-    public bool IsHeld { get; private set; }
+    public SendState State { get; private set; }
+
+    public bool IsHeld => State != Open;
 
     public Overtaking Overtaking { get; } = new(options);
 
@@ -58,11 +61,25 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>How many attempts may be open while the route is not held.</summary>
     public int Size => _size;
 
+    /// <summary>The table of transitions. An event that it does not list for a state leaves that state as it is.
+    /// </summary>
+    public static SendState Next(SendState state, SendEvent happened) => (state, happened) switch
+    {
+        (Open, Refused) => Suspect,
+        (Suspect, Refused) => Held,
+        (Open or Suspect, DelayRequested or Failing) => Held,
+        (Open or Suspect, PaceRequested) => Paced,
+        (Suspect or Held, ProbeAccepted) => Open,
+        (Paced, PaceEnded) => Held,
+        (Suspect or Held or Paced, JobsAtFault) => Open,
+        _ => state,
+    };
+
     /// <summary>How long until the next probe may be sent, in ms.</summary>
     public long HeldForMs(MonoMs now) => IsHeld ? Math.Max(0, _heldUntil - now) : 0;
 
     /// <summary>How long until an untried job may be sent as a probe, in ms.</summary>
-    public long HeldForUntriedMs(MonoMs now) => Math.Max(0, Later(_askedUntil, Overtaking.ProbeAt) - now);
+    public long HeldForUntriedMs(MonoMs now) => Math.Max(0, MonoMs.Max(_askedUntil, Overtaking.ProbeAt) - now);
 
     /// <summary>Whether the recipient has accepted a job a moment ago.</summary>
     public bool IsAccepting(MonoMs now) => now - _acceptedAt < options.QuickMs;
@@ -115,7 +132,7 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Whether an attempt that has a connection may still be written. A probe may not be written if the
     /// response to an earlier request has extended the hold in the meantime.</summary>
     public bool MayWrite(int probe, MonoMs now) =>
-        !IsHeld || _isDoubt || IsOvertakingProbe(probe, now) || (probe == _hold && now >= _heldUntil);
+        State is Open or Suspect || IsOvertakingProbe(probe, now) || (probe == _hold && now >= _heldUntil);
 
     /// <summary>Keeps the newest send time of an accepted job, unless the clock has stepped back since.</summary>
     public void NoteAccepted(UnixMs sentAt, UnixMs time) =>
@@ -140,32 +157,29 @@ internal sealed class SendWindow(TriggerOptions options)
         }
     }
 
-    /// <summary>Called when the recipient has accepted a job. A request from before a hold does not end it, unless
-    /// <see cref="_isDoubt"/> is set. <paramref name="openCount"/> includes this attempt and those that are about to
-    /// begin.</summary>
+    /// <summary>Called when the recipient has accepted a job. A request from before a hold does not end it.
+    /// <paramref name="openCount"/> includes this attempt and those that are about to begin.</summary>
     public void OnAccepted(int probe, int openCount, MonoMs now)
     {
         _failedJobs.Clear();
         _acceptedAt = now;
         _acceptedCount++;
-        if (IsHeld && IsOvertakingProbe(probe, now))
+        if (State == Open)
+        {
+            var isTooSmall = openCount >= _size && !_isCrowded;
+            _size = Math.Min(isTooSmall ? _size + 1 : _size, options.ConnectionsPerRouteMax);
+        }
+        else if (IsOvertakingProbe(probe, now))
         {
             LiftHold(now);
         }
-        else if (IsHeld)
+        else if (State == Suspect || probe == _hold)
         {
-            if (_isDoubt || probe == _hold)
-            {
-                EndHold(now);
-            }
-            else
-            {
-                _paceMs = 0;
-            }
+            OnProbeAccepted(now);
         }
-        else if (openCount >= _size && !_isCrowded)
+        else
         {
-            _size = Math.Min(_size + 1, options.ConnectionsPerRouteMax);
+            Apply(PaceEnded);
         }
     }
 
@@ -187,7 +201,7 @@ internal sealed class SendWindow(TriggerOptions options)
         }
         else if (IsHeld || _failedJobs.Count >= options.FailuresToHold)
         {
-            Hold(askedMs, now);
+            Hold(Failing, askedMs, now);
         }
     }
 
@@ -197,7 +211,7 @@ internal sealed class SendWindow(TriggerOptions options)
     public void OnLaneRefused(JobKey lane, int probe, long askedMs, MonoMs now)
     {
         OnFailed(lane, probe, askedMs, now);
-        _paceMs = 0;
+        Apply(PaceEnded);
         if (probe == OvertakingProbe)
         {
             Overtaking.OnCostlyProbe(now);
@@ -207,35 +221,31 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Called when the recipient accepts nothing at the moment, or cannot be reached.</summary>
     /// <remarks><paramref name="askedMs"/> is the delay that it requested; 0 for none. <paramref name="isRepeated"/>
     /// means that it refused the same job before, and has accepted others since.</remarks>
-    public void OnHeld(int probe, long askedMs, bool isRepeated, MonoMs now)
+    public void OnRefused(int probe, long askedMs, bool isRepeated, MonoMs now)
     {
         if (probe == OvertakingProbe)
         {
             Overtaking.SlowDown(now);
         }
 
+        var happened = Refused;
         if (askedMs > 0 && (IsHeld || !isRepeated))
         {
-            _askedUntil = Later(_askedUntil, now + askedMs + options.UntriedProbeMs);
+            happened = _acceptedCount == 1 && askedMs <= options.HoldMaxMs ? PaceRequested : DelayRequested;
+            _askedUntil = MonoMs.Max(_askedUntil, now + askedMs + options.UntriedProbeMs);
         }
 
-        if (!IsHeld && (isRepeated || askedMs == 0))
+        if (State is Held or Paced && probe != _hold)
         {
-            IsHeld = true;
-            _isDoubt = true;
-            _probing = 0;
-            _heldUntil = now;
-            _hold++;
-        }
-        else if (IsHeld && !_isDoubt && probe != _hold)
-        {
-            _heldUntil = Later(_heldUntil, now + askedMs);
+            _heldUntil = MonoMs.Max(_heldUntil, now + askedMs);
         }
         else
         {
-            Hold(askedMs, now);
+            Hold(happened, askedMs, now);
         }
     }
+
+    private void Apply(SendEvent happened) => State = Next(State, happened);
 
     private bool IsOvertakingProbe(int probe, MonoMs now) => probe == OvertakingProbe && now >= _askedUntil;
 
@@ -253,17 +263,15 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Ends a hold that was caused by jobs, and not by the recipient.</summary>
     private void LiftHold(MonoMs now)
     {
-        IsHeld = false;
-        _isDoubt = false;
+        Apply(JobsAtFault);
         _probing = 0;
         _holdMs = 0;
         _heldUntil = now;
     }
 
-    /// <summary>If the recipient accepted exactly one job between two holds, the route stays held and sends one job per
-    /// requested delay. After <see cref="TriggerOptions.PacedJobs"/> jobs or an idle time, it tries to send more.
+    /// <summary>A paced route tries to send more after <see cref="TriggerOptions.PacedJobs"/> jobs or an idle time.
     /// </summary>
-    private void EndHold(MonoMs now)
+    private void OnProbeAccepted(MonoMs now)
     {
         _probing = 0;
         _holdMs = 0;
@@ -275,36 +283,43 @@ internal sealed class SendWindow(TriggerOptions options)
         }
 
         var wasIdle = now - _heldUntil >= options.ProvenForMs;
-        if (!_isDoubt && !wasIdle && _paceMs > 0 && _acceptedCount % options.PacedJobs != 0)
+        if (wasIdle || _acceptedCount % options.PacedJobs == 0)
         {
-            _heldUntil = now + _paceMs;
-            _hold++;
-            return;
+            Apply(PaceEnded);
         }
 
-        if (!_isDoubt)
+        if (State == Held)
         {
             _acceptedCount = 1;
         }
 
-        IsHeld = false;
-        _isDoubt = false;
+        Apply(ProbeAccepted);
+        if (State == Paced)
+        {
+            _heldUntil = now + _paceMs;
+            _hold++;
+        }
     }
 
-    private void Hold(long askedMs, MonoMs now)
+    /// <summary>Begins a new hold, and sets the time of its probe.</summary>
+    private void Hold(SendEvent cause, long askedMs, MonoMs now)
     {
-        if (!IsHeld || _isDoubt)
+        if (State != Paced)
         {
-            _paceMs = _acceptedCount == 1 && askedMs <= options.HoldMaxMs ? askedMs : 0;
+            _paceMs = askedMs;
+        }
+
+        Apply(cause);
+        _hold++;
+        if (State == Suspect)
+        {
+            _probing = 0;
+            _heldUntil = now;
+            return;
         }
 
         _holdMs = Math.Clamp(_holdMs * 2, options.HoldMinMs, options.HoldMaxMs);
-        IsHeld = true;
-        _isDoubt = false;
         _size = 1;
-        _hold++;
-        _heldUntil = Later(_heldUntil, now + Math.Max(askedMs, _holdMs));
+        _heldUntil = MonoMs.Max(_heldUntil, now + Math.Max(askedMs, _holdMs));
     }
-
-    private static MonoMs Later(MonoMs left, MonoMs right) => left >= right ? left : right;
 }
