@@ -135,7 +135,7 @@ internal sealed class LateJobCounter(TriggerContext context, LedGroups groups, R
         var reason = group switch
         {
             { Clock.IsValid: false } => LateReason.Clock,
-            { HeldUntil: not null } => LateReason.Log,
+            { RetryAt: not null } => LateReason.Log,
             _ => LateReason.None,
         };
         if (reason == LateReason.None)

@@ -30,7 +30,7 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     public LogIndex ReleasedThrough { get; set; }
 
     /// <summary>After a refused proposal, no claims are made until this time; null if claims are allowed.</summary>
-    public MonoMs? HeldUntil { get; set; }
+    public MonoMs? RetryAt { get; set; }
 
     /// <summary>When the latest series of refused proposals began.</summary>
     public MonoMs RefusedSince { get; private set; }

@@ -104,8 +104,8 @@ public sealed class TriggerEngine
     /// <summary>The timers of claims in memory, including stale ones.</summary>
     internal int ClaimTimerCount => _claims.TimerCount;
 
-    /// <inheritdoc cref="HerdPace.OpenMax"/>
-    internal long HerdOpenMax => _queues.Pace.OpenMax;
+    /// <inheritdoc cref="HerdPace.UncommittedMax"/>
+    internal long HerdOpenMax => _queues.Pace.UncommittedMax;
 
     internal ThreadLoad Load => _queues.Pace.Load;
 

@@ -98,7 +98,7 @@ public sealed record TriggerOptions
     /// <summary>The maximum number of claims that a route makes before the next route has its turn.</summary>
     public int RouteQuantum { get; init; } = 64;
 
-    /// <summary>The smallest <see cref="HerdPace.OpenMax"/>.</summary>
+    /// <summary>The smallest <see cref="HerdPace.UncommittedMax"/>.</summary>
     public int HerdCommandsMin { get; init; } = 24;
 
     /// <summary>A request must be written within this time after its claim was proposed, in ms. The permits of limited

@@ -98,7 +98,7 @@ internal sealed class AttemptPolicy(TriggerContext context, RouteHours hours)
         context.Routes.TryGet(key, out var route) && context.Routes.KeepsDelivered(route);
 
     /// <summary>A job that expires before its retry waits only until no claim is possible. So it expires on time, and
-    /// does not hold back its schedule.</summary>
+    /// does not delay its schedule.</summary>
     private UnixMs CutAtExpiry(UnixMs due, UnixMs time, UnixMs expiresAt)
     {
         var end = time + Math.Max(0, expiresAt + context.Options.ClaimLeadMs + 1 - time);

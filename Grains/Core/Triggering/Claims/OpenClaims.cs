@@ -98,8 +98,8 @@ internal sealed class OpenClaims
         _context.Counters.ClaimsRefused++;
         if (effect.Code == ErrorCode.Overloaded)
         {
-            // The vnode has no room for any claim. While it is suspended, its due jobs count as late.
-            _due.SuspendClaims(group);
+            // The vnode has no room for any claim. While its claims wait, its due jobs count as late.
+            _due.DelayClaims(group);
         }
 
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))
@@ -111,7 +111,7 @@ internal sealed class OpenClaims
 
     public void OnProposalFailed(LedGroup group, long proposalId)
     {
-        _due.SuspendClaims(group);
+        _due.DelayClaims(group);
         var failed = group.Claims.FindAll(claim => claim.ProposalId == proposalId);
         foreach (var claim in failed)
         {

@@ -59,9 +59,9 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
         var isInTime = context.Now < claim.SendDeadline;
         var isRouteSame = context.Routes.TryGet(claim.Route!.Key, out var route)
             && route.Revision == claim.Route.Revision;
-        var isHeld = !claim.Window!.MayWrite(claim.Probe, context.Now)
+        var mustWait = !claim.Window!.MayWrite(claim.Probe, context.Now)
             || claim.Window.Lanes.WaitMsOf(claim.Key, context.Now) > 0;
-        return !claim.IsStopped && isInTime && isRouteSame && !isHeld;
+        return !claim.IsStopped && isInTime && isRouteSame && !mustWait;
     }
 
     private SendAnswer TryBegin(ClaimRecord claim, UnixMs time)

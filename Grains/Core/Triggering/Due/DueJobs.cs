@@ -116,11 +116,11 @@ internal sealed class DueJobs
 
     /// <summary>Pauses the claims of a group whose log has refused a proposal. Without the pause, the node would
     /// propose and be refused in an endless loop.</summary>
-    public void SuspendClaims(LedGroup group)
+    public void DelayClaims(LedGroup group)
     {
         group.NoteRefusal(_context.Now);
-        group.HeldUntil = _context.Now + Options.ProposeAgainMs;
-        _groups.HastenTimer(group, group.HeldUntil.Value);
+        group.RetryAt = _context.Now + Options.ProposeAgainMs;
+        _groups.HastenTimer(group, group.RetryAt.Value);
     }
 
     /// <summary>Runs the groups' expired timers: resumes claims, requests scans, advances the finished floor.</summary>
@@ -133,7 +133,7 @@ internal sealed class DueJobs
             group.Scans.GiveUpLost(now);
 
             // Timers are aligned to multiples of SweepMs, so that one turn handles all idle groups.
-            var next = group.HeldUntil ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
+            var next = group.RetryAt ?? now + (Options.SweepMs - (now.Value % Options.SweepMs));
             next = MonoMs.Min(next, _window.Run(group), _sweep.Run(group));
             _sweep.MoveFinishedFloor(group);
             _groups.SetTimer(group, MonoMs.Min(next, group.Scans.NextDeadline));
@@ -144,9 +144,9 @@ internal sealed class DueJobs
 
     private void ResumeClaimsIfDue(LedGroup group)
     {
-        if (group.HeldUntil is { } until && until <= _context.Now)
+        if (group.RetryAt is { } until && until <= _context.Now)
         {
-            group.HeldUntil = null;
+            group.RetryAt = null;
             Backlogs.Activate(group);
         }
     }

@@ -162,7 +162,7 @@ internal sealed class Overflows(TriggerContext context, TurnBuffer buffer, Route
             {
                 scanCount++;
             }
-            else if (group.HeldUntil is null && group.Clock.IsValid && overflow.LateMs >= -aheadMs / 2)
+            else if (group.RetryAt is null && group.Clock.IsValid && overflow.LateMs >= -aheadMs / 2)
             {
                 _readable.Add(overflow);
             }

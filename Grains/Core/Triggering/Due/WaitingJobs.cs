@@ -214,8 +214,8 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         }
 
         var untilDueMs = job.Due - Options.ClaimLeadMs - job.Group.Clock.Now;
-        var heldMs = job.Group.HeldUntil is { } until ? Math.Max(1, until - context.Now) : 0;
-        return Math.Max(heldMs, Math.Min(untilDueMs, ClockWaitMsMax));
+        var retryMs = job.Group.RetryAt is { } until ? Math.Max(1, until - context.Now) : 0;
+        return Math.Max(retryMs, Math.Min(untilDueMs, ClockWaitMsMax));
     }
 
     /// <summary>Moves a job from its queue back to the wheel.</summary>

@@ -180,8 +180,8 @@ internal sealed class Admission(
         }
 
         var lateMs = job.Group.Clock.Now - job.Due;
-        var comingCount = due.Waiting.Count - due.Waiting.QueuedCount;
-        if (reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, comingCount))
+        var notDueCount = due.Waiting.Count - due.Waiting.QueuedCount;
+        if (reason == LateReason.None && queues.Pace.MustYield(queue, lateMs, notDueCount))
         {
             reason = LateReason.Herd;
         }

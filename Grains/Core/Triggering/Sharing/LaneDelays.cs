@@ -13,7 +13,7 @@ internal sealed class LaneDelays(TriggerOptions options)
     private const int LanesMax = 4_096;
 
     private const int PruneEveryMs = 1_000;
-    private readonly Dictionary<JobKey, (MonoMs Until, long HoldMs)> _lanes = [];
+    private readonly Dictionary<JobKey, (MonoMs Until, long DelayMs)> _lanes = [];
     private MonoMs _pruneAt;
 
     /// <summary>Returns how long the lane with a job's key still waits, in ms; 0 if it does not.</summary>
@@ -32,11 +32,11 @@ internal sealed class LaneDelays(TriggerOptions options)
         }
 
         // The refusals of requests that were open together count as one.
-        var holdMs = now < lane.Until
-            ? lane.HoldMs
-            : Math.Clamp(2 * lane.HoldMs, options.HoldMinMs, options.HoldMaxMs);
-        var until = now + Math.Max(askedMs, holdMs);
-        _lanes[key] = (until > lane.Until ? until : lane.Until, holdMs);
+        var delayMs = now < lane.Until
+            ? lane.DelayMs
+            : Math.Clamp(2 * lane.DelayMs, options.HoldMinMs, options.HoldMaxMs);
+        var until = now + Math.Max(askedMs, delayMs);
+        _lanes[key] = (MonoMs.Max(until, lane.Until), delayMs);
         return true;
     }
 

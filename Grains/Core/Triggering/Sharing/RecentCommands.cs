@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>Counts the commands that were proposed recently, and are not committed yet.</summary>
-/// <remarks>Older ones do not count, or a vnode without a majority would hold up the work of all others.</remarks>
+/// <remarks>Older ones do not count, or a vnode without a majority would delay the work of all others.</remarks>
 /// <param name="keptMs">The longest time for which a caller counts a command.</param>
 internal sealed class RecentCommands(int keptMs = RecentCommands.CountedMsMax)
 {

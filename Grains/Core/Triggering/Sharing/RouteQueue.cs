@@ -113,7 +113,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     /// <summary>Returns whether a backlog has unread jobs, and its vnode may claim them.</summary>
     public bool IsOpen(GroupBacklog backlog) =>
-        backlog.HasMore && backlog.Group.HeldUntil is null && !FullVNodes.Contains(backlog.Group.Id);
+        backlog.HasMore && backlog.Group.RetryAt is null && !FullVNodes.Contains(backlog.Group.Id);
 
     public void LeaveTurns() => Turn.List?.Remove(Turn);
 

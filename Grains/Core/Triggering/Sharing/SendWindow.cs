@@ -14,11 +14,10 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Takes the place of a hold's number for the probe of an overtaking job.</summary>
     public const int OvertakingProbe = -1;
 
-    private const int FastestPeriodMs = 10_000;
-
     /// <summary>The jobs and lanes that have failed since the recipient last accepted a job, until they are enough for
     /// a hold.</summary>
     private readonly HashSet<JobKey> _failedJobs = [];
+    private readonly RecentMinimum _fastestRequest = new(periodMs: 10_000);
     private int _size = Math.Min(options.ConnectionsAtStart, options.ConnectionsPerRouteMax);
     private long _holdMs;
     private MonoMs _heldUntil;
@@ -39,10 +38,6 @@ internal sealed class SendWindow(TriggerOptions options)
 
     /// <summary>The accepted jobs since the route was last held, including the probe that ended the hold.</summary>
     private int _acceptedCount;
-
-    /// <summary>The shortest durations of accepted requests in the current and the previous period, in ms.</summary>
-    private (int Now, int Before) _fastestMs = (int.MaxValue, int.MaxValue);
-    private MonoMs _periodSince;
 
     /// <summary>Whether the last accepted request was slow because the recipient was overloaded.</summary>
     private bool _isCrowded;
@@ -142,14 +137,7 @@ internal sealed class SendWindow(TriggerOptions options)
     /// shortest recent duration, the recipient is overloaded, and the window shrinks by one.</summary>
     public void NoteDuration(int durationMs, int timeoutMs, MonoMs now)
     {
-        if (now - _periodSince >= FastestPeriodMs)
-        {
-            _fastestMs = (Now: int.MaxValue, Before: _fastestMs.Now);
-            _periodSince = now;
-        }
-
-        _fastestMs.Now = Math.Min(_fastestMs.Now, durationMs);
-        var fastestMs = Math.Min(_fastestMs.Now, _fastestMs.Before);
+        var fastestMs = _fastestRequest.Add(durationMs, now);
         _isCrowded = durationMs > timeoutMs / 4 && durationMs / 2 > fastestMs;
         if (_isCrowded)
         {
