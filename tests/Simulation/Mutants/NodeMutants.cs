@@ -75,7 +75,7 @@ internal static class NodeMutants
         new("unconfirmed-routes-claim", Permits, "return _hasConfirmed && now < _confirmedUntil;",
             "return _hasConfirmed;") { Rule = "in-force" },
         new("pause-answered-before-it-is-in-force", "SystemCalls.cs",
-            "if (!isHeldKind || !answer.IsOk)", "if (isHeldKind || !answer.IsOk)") { Rule = "in-force" },
+            "if (!isDeferredKind || !answer.IsOk)", "if (isDeferredKind || !answer.IsOk)") { Rule = "in-force" },
         new("put-of-a-route-answered-before-it-is-in-force", "SystemCalls.cs",
             "|| (kind == SystemCommandKind.PutRoute && !answer.IsNew)", "") { Rule = "in-force" },
         new("paused-route-sends", Gate,

@@ -15,6 +15,6 @@ internal static class RepairMutants
             Rule = "invariant: entry.Index == Point.Index + 1",
         },
         new("leader-without-rows-stays", "RaftCore.Repair.cs",
-            "TransferLeadership(successor.Replica, now);", "_ = now;") { Rule = "damaged-leader" },
+            "TransferLeadership(candidate.Replica, now);", "_ = now;") { Rule = "damaged-leader" },
     ];
 }
