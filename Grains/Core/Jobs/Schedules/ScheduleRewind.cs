@@ -48,8 +48,6 @@ internal static class ScheduleRewind
         return row.Replanned(vnode);
     }
 
-    private static UnixMs Min(UnixMs left, UnixMs right) => left < right ? left : right;
-
     private static bool IsAhead(ScheduleRow row, UnixMs nominal, UnixMs now) =>
         ClockSteps.IsTakenBack(nominal, UnixMs.Max(now, row.Cursor.Reached));
 
@@ -80,7 +78,7 @@ internal static class ScheduleRewind
         var skippedCount = row.SkippedCount;
         while (skips is [.., var last] && IsUndone(last, row, target))
         {
-            target = Min(target, last.First - 1);
+            target = UnixMs.Min(target, last.First - 1);
             skippedCount -= last.Count;
             skips = skips.RemoveAt(skips.Length - 1);
         }
@@ -125,12 +123,12 @@ internal static class ScheduleRewind
         var reached = row.Cursor.Reached;
         if (watch.Succeeded > now)
         {
-            watch = watch with { Succeeded = Min(watch.Succeeded, reached) };
+            watch = watch with { Succeeded = UnixMs.Min(watch.Succeeded, reached) };
         }
 
         if (watch.IsOverdue)
         {
-            return watch.Awaited > now ? watch with { Awaited = Min(watch.Awaited, reached) } : watch;
+            return watch.Awaited > now ? watch with { Awaited = UnixMs.Min(watch.Awaited, reached) } : watch;
         }
 
         return watch.AwaitedSince > now ? watch.Ended() : watch;
