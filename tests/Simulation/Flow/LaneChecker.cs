@@ -2,7 +2,6 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
-using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Flow;
