@@ -49,8 +49,8 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton(new RouteSeal(options.RouteKeys));
         services.AddSingleton(options.TimeZones);
-        services.AddSingleton<Senders>();
-        services.AddSingleton<IRouteSender>(provider => provider.GetRequiredService<Senders>());
+        services.AddSingleton<LocalSenders>();
+        services.AddSingleton<IRouteSender>(provider => provider.GetRequiredService<LocalSenders>());
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         AddLifecycle(services, options);
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
@@ -86,8 +86,8 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<TrustedKeys>();
         services.AddSingleton<Readiness>();
         services.AddSingleton<StartingPace>();
-        services.AddSingleton(static provider => new SqlState(
-            provider.GetRequiredService<LocalNode>(), provider.GetRequiredService<RouteSeal>()));
+        services.AddSingleton(provider => new SqlState(
+            provider.GetRequiredService<LocalNode>(), provider.GetRequiredService<RouteSeal>(), options.PlanOnDisk));
         services.AddSingleton<PlanClient>();
         services.AddSingleton<NodeSurvey>();
         services.AddSingleton<FormatMigration>();
@@ -108,7 +108,9 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
         DeprecatedNode.AddTo(services);
-        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
-            provider => provider.GetRequiredService<NodeService>());
+        if (!options.HostRunsSteps)
+        {
+            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedNode>();
+        }
     }
 }

@@ -57,6 +57,13 @@ public sealed record NodeServiceOptions
     /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
 
+    /// <summary>The copy of the plan on the node's disk, if it has one. The node refuses an older plan.</summary>
+    public ClusterPlan? PlanOnDisk { get; init; }
+
+    /// <summary>Whether the host opens and closes the node's steps. Otherwise they follow the silo's lifecycle.
+    /// </summary>
+    public bool HostRunsSteps { get; init; }
+
     /// <summary>The node's memory; null for the result of <see cref="DivideMemory"/> with all vnodes.</summary>
     public MemoryBudget? Memory { get; init; }
 

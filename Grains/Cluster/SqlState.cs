@@ -15,7 +15,12 @@ public sealed class SqlState
     private volatile string _warning = "";
     private volatile bool _isForeign;
 
-    internal SqlState(LocalNode local, RouteSeal seal) => (_local, _seal) = (local, seal);
+    internal SqlState(LocalNode local, RouteSeal seal, ClusterPlan? planOnDisk)
+    {
+        _local = local;
+        _seal = seal;
+        _seen = planOnDisk;
+    }
 
     /// <summary>A sentence for the cluster's health: the database is unusable, or was repaired a short time ago. Empty
     /// otherwise.</summary>
@@ -25,15 +30,12 @@ public sealed class SqlState
     /// </summary>
     public bool IsForeign { get => _isForeign; set => _isForeign = value; }
 
-    /// <summary>Whether the node has opened its disk, and holds the lock of its directories.</summary>
-    public bool IsOpen => _local.Host is not null;
-
-    /// <summary>The newest plan that the node uses or that <see cref="Note"/> got; null for a new node.</summary>
+    /// <summary>The newest plan that the node uses or has seen; null for a new node.</summary>
     public ClusterPlan? Plan => (_seen, _local.Plan) is var (seen, used) && (seen?.Revision ?? 0) < used?.Revision
         ? used
         : seen;
 
-    /// <summary>Notes a plan from the node's disk or from the database.</summary>
+    /// <summary>Notes a plan from the database.</summary>
     public void Note(ClusterPlan plan) => _seen = plan;
 
     /// <summary>Notes that the database has this plan, and has needed no repair lately.</summary>

@@ -14,14 +14,12 @@ internal sealed class Senders : IRouteSender, IDisposable
     private readonly WebhookTargets _webhookTargets;
     private readonly WebhookSender _webhooks;
 
-    public Senders(WebhookOptions options, RouteSeal seal, TimeProvider time, ILoggerFactory logs)
+    public Senders(
+        WebhookOptions options, DatabaseTable databases, RouteSeal seal, TimeProvider time, ILoggerFactory logs)
     {
-        _webhookTargets = new WebhookTargets(options, new SystemNames(), time);
+        _webhookTargets = new WebhookTargets(options, databases, new SystemNames(), time);
         _webhooks = new WebhookSender(options, _webhookTargets, seal, time, logs.CreateLogger<WebhookSender>());
     }
-
-    /// <summary>Lets the settings of each database restrict the addresses that its routes may reach.</summary>
-    public void Follow(DatabaseTable databases) => _webhookTargets.Databases = databases;
 
     public Task<TargetCheck> CheckAsync(string url, string database, CancellationToken token) =>
         _webhookTargets.CheckAsync(url, database, token);

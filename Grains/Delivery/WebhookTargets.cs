@@ -13,21 +13,22 @@ public sealed class WebhookTargets : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private readonly ReachRules _rules;
+    private readonly DatabaseTable _databases;
     private readonly LookupThreads _threads;
     private readonly ConditionalWeakTable<IReadOnlyList<string>, NetworkList> _lists = [];
 
-    /// <summary>Parses the address rules and the proxy from the settings.</summary>
-    public WebhookTargets(WebhookOptions options, INameLookup names, TimeProvider time)
+    /// <summary>Parses the address rules and the proxy from the settings. The records in <paramref name="databases"/>
+    /// can restrict the addresses further.</summary>
+    public WebhookTargets(WebhookOptions options, DatabaseTable databases, INameLookup names, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(databases);
         _rules = new ReachRules(options);
+        _databases = databases;
         _threads = new LookupThreads(names);
         Names = new NameCache(_threads, time);
         Proxy = OutgoingProxy.Of(options);
     }
-
-    /// <summary>The records of databases, which can restrict the settings further; null until they are read.</summary>
-    public DatabaseTable? Databases { get; set; }
 
     internal NameCache Names { get; }
 
@@ -61,7 +62,7 @@ public sealed class WebhookTargets : IDisposable
     internal static string HostOf(Uri target) => target.IdnHost.TrimEnd('.');
 
     /// <summary>Returns the networks that a database's record allows; null if it sets no restriction.</summary>
-    internal NetworkList? ListOf(string database) => Databases?.Of(database).AllowNetworks is { } allowed
+    internal NetworkList? ListOf(string database) => _databases.Of(database).AllowNetworks is { } allowed
         ? _lists.GetValue(allowed, static items => new NetworkList(items))
         : null;
 

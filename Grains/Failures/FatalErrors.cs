@@ -22,7 +22,8 @@ public static class FatalErrors
     internal static string Describe(Exception error) =>
         error.GetBaseException() is OutOfMemoryException ? OutOfMemory : error.Message;
 
-    internal static void Watch(Task task, Action<Exception> fail, CancellationToken ending) =>
+    /// <summary>Like <see cref="EndProcessOnFailure"/>, but passes the error to <paramref name="fail"/>.</summary>
+    public static void Watch(Task task, Action<Exception> fail, CancellationToken ending) =>
         task.ContinueWith(
             ended =>
             {

@@ -1,4 +1,3 @@
-using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
@@ -12,12 +11,6 @@ public interface IAttemptSender
     /// <param name="attempt">The request and its target.</param>
     /// <param name="link">The sender asks this link before the first byte, and reports the outcome to it.</param>
     public void Send(in SendRequest attempt, IAttemptLink link);
-
-    /// <summary>Gives the sender the databases' rules for addresses, before its first attempt. The node keeps them up
-    /// to date.</summary>
-    public void Follow(DatabaseTable databases)
-    {
-    }
 
     /// <summary>Counts an attempt that a worker makes instead. It runs on the node's thread.</summary>
     public void Record(in WorkerAttempt attempt)

@@ -32,26 +32,28 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     private volatile bool _isClosed;
 
     /// <summary>Recovers the node from its disk and starts its thread. A fatal error is passed to
-    /// <paramref name="fail"/>, on any thread; it must end the process.</summary>
+    /// <paramref name="fail"/>, on any thread; it must end the process. <paramref name="createSender"/> receives the
+    /// databases' rules for addresses, which the node keeps up to date.</summary>
     public NodeHost(
         NodeMachineOptions options,
         IFileSystem files,
         IPeerLinks peers,
-        IAttemptSender sender,
+        Func<DatabaseTable, IAttemptSender> createSender,
         TimeProvider time,
         Action<Exception> fail)
     {
-        ArgumentNullException.ThrowIfNull(sender);
+        ArgumentNullException.ThrowIfNull(createSender);
         _peers = peers;
-        _sender = sender;
         _time = time;
         _fail = fail;
         _machine = new NodeMachine(options, files, this, fail, time);
         Polls = new HostPolls(_machine, time, BeginCall);
         Replicas = new ReplicaHandles(this);
         Replicas.Follow(_machine.Loop.Core.Replicas);
-        sender.Follow(Routes.Databases);
-        _thread = new Thread(Run) { Name = $"node {options.Self}" };
+        _sender = createSender(Routes.Databases);
+
+        // If the thread hangs, it must not keep the process of a stopped node alive.
+        _thread = new Thread(Run) { Name = $"node {options.Self}", IsBackground = true };
         _thread.Start();
     }
 

@@ -55,7 +55,7 @@ internal sealed partial class KeeperLoop(
         try
         {
             var plan = local.Plan!;
-            var reports = await survey.ReportsAsync(plan);
+            var reports = await survey.ReportsAsync(plan).WaitAsync(stopping);
             if (await host.ReadAdmittedAsync() is not ({ } admitted, var now))
             {
                 return false;
@@ -69,7 +69,7 @@ internal sealed partial class KeeperLoop(
             };
             var orders = _keeper.Decide(intended, admitted, reports, now);
             _log.Write(plan, admitted, reports, orders);
-            await DeliverAsync(host, orders);
+            await DeliverAsync(host, orders, stopping);
             await plans.TellLevelAsync();
             return true;
         }
@@ -81,10 +81,10 @@ internal sealed partial class KeeperLoop(
     }
 
     /// <summary>Sends several orders together, so that they share the syncs of the logs.</summary>
-    private async Task DeliverAsync(NodeHost host, KeeperOrders orders)
+    private async Task DeliverAsync(NodeHost host, KeeperOrders orders, CancellationToken stopping)
     {
-        var calls = await Task.WhenAll(
-            NodeOrders.CommandsOf(orders).Select(command => host.CallAsync(GroupId.System, new SystemCall(command))));
+        var calls = await Task.WhenAll(NodeOrders.CommandsOf(orders)
+            .Select(command => host.CallAsync(GroupId.System, new SystemCall(command)).WaitAsync(stopping)));
         if (calls.Any(static call => call.Answer.IsOk))
         {
             _keeper.OnAccepted();
@@ -93,7 +93,9 @@ internal sealed partial class KeeperLoop(
         foreach (var steps in orders.Steps.Chunk(OrdersAtOnceMax))
         {
             var answers = await Task.WhenAll(steps.Select(next => TryAskAsync(
-                next.Leader, node => grains.Vnode(next.Step.Group, node).StepAsync(GroupStep.Of(next.Step)))));
+                next.Leader,
+                node => grains.Vnode(next.Step.Group, node).StepAsync(GroupStep.Of(next.Step)),
+                stopping)));
             foreach (var ((_, step), isAccepted) in steps.Zip(answers))
             {
                 OnAnswered(step, isAccepted);
@@ -101,10 +103,12 @@ internal sealed partial class KeeperLoop(
         }
 
         await Task.WhenAll(orders.Leftovers.Select(leftover => TryAskAsync(
-            leftover.Node, node => grains.Vnode(leftover.Group, node)
-                .EndAsync(leftover.Replica.Value, leftover.Term.Value, leftover.CommitIndex.Value))));
+            leftover.Node,
+            node => grains.Vnode(leftover.Group, node)
+                .EndAsync(leftover.Replica.Value, leftover.Term.Value, leftover.CommitIndex.Value),
+            stopping)));
         await Task.WhenAll(orders.Replaced.Select(
-            rows => TryAskAsync(rows.Node, node => grains.Node(node).DeleteReplacedAsync(rows.Group.Value))));
+            rows => TryAskAsync(rows.Node, node => grains.Node(node).DeleteReplacedAsync(rows.Group.Value), stopping)));
     }
 
     private void OnAnswered(in ReconcileStep step, bool isAccepted)
@@ -121,14 +125,14 @@ internal sealed partial class KeeperLoop(
     }
 
     /// <summary>Returns whether a node has accepted an order. The function gets the name of the node.</summary>
-    private async Task<bool> TryAskAsync(NodeId node, Func<string, Task<bool>> ask)
+    private async Task<bool> TryAskAsync(NodeId node, Func<string, Task<bool>> ask, CancellationToken stopping)
     {
         var name = local.Plan!.Nodes.Find(known => known.Id == node.Value)!.Name;
         try
         {
-            return await ask(name);
+            return await ask(name).WaitAsync(stopping);
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception error) when (error is not OutOfMemoryException && !stopping.IsCancellationRequested)
         {
             LogNotAsked(name, error.Message);
             return false;

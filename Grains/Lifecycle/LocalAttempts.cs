@@ -1,6 +1,6 @@
+using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Metrics;
 
@@ -8,7 +8,12 @@ namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>This node's sender, and the record of its recent attempts. Thread-safe.</summary>
 internal sealed class LocalAttempts(
-    LocalNode local, Senders senders, NodeMetrics metrics, RecentAttempts recent, RouteWatch routes, TimeProvider time)
+    LocalNode local,
+    LocalSenders senders,
+    NodeMetrics metrics,
+    RecentAttempts recent,
+    RouteWatch routes,
+    TimeProvider time)
 {
     private readonly Lock _gate = new();
 
@@ -16,7 +21,8 @@ internal sealed class LocalAttempts(
     private readonly HashSet<NodeId> _senders = [];
 
     /// <summary>Returns the sender for the node's host. It records each attempt.</summary>
-    public IAttemptSender CreateSender() => new MeasuredSender(senders, metrics, recent, time);
+    public IAttemptSender CreateSender(DatabaseTable databases) =>
+        new MeasuredSender(senders.Open(databases), metrics, recent, time);
 
     /// <inheritdoc cref="RecentAttempts.Read(string, int)"/>
     public NodeActivity Read(string database, int lastMinute)

@@ -31,7 +31,7 @@ internal sealed partial class LostLogWatch(
         using var timer = new PeriodicTimer(Every, time);
         while (await timer.WaitForNextTickAsync(stopping) && (await host.ReadStateAsync()).IsLogLost)
         {
-            var reports = await survey.ReportsAsync(local.Plan!);
+            var reports = await survey.ReportsAsync(local.Plan!).WaitAsync(stopping);
             foreach (var report in reports.All)
             {
                 // A node that has ended sends no report, and stays in the set.

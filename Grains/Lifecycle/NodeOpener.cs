@@ -17,7 +17,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Lifecycle;
 
-/// <summary>Opens the node: waits for its name and its number, recovers its disk, and connects its parts.</summary>
+/// <summary>Opens the node: waits for its name and its number, recovers its disk, and connects its parts. Each public
+/// method opens one of the <see cref="NodeSteps"/>, and may rely on the steps that this one needs.</summary>
 internal sealed partial class NodeOpener(
     NodeServiceOptions options,
     LocalNode local,
@@ -44,60 +45,20 @@ internal sealed partial class NodeOpener(
         ? new(Path.GetFullPath(Path.Combine(options.Node.DataDirectory, "..", "workers")), time, log)
         : null;
 
+    private readonly RealFileSystem _files = RealFileSystem.EndingTheProcess();
+    private ClusterPlan? _plan;
+    private NodeMachineOptions? _machine;
+
+    /// <summary>Null until the disk is open. Other classes get it from <see cref="LocalNode"/>, after its check.
+    /// </summary>
+    public NodeHost? Host { get; private set; }
+
     public void Dispose() => _processes?.Dispose();
-
-    /// <summary>Returns the host of the open node, which <see cref="LocalNode"/> then has too.</summary>
-    public async Task<NodeHost> OpenAsync(CancellationToken token)
-    {
-        await WaitForNameAsync(token);
-        peers.Listen(local.Silo.Endpoint.Address);
-        var plan = await WaitForPlanAsync(token);
-        var (self, forms) = (new NodeId(plan.Find(local.Name)!.Id), !plan.IsFormed);
-        readiness.Note("the node reads its disk");
-        var (machine, files) = (OptionsOf(plan, self, forms).Within(memory), RealFileSystem.EndingTheProcess());
-        OfflineRepair.CheckFinished(machine, files);
-        migration.Run(machine, files, token);
-        history.Load(plan.Find(local.Name)!);
-        var host = new NodeHost(machine, files, peers, attempts.CreateSender(), time, exit.Fail);
-        JobRouter opened;
-        try
-        {
-            if (forms)
-            {
-                plan = await plans.ConfirmFormedAsync(host, token);
-            }
-
-            await CheckKnownAsync(host, plan);
-            opened = new JobRouter(local, peers, self, grains, PlanChange.MapOf(plan), time)
-            {
-                WaitingBytesMax = memory.BytesOf(MemoryPart.Requests),
-            };
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            host.Dispose();
-            throw;
-        }
-
-        local.Plan = plan;
-        peers.Learn(plan);
-        metrics.Observe(host, peers);
-        metrics.Observe(host, gauges);
-        gauges.Observe(MemoryPart.Requests, () => opened.WaitingBytes);
-        local.Host = host;
-        router.Open(opened);
-        pace.Restart();
-        readiness.Note("the node waits for the cluster");
-        LogOpened(local.Name, self.Value, plan.Revision);
-        LogMemory(memory.Limit.Mib, memory.Limit.Source);
-        LogTimeZones(options.TimeZones.Version);
-        return host;
-    }
 
     /// <summary>Waits until no other process is active under this node's name. After a node was moved to another
     /// address, its previous process may still count as active for some seconds.</summary>
     /// <exception cref="NameInUseException">Another process is still active after 20 s.</exception>
-    private async Task WaitForNameAsync(CancellationToken token)
+    public async Task WaitForNameAsync(CancellationToken token)
     {
         var since = time.GetTimestamp();
         while (local.Membership.CurrentSnapshot.Find(local.Name) is { } owner && !owner.Equals(local.Silo))
@@ -114,8 +75,14 @@ internal sealed partial class NodeOpener(
         }
     }
 
+    public Task ListenAsync()
+    {
+        peers.Listen(local.Silo.Endpoint.Address);
+        return Task.CompletedTask;
+    }
+
     /// <summary>Registers the node, and waits until the cluster is formed, unless this node is to form it.</summary>
-    private async Task<ClusterPlan> WaitForPlanAsync(CancellationToken token)
+    public async Task WaitForPlanAsync(CancellationToken token)
     {
         var plan = await plans.RegisterAsync(token);
         pace.Restart();
@@ -126,7 +93,59 @@ internal sealed partial class NodeOpener(
             plan = await plans.RegisterAsync(token);
         }
 
-        return plan;
+        _plan = plan;
+        _machine = OptionsOf(plan, new NodeId(plan.Find(local.Name)!.Id), forms: !plan.IsFormed).Within(memory);
+    }
+
+    public Task MigrateAsync(CancellationToken token)
+    {
+        readiness.Note("the node reads its disk");
+        OfflineRepair.CheckFinished(_machine!, _files);
+        migration.Run(_machine!, _files, token);
+        return Task.CompletedTask;
+    }
+
+    public Task OpenDiskAsync()
+    {
+        history.Load(_plan!.Find(local.Name)!);
+        Host = new NodeHost(_machine!, _files, peers, attempts.CreateSender, time, exit.Fail);
+        return Task.CompletedTask;
+    }
+
+    public async Task ConfirmClusterAsync(CancellationToken token)
+    {
+        if (_machine!.Forms)
+        {
+            _plan = await plans.ConfirmFormedAsync(Host!, token);
+        }
+
+        await CheckKnownAsync(Host!, _plan!);
+    }
+
+    /// <summary>Passes the host and the plan to <see cref="LocalNode"/>, the links, the router and the metrics.
+    /// </summary>
+    public Task PublishAsync()
+    {
+        var host = Host!;
+        var plan = _plan!;
+        var self = _machine!.Self;
+        var opened = new JobRouter(local, peers, self, grains, PlanChange.MapOf(plan), time)
+        {
+            WaitingBytesMax = memory.BytesOf(MemoryPart.Requests),
+        };
+        local.Plan = plan;
+        peers.Learn(plan);
+        metrics.Observe(host, peers);
+        metrics.Observe(host, gauges);
+        gauges.Observe(MemoryPart.Requests, () => opened.WaitingBytes);
+        local.Host = host;
+        router.Open(opened);
+        pace.Restart();
+        readiness.Note("the node waits for the cluster");
+        LogOpened(local.Name, self.Value, plan.Revision);
+        LogMemory(memory.Limit.Mib, memory.Limit.Source);
+        LogTimeZones(options.TimeZones.Version);
+        return Task.CompletedTask;
     }
 
     /// <summary>Checks that the plan has all nodes of this disk's groups. If one is missing, the plan was lost, and the

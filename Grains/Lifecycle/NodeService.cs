@@ -1,13 +1,12 @@
 using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Lifecycle;
 
-/// <summary>The life of this process's node. Opens the node once the silo is a member of the cluster, runs its
-/// background loops, and closes it when the silo stops.</summary>
+/// <summary>This process's node. It runs the background loops, and closes what the <see cref="NodeOpener"/> has opened.
+/// <see cref="NodeSteps"/> decides the order.</summary>
 internal sealed partial class NodeService(
     LocalNode local,
     NodeOpener opener,
@@ -17,70 +16,113 @@ internal sealed partial class NodeService(
     PlanClient plans,
     HistoryLoop history,
     NodeExit exit,
-    ILogger<NodeService> log) : ILifecycleParticipant<ISiloLifecycle>, INode, IDisposable
+    ILogger<NodeService> log) : INode, IDisposable
 {
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan CoverMax = TimeSpan.FromSeconds(2);
     private readonly CancellationTokenSource _stopping = new();
-    private Task _run = Task.CompletedTask;
+    private Task[] _runs = [];
+
+    public NodeOpener Opener => opener;
 
     public long? CatalogRevision => local.Host?.Routes.Revision.Value;
-
-    public void Participate(ISiloLifecycle observer) => observer.Subscribe(
-        nameof(NodeService), ServiceLifecycleStage.Active, StartAsync, StopAsync);
 
     public bool IsReady(out string reason) => readiness.IsReady(out reason);
 
     public StoredKeys? ReadKeys() => keys.Read();
 
-    public async Task HandOverAsync(CancellationToken cancellationToken)
+    public Task HandOverAsync(CancellationToken cancellationToken)
     {
         readiness.BeginStopping();
-        if (local.Host is { } host && await host.HandOverAsync(HandoverMax, cancellationToken) is > 0 and var left)
-        {
-            LogLeftLeading(local.Name, left);
-        }
+        return local.Host is { } host ? HandOverAsync(host, cancellationToken) : Task.CompletedTask;
     }
 
-    /// <summary>The container calls this before it disposes of the links, which the node's thread uses.</summary>
-    public void Dispose()
-    {
-        // A silo whose start has failed may be disposed of without a stop.
-        if (!_stopping.IsCancellationRequested)
-        {
-            _stopping.Cancel();
-        }
-
-        local.Host?.Dispose();
-        _stopping.Dispose();
-    }
-
-    private Task StartAsync(CancellationToken cancellationToken)
-    {
-        var stopping = _stopping.Token;
-        _run = Task.Run(() => RunAsync(stopping), CancellationToken.None);
-        _run.EndProcessOnFailure(CancellationToken.None);
-        return Task.CompletedTask;
-    }
-
-    private async Task RunAsync(CancellationToken stopping)
+    /// <summary>Opens a step. An error is reported here, and cancels the start.</summary>
+    public async Task OpenOrRefuseAsync(Func<NodeService, CancellationToken, Task> open, CancellationToken token)
     {
         try
         {
-            if (await TryOpenAsync(stopping) is { } host)
-            {
-                await RunLoopsAsync(host, stopping);
-            }
+            await open(this, token);
         }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        catch (Exception error) when (error is not OperationCanceledException || !token.IsCancellationRequested)
         {
-            LogStopped(local.Name);
+            if (error is OutOfMemoryException)
+            {
+                exit.Fail(error);
+            }
+            else if (token.IsCancellationRequested)
+            {
+                LogFailedWhileStopping(error, local.Name);
+            }
+            else
+            {
+                exit.Refuse(error);
+            }
+
+            throw new OperationCanceledException("The node cannot start.");
+        }
+    }
+
+    public Task StartLoopsAsync()
+    {
+        var host = local.Host!;
+        var stopping = _stopping.Token;
+        _runs = [.. loops.Select(loop => Task.Run(() => RunLoopAsync(loop, host, stopping), CancellationToken.None))];
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Waits until every loop has ended.</summary>
+    public async Task StopLoopsAsync()
+    {
+        readiness.BeginStopping();
+        await _stopping.CancelAsync();
+        await Task.WhenAll(_runs);
+        LogStopped(local.Name);
+    }
+
+    /// <summary>Finishes the open jobs, and then records how far the log has got.</summary>
+    public async Task SettleAsync(CancellationToken hurry)
+    {
+        if (local.Host is not { } host)
+        {
+            return;
+        }
+
+        await FinishJobsAsync(host, hurry);
+        await host.CoverLogAsync(CoverMax, hurry);
+        await plans.NoteDiskAsync(host, CancellationToken.None);
+        history.Save(finalBatch: (await host.ReadStateAsync()).Mark.Batch);
+    }
+
+    public async Task CloseDiskAsync(CancellationToken hurry)
+    {
+        using var host = opener.Host;
+        var hasSettled = local.Host is not null;
+        local.Host = null;
+
+        // The node's thread may send jobs before the start is complete.
+        if (host is not null && !hasSettled)
+        {
+            await FinishJobsAsync(host, hurry);
+        }
+    }
+
+    public void Dispose() => _stopping.Dispose();
+
+    private async Task RunLoopAsync(IBackgroundLoop loop, NodeHost host, CancellationToken stopping)
+    {
+        try
+        {
+            await loop.RunAsync(host, stopping);
         }
         catch (Exception error) when (error is not OutOfMemoryException && stopping.IsCancellationRequested)
         {
             // During a stop, the loops no longer retry a failed call.
-            LogFailedWhileStopping(error, local.Name);
+            if (error is not OperationCanceledException)
+            {
+                LogFailedWhileStopping(error, local.Name);
+            }
         }
         catch (Exception error)
         {
@@ -88,50 +130,22 @@ internal sealed partial class NodeService(
         }
     }
 
-    private async Task<NodeHost?> TryOpenAsync(CancellationToken token)
-    {
-        try
-        {
-            return await opener.OpenAsync(token);
-        }
-        catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
-        {
-            exit.Refuse(error);
-            return null;
-        }
-    }
-
-    /// <summary>Runs the background loops until all have ended or one fails.</summary>
-    private async Task RunLoopsAsync(NodeHost host, CancellationToken token)
-    {
-        await foreach (var ended in Task.WhenEach(loops.Select(loop => Task.Run(() => loop.RunAsync(host, token)))))
-        {
-            await ended;
-        }
-    }
-
-    /// <summary>Hands over this node's leaderships, so that no recipient gets a job twice; then closes the disk.
-    /// </summary>
-    private async Task StopAsync(CancellationToken cancellationToken)
+    /// <summary>Ends the node's attempts, so that no recipient gets a job twice.</summary>
+    private async Task FinishJobsAsync(NodeHost host, CancellationToken hurry)
     {
         readiness.BeginStopping();
-        await _stopping.CancelAsync();
-        await _run.WaitAsync(CancellationToken.None);
-        if (local.Host is not { } host)
-        {
-            return;
-        }
-
-        await HandOverAsync(cancellationToken);
+        await HandOverAsync(host, hurry);
 
         // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
-        await host.FinishClaimsAsync(FinishMax, cancellationToken);
-        await host.CoverLogAsync(CoverMax, cancellationToken);
-        await plans.NoteDiskAsync(host, CancellationToken.None);
-        var finalBatch = (await host.ReadStateAsync()).Mark.Batch;
-        await Task.Run(() => history.Save(finalBatch), CancellationToken.None);
-        local.Host = null;
-        await Task.Run(host.Dispose, CancellationToken.None);
+        await host.FinishClaimsAsync(FinishMax, hurry);
+    }
+
+    private async Task HandOverAsync(NodeHost host, CancellationToken hurry)
+    {
+        if (await host.HandOverAsync(HandoverMax, hurry) is > 0 and var left)
+        {
+            LogLeftLeading(local.Name, left);
+        }
     }
 
     [LoggerMessage(LogLevel.Information, "Node {Node} has stopped.")]

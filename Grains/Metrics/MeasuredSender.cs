@@ -1,4 +1,3 @@
-using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
@@ -13,8 +12,6 @@ internal sealed class MeasuredSender(
 {
     public void Send(in SendRequest attempt, IAttemptLink link) =>
         sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Key, attempt.LateFrom, this));
-
-    public void Follow(DatabaseTable databases) => sender.Follow(databases);
 
     public void Record(in WorkerAttempt attempt)
     {

@@ -6,7 +6,9 @@ namespace TimeMachine.Grains.Routing;
 /// <summary>Holds this node's router, which exists only once the node knows the placement of the vnodes.</summary>
 internal sealed class LocalRouter(TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan OpenWait = TimeSpan.FromSeconds(8);
+    /// <summary>How long a call waits for a starting node.</summary>
+    public static readonly TimeSpan OpenWait = TimeSpan.FromSeconds(8);
+
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile JobRouter? _current;
 

@@ -5,14 +5,12 @@ internal static partial class FailedHost
 {
     private static readonly TimeSpan CloseMax = TimeSpan.FromSeconds(5);
 
-    public static async Task EndAsync(WebApplication app, ILogger log)
+    public static async Task StopAsync(WebApplication app, ILogger log)
     {
         if (!await TryAsync(() => app.StopAsync(CancellationToken.None), log))
         {
             await TryAsync(() => ClosePortsAsync(app.Services), log);
         }
-
-        await app.DisposeAsync();
     }
 
     /// <summary>Orleans refuses to stop a silo that has not joined, and leaves its ports open. Stopping all of its

@@ -8,6 +8,7 @@ using TimeMachine.Api.Logging;
 using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Memory;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
@@ -19,7 +20,7 @@ namespace TimeMachine.Silo.Hosting;
 /// <summary>Builds a node's single host: Orleans, the node itself, and the HTTP endpoints.</summary>
 internal static class SiloHost
 {
-    // The handover of leaders takes at most 12 s; the rest is for Orleans and open requests.
+    // The node is closed before its host stops, so this time is for Orleans.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(40);
 
     /// <summary>
@@ -31,6 +32,8 @@ internal static class SiloHost
         SiloSettings settings, SqlEntry entry, Action<NodeStartProblem, string> cannotStart, TimeProvider time)
     {
         var (sql, secret, generation) = entry;
+        var directory = settings.Node.DataDirectory;
+        var copy = ClusterCopy.IsUsed(directory) ? ClusterCopy.Read(directory) : null;
         var builder = CreateBuilder(settings);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopMax);
         if (settings.Use != NodeUse.Cluster)
@@ -61,16 +64,15 @@ internal static class SiloHost
                 RouteKeys = secret.RouteKeys,
                 Memory = settings.Memory,
                 CannotStart = cannotStart,
+                PlanOnDisk = copy?.Plan,
+                HostRunsSteps = true,
             });
         });
         builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);
         builder.Services.AddSingleton(time);
         SqlRepairLoop.AddTo(builder.Services, settings, sql, secret);
+        ClusterCopyKeeper.AddTo(builder.Services, directory, secret, copy);
         builder.Services.AddSingleton(new RestTraffic(TimeProvider.System));
-        builder.Services.AddHostedService<HandoverFirst>();
-        builder.Services.AddSingleton<NodeClosing>();
-        builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
-            provider => provider.GetRequiredService<NodeClosing>());
         AddEndpointServices(builder.Services, settings);
         DescriptorReserve.AddTo(builder.Services);
         var app = builder.Build();

@@ -2,10 +2,6 @@ namespace TimeMachine.Silo.Hosting;
 
 internal sealed partial class SiloProcess
 {
-    [LoggerMessage(1, LogLevel.Information,
-        "Node {Node} of cluster {Cluster} runs; HTTP on {Address}, port {RestPort}")]
-    private partial void LogRunning(string node, string cluster, string address, int restPort);
-
     [LoggerMessage(2, LogLevel.Information, "Node {Node} has stopped with status {Status}")]
     private partial void LogStopped(string node, int status);
 
@@ -17,7 +13,7 @@ internal sealed partial class SiloProcess
     private partial void LogMisconfigured(string key, string reason);
 
     [LoggerMessage(5, LogLevel.Critical, "Node {Node} failed")]
-    private partial void LogFailed(Exception error, string node);
+    public static partial void LogFailed(ILogger logger, Exception error, string node);
 
     [LoggerMessage(6, LogLevel.Information, "Node {Node} was told to stop before it had started")]
     private partial void LogGivenUp(string node);
@@ -37,9 +33,6 @@ internal sealed partial class SiloProcess
     [LoggerMessage(11, LogLevel.Error,
         "The settings have no API key, and none could be written to the data directory: {Reason}")]
     private partial void LogNoFirstKey(string reason);
-
-    [LoggerMessage(12, LogLevel.Information, "The start waits: {Reason}")]
-    private partial void LogWaiting(string reason);
 
     [LoggerMessage(13, LogLevel.Warning,
         "The node could not leave the list of members within {Seconds} s. The other nodes or its next start remove it")]

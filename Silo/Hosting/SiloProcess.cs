@@ -1,14 +1,11 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 using TimeMachine.Api.Connections;
-using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Memory;
-using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
@@ -16,8 +13,9 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Runs a node's process. The start is retried while the SQL database is unavailable. Any other failure ends
-/// the process, with an exit status from which a supervisor can decide whether to restart it.</summary>
+/// <summary>Runs the <see cref="NodeSteps"/> in a node's own process. The start is retried while the SQL database is
+/// unavailable. Any other failure ends the process, with an exit status that tells a supervisor whether to restart it.
+/// </summary>
 internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger, TimeProvider time)
 {
     /// <summary>The node was stopped on request.</summary>
@@ -38,18 +36,19 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     /// <summary>The disk is too full to start; a restart helps once there is room.</summary>
     public const int StorageFull = 5;
 
-    private const string WaitsForSql = "the node waits for the SQL database";
-
     private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LookUpEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a node whose disk is closed tries to remove itself from the list of members.</summary>
-    private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(3);
+    /// <summary>After this time, a stop no longer waits for handovers and open requests.</summary>
+    private static readonly TimeSpan HurryAfter = TimeSpan.FromSeconds(40);
 
     private volatile int _status = Stopped;
-    private volatile NodeClosing? _closing;
-    private string? _lastWait;
+
+    /// <summary>The steps of the node. A test adds its own between them.</summary>
+    public IReadOnlyList<NodeStep> Steps { get; init; } = NodeSteps.All;
+
+    /// <summary>How long a node that serves nothing any more tries to remove itself from the list of members.</summary>
+    public TimeSpan LeaveMax { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Runs the node until SIGTERM, SIGINT or its parent's request, and returns the exit status.</summary>
     public async Task<int> RunAsync(ParentProcess? parent)
@@ -60,7 +59,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         using var request = parent?.StopRequest.Register(stop.Cancel);
         using var failures = new ProcessFailures(FatalErrors.End);
         PrivateFiles.Begin();
-        return CheckMachine() ?? (TryAddFirstKey() ? await RunUntilClosedAsync(stop) : Failed);
+        return CheckMachine() ?? (TryAddFirstKey() ? await RunOrAbandonAsync(stop) : Failed);
 
         void Ask(PosixSignalContext context)
         {
@@ -78,23 +77,23 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     /// <summary>Without the SQL database, Orleans would try to leave the cluster for minutes, and ignores cancellation.
     /// So this abandons the host, and the process must end.</summary>
-    private async Task<int> RunUntilClosedAsync(CancellationTokenSource stop)
+    private async Task<int> RunOrAbandonAsync(CancellationTokenSource stop)
     {
-        var run = Task.Run(() => RunAsync(stop));
-        if (await Task.WhenAny(run, WaitUntilOverdueAsync(stop.Token)) == run)
+        var (process, runner) = CreateSteps(stop);
+        var run = RunAsync(process, runner, stop);
+        if (await Task.WhenAny(run, WaitUntilOverdueAsync(runner, stop.Token)) == run)
         {
             return await run;
         }
 
         LogNotLeft(LeaveMax.TotalSeconds);
-        LogStopped(settings.Node.Name, _status);
-        return _status;
+        return ReportStop(runner);
     }
 
-    private async Task WaitUntilOverdueAsync(CancellationToken stop)
+    private async Task WaitUntilOverdueAsync(StepRunner runner, CancellationToken stop)
     {
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await (_closing?.WaitAsync() ?? Task.CompletedTask);
+        await runner.WaitUntilClosedAsync(NodeSteps.FirstServing);
         await Task.Delay(LeaveMax, time, CancellationToken.None);
     }
 
@@ -192,27 +191,53 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     /// <summary>Runs the node until <paramref name="stop"/> is canceled, and returns the exit status. The node cancels
     /// it too if it cannot start.</summary>
-    public async Task<int> RunAsync(CancellationTokenSource stop)
+    public Task<int> RunAsync(CancellationTokenSource stop)
+    {
+        var (process, runner) = CreateSteps(stop);
+        return RunAsync(process, runner, stop);
+    }
+
+    private (ProcessSteps Process, StepRunner Runner) CreateSteps(CancellationTokenSource stop)
+    {
+        var process = new ProcessSteps(settings, stop, EndWith, logger, time);
+        return (process, new StepRunner(Steps, new NodeParts(process), time, logger));
+
+        void EndWith(NodeStartProblem problem)
+        {
+            _status = StatusOf(problem);
+            stop.Cancel();
+        }
+    }
+
+    private async Task<int> RunAsync(ProcessSteps process, StepRunner runner, CancellationTokenSource stop)
+    {
+        if (await TryServeAsync(process, runner, stop.Token) is { } failure)
+        {
+            _status = failure;
+        }
+
+        await stop.CancelAsync();
+        using var hurry = new CancellationTokenSource(HurryAfter, time);
+        await runner.CloseAsync(hurry.Token);
+        return ReportStop(runner);
+    }
+
+    /// <summary>Opens the steps, and waits until the node must stop.</summary>
+    /// <returns>The exit status if the start has failed.</returns>
+    private async Task<int?> TryServeAsync(ProcessSteps process, StepRunner runner, CancellationToken stop)
     {
         try
         {
-            await using var starting = await CreateStartingServerAsync(stop.Token);
-            await starting.OpenAsync(stop.Token);
-            await using var app = await StartNodeAsync(starting, EndWith, stop.Token);
-            LogRunning(settings.Node.Name, settings.Cluster.Id, settings.Listen.Address, settings.Listen.RestPort);
-            if (settings.Use != NodeUse.Cluster)
-            {
-                ParentProcess.ReportListening();
-            }
-
-            PlainHttp.WarnIfOpen(logger, settings.Api, [settings.RestUrl]);
-            var drain = starting.DrainAsync(time, app.Lifetime.ApplicationStopping);
-            await Task.WhenAll(drain, app.WaitForShutdownAsync(stop.Token));
+            await StartAsync(_ => SteppedJoin.RunAsync(OpenOnceAsync, time, logger), time, OnAway, stop);
+            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (Exception error) when (stop.IsCancellationRequested
             && error is OperationCanceledException or OrleansLifecycleCanceledException)
         {
-            LogGivenUp(settings.Node.Name);
+            if (_status == Stopped)
+            {
+                LogGivenUp(settings.Node.Name);
+            }
         }
         catch (BadSettingsException found)
         {
@@ -237,119 +262,34 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (Exception error)
         {
-            // If the node could not start, keep that status: it is more specific than a failed shutdown.
-            LogFailed(error, settings.Node.Name);
+            // If the node has already reported a problem, keep that status: it is more specific.
+            LogFailed(logger, error, settings.Node.Name);
             return _status == Stopped ? Failed : _status;
         }
 
-        LogStopped(settings.Node.Name, _status);
-        return _status;
+        return null;
 
-        void EndWith(NodeStartProblem problem, string reason)
+        async Task<StepRunner> OpenOnceAsync()
         {
-            _status = StatusOf(problem);
-            stop.Cancel();
+            // The previous try may have left a silo with open ports.
+            await runner.CloseBackToAsync(NodeSteps.FirstRepeated, CancellationToken.None);
+            await runner.OpenAsync(stop);
+            return runner;
         }
-    }
-
-    private async Task<StartingServer> CreateStartingServerAsync(CancellationToken cancellation)
-    {
-        var listen = settings.Listen;
-        listen.Address = await FindAddressAsync(nameof(listen.Address), listen.Address, starting: null, cancellation);
-        return new StartingServer(settings);
-    }
-
-    private async Task<WebApplication> StartNodeAsync(
-        StartingServer starting, Action<NodeStartProblem, string> cannotStart, CancellationToken cancellation)
-    {
-        var listen = settings.Listen;
-        listen.SiloAddress =
-            await FindAddressAsync(nameof(listen.SiloAddress), listen.SiloAddress, starting, cancellation);
-        var sql = new SqlDatabase(settings.Sql);
-        starting.Reason = WaitsForSql;
-        return await StartAsync(JoinAsync, time, OnAway, cancellation);
-
-        Task<WebApplication> JoinAsync(CancellationToken token) =>
-            SteppedJoin.RunAsync(() => StartOnceAsync(sql, starting, cannotStart, token), time, logger);
 
         // Log only the message: the exception's data may hold the connection string.
         void OnAway(int attempt, TimeSpan pause, Exception error)
         {
-            starting.Reason = WaitsForSql;
+            process.NoteSqlWait();
             LogSqlAway(attempt, pause.TotalSeconds, error.GetBaseException().Message);
         }
     }
 
-    private async Task<string> FindAddressAsync(
-        string key, string value, StartingServer? starting, CancellationToken cancellation)
+    private int ReportStop(StepRunner runner)
     {
-        IPAddress? found;
-        while ((found = await OwnAddress.OfThisMachine.FindAsync(key, value, cancellation)) is null)
-        {
-            NoteWait(starting, $"this machine has no address for {ListenSettings.Section}:{key} '{value}'");
-            await Task.Delay(LookUpEvery, time, cancellation);
-        }
-
-        return found.ToString();
-    }
-
-    private void NoteWait(StartingServer? starting, string reason)
-    {
-        starting?.Reason = reason;
-        if (reason != _lastWait)
-        {
-            _lastWait = reason;
-            LogWaiting(reason);
-        }
-    }
-
-    // A host that failed to start cannot be started again, so each try builds a new one.
-    private async Task<WebApplication> StartOnceAsync(
-        SqlDatabase sql,
-        StartingServer starting,
-        Action<NodeStartProblem, string> cannotStart,
-        CancellationToken cancellation)
-    {
-        var secret = await new SqlStart(settings, sql, logger, time)
-            .PrepareAsync(reason => NoteWait(starting, reason), cancellation);
-        var generation = await new SqlGenerations(sql, settings.Cluster.Id)
-            .TakeAsync(SiloAddress.AllocateNewGeneration(), cancellation);
-        var app = SiloHost.Build(settings, new SqlEntry(sql, secret, generation), cannotStart, time);
-        try
-        {
-            ServiceFailures.Watch(app.Services, error =>
-            {
-                LogFailed(error, settings.Node.Name);
-                cannotStart(NodeStartProblem.Failed, error.Message);
-            });
-            _closing = app.Services.GetRequiredService<NodeClosing>();
-            app.Services.GetRequiredService<PortHandover>().From = starting;
-            await PrepareJoinAsync(app.Services.GetRequiredService<IMembershipTable>(), starting, cancellation);
-            starting.Reason = "the node joins the cluster, for which it needs a response from each member";
-            await app.StartAsync(cancellation);
-            return app;
-        }
-        catch (Exception)
-        {
-            await FailedHost.EndAsync(app, logger);
-            throw;
-        }
-    }
-
-    private async Task PrepareJoinAsync(IMembershipTable table, StartingServer starting, CancellationToken cancellation)
-    {
-        var self = new JoiningNode(
-            settings.Node.Name,
-            new IPEndPoint(IPAddress.Parse(settings.Listen.SiloAddress), settings.Listen.SiloPort),
-            NodeDirectory.IsAbandoned(settings.Node.DataDirectory));
-        var gate = new JoinGate(table, SiloPort.ProbeAsync, time, logger);
-
-        // If no other node runs, the jobs are waiting for this one, and compiling would only delay them.
-        if (await gate.WaitAsync(self, reason => NoteWait(starting, reason), cancellation))
-        {
-            starting.Reason = "the node compiles its code";
-            LeaderCode.Compile(cancellation);
-        }
+        var status = _status == Stopped && runner.HasCloseFailed ? Failed : _status;
+        LogStopped(settings.Node.Name, status);
+        return status;
     }
 
     private static bool IsPortInUse(Exception error) => SqlDatabase.Causes(error).Any(cause =>

@@ -11,9 +11,6 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
 
-    /// <summary>Until the first copy is written, the SQL database has the only plan.</summary>
-    private static readonly TimeSpan EveryAtFirst = TimeSpan.FromMilliseconds(50);
-
     private readonly string _directory;
     private readonly string _identity;
     private readonly SqlState _state;
@@ -24,27 +21,27 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
     private byte[] _written = [];
     private bool _hasFailed;
 
-    /// <summary>Passes the plan of the disk to the node, which then refuses an older one. The host creates its
-    /// services before it starts the silo.</summary>
     public ClusterCopyKeeper(
         string directory,
-        ClusterSecret secret,
+        string identity,
+        KeyUse defaultKey,
         SqlState state,
         IClusterMembershipService membership,
         TimeProvider time,
         ILogger<ClusterCopyKeeper> logger)
     {
-        (_directory, _identity, _state, _membership, _logger) = (directory, secret.Identity, state, membership, logger);
+        (_directory, _identity, _state, _membership, _logger) = (directory, identity, state, membership, logger);
         _time = time;
-        _defaultKey = new KeyUse(KeyUse.IdOf(secret.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
-        if (ClusterCopy.IsUsed(directory) && ClusterCopy.Read(directory) is { } copy)
-        {
-            state.Note(copy.Plan);
-            if (copy.DefaultKey.KeyId == _defaultKey.KeyId)
-            {
-                _defaultKey = copy.DefaultKey;
-            }
-        }
+        _defaultKey = defaultKey;
+    }
+
+    /// <summary>Adds the keeper. <paramref name="copy"/> is the copy that the disk has at the start.</summary>
+    public static void AddTo(IServiceCollection services, string directory, ClusterSecret secret, ClusterCopy? copy)
+    {
+        var unused = new KeyUse(KeyUse.IdOf(secret.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
+        var defaultKey = copy?.DefaultKey is { } stored && stored.KeyId == unused.KeyId ? stored : unused;
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(provider, directory, secret.Identity, defaultKey));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -58,24 +55,18 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(EveryAtFirst, _time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        // Until the first copy is written, the SQL database has the only plan.
+        using var timer = new PeriodicTimer(Every, _time);
+        do
         {
             Save();
-            if (_state.IsOpen && timer.Period != Every)
-            {
-                timer.Period = Every;
-            }
         }
+        while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
     private void Save()
     {
-        if (!_state.IsOpen || _state.Plan is not { } plan)
-        {
-            return;
-        }
-
+        var plan = _state.Plan!;
         _defaultKey = _state.FindUseOfDefaultKey(_defaultKey);
         var encoded = new ClusterCopy(_identity, plan, _membership.CurrentSnapshot.Version.Value, _defaultKey).Encode();
         try

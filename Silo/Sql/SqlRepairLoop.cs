@@ -43,22 +43,17 @@ internal sealed partial class SqlRepairLoop : BackgroundService
             description: "Times that the node has repaired an empty or older SQL database.");
     }
 
-    /// <summary>Adds the loop. Call this after the silo was added: the loop must stop while the node is still open.
-    /// </summary>
     public static void AddTo(IServiceCollection services, SiloSettings settings, SqlDatabase sql, ClusterSecret secret)
     {
         services.AddSingleton(provider =>
             ActivatorUtilities.CreateInstance<SqlCluster>(provider, sql, settings.Cluster.Id));
-        services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(provider, settings.Node.DataDirectory, secret));
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeKnowledge>(provider, secret));
-        services.AddHostedService(provider =>
+        services.AddSingleton(provider =>
         {
             var loop = ActivatorUtilities.CreateInstance<SqlRepairLoop>(provider);
             loop._localFile = LocalSqlFile.Of(settings, sql, loop._logger, loop._time);
             return loop;
         });
-        services.AddHostedService(static provider => provider.GetRequiredService<ClusterCopyKeeper>());
     }
 
     /// <summary>Does not wait long: a statement to a frozen server ignores its cancellation for many seconds.</summary>

@@ -46,7 +46,7 @@ internal sealed class NodeCluster : IAttemptSender, IDisposable
                 Seed = (ulong)node + 1,
             };
             _nodes[node] = new NodeHost(
-                options, RealFileSystem.EndingTheProcess(), new Links(_nodes), this, TimeProvider.System, Fail);
+                options, RealFileSystem.EndingTheProcess(), new Links(_nodes), _ => this, TimeProvider.System, Fail);
         }
     }
 

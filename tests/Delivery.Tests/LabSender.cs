@@ -31,7 +31,7 @@ internal sealed class LabSender : IDisposable
             .Build();
         var options = new WebhookOptions { Cluster = "lab", ConnectTimeoutMs = LimitMs };
         section.Bind(options);
-        _targets = new WebhookTargets(options, new SystemNames(), Clock);
+        _targets = new WebhookTargets(options, new(), new SystemNames(), Clock);
         _sender = new WebhookSender(
             options, _targets, new RouteSeal([new byte[32]]), Clock, NullLogger<WebhookSender>.Instance);
     }

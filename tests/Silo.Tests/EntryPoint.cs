@@ -1,3 +1,4 @@
+using TimeMachine.Silo.Tests.Hosting;
 using TimeMachine.Silo.Tests.Local;
 
 namespace TimeMachine.Silo.Tests;
@@ -5,7 +6,10 @@ namespace TimeMachine.Silo.Tests;
 /// <summary>Runs the tests, or an application that a test needs in another process.</summary>
 internal static class EntryPoint
 {
-    public static Task<int> Main(string[] args) => args is [BusyApplication.Option, var directory, var records]
-        ? BusyApplication.RunAsync(directory, records)
-        : TestProgram.Main(args);
+    public static Task<int> Main(string[] args) => args switch
+    {
+        [BusyApplication.Option, var directory, var records] => BusyApplication.RunAsync(directory, records),
+        [PausingNode.Option, var port, var closing, .. var settings] => PausingNode.RunAsync(port, closing, settings),
+        _ => TestProgram.Main(args),
+    };
 }

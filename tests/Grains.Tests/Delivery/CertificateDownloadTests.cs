@@ -28,7 +28,7 @@ public sealed class CertificateDownloadTests : IDisposable
         using var certificate = LeafThatNames($"http://127.0.0.1:{PortOf(_named)}/issuer.crt");
         var served = ServeAsync(certificate);
         var options = new WebhookOptions { AllowLoopback = true, ConnectTimeoutMs = 60_000 };
-        using var targets = new WebhookTargets(options, new StubNames(), TimeProvider.System);
+        using var targets = new WebhookTargets(options, new(), new StubNames(), TimeProvider.System);
         using var sender = new WebhookSender(
             options, targets, new RouteSeal([new byte[32]]), TimeProvider.System, NullLogger<WebhookSender>.Instance);
         var link = new OpenLink();

@@ -19,7 +19,7 @@ internal sealed class SenderBench : IDisposable, ILogger<WebhookSender>
     {
         var options = new WebhookOptions { Cluster = "test", AllowLoopback = true, ConnectTimeoutMs = 30_000 };
         configure?.Invoke(options);
-        _targets = new WebhookTargets(options, Names, time ?? TimeProvider.System);
+        _targets = new WebhookTargets(options, Databases, Names, time ?? TimeProvider.System);
         Sender = new WebhookSender(options, _targets, Seal, time ?? TimeProvider.System, this);
     }
 
@@ -30,7 +30,7 @@ internal sealed class SenderBench : IDisposable, ILogger<WebhookSender>
 
     public WebhookSender Sender { get; }
 
-    public WebhookTargets Targets => _targets;
+    public DatabaseTable Databases { get; } = new();
 
     /// <summary>The lines of the log.</summary>
     public IReadOnlyList<string> Lines

@@ -148,8 +148,7 @@ public sealed class TargetTests
         bench.Sender.Send(SenderBench.AttemptOf(route, "{}", DeliveryMode.AtLeastOnce), waiting);
         await waiting.Asked;
 
-        bench.Targets.Databases = new DatabaseTable();
-        bench.Targets.Databases.Put(new Database { Name = "shop", AllowNetworks = ["10.1.0.0/16"] });
+        bench.Databases.Put(new Database { Name = "shop", AllowNetworks = ["10.1.0.0/16"] });
 
         // A later attempt sees the new rules first. That must not make them look old to the waiting one.
         Assert.Equal(AttemptError.TargetForbidden, (await bench.SendAsync(route)).Error);
@@ -197,7 +196,7 @@ public sealed class TargetTests
     private async Task<TargetCheck> CheckAsync(
         string url, WebhookOptions options, DatabaseTable? databases = null, string database = "shop")
     {
-        using var targets = new WebhookTargets(options, _names, TimeProvider.System) { Databases = databases };
+        using var targets = new WebhookTargets(options, databases ?? new(), _names, TimeProvider.System);
         return await targets.CheckAsync(url, database, TestContext.Current.CancellationToken);
     }
 }

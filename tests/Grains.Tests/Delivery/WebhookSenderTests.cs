@@ -235,7 +235,7 @@ public sealed class WebhookSenderTests : IDisposable
     private static WebhookSender SenderOf(WebhookOptions options) =>
         new(
             options,
-            new WebhookTargets(options, new StubNames(), TimeProvider.System),
+            new WebhookTargets(options, new(), new StubNames(), TimeProvider.System),
             Seal,
             TimeProvider.System,
             NullLogger<WebhookSender>.Instance);

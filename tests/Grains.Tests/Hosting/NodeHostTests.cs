@@ -44,7 +44,7 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
             options,
             RealFileSystem.EndingTheProcess(),
             this,
-            this,
+            CreateSender,
             TimeProvider.System,
             error => _sent.TrySetException(error));
     }
@@ -171,7 +171,11 @@ public sealed class NodeHostTests : IPeerLinks, IAttemptSender, IDisposable
 
     void IAttemptSender.Send(in SendRequest attempt, IAttemptLink link) => _ = SendAsync(attempt, link);
 
-    void IAttemptSender.Follow(DatabaseTable databases) => _databasesOfSender = databases;
+    private NodeHostTests CreateSender(DatabaseTable databases)
+    {
+        _databasesOfSender = databases;
+        return this;
+    }
 
     private async Task SendAsync(SendRequest attempt, IAttemptLink link)
     {
