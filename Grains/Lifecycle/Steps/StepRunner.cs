@@ -42,7 +42,9 @@ public sealed partial class StepRunner
         while (BeginNext(token) is { } next)
         {
             await next.Opening.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+#pragma warning disable VSTHRD003 // The step runs on the thread pool, and the wait has a time limit.
             if (!next.Opening.IsCompleted && !await EndsInTimeAsync(next.Opening, next))
+#pragma warning restore VSTHRD003
             {
                 throw new OperationCanceledException(token);
             }
