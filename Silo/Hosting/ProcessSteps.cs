@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Microsoft.AspNetCore.Hosting.Server;
 using TimeMachine.Api.Hosting;
@@ -14,6 +15,7 @@ namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Carries out the <see cref="NodeSteps"/> that belong to the process. Each method may rely on the steps that
 /// its step needs. <paramref name="endWith"/> sets the exit status, and stops the node.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Each step disposes of what it has opened.")]
 internal sealed partial class ProcessSteps(
     SiloSettings settings,
     CancellationTokenSource stop,
