@@ -18,6 +18,9 @@ internal sealed class ChaosCluster : IDisposable
 
     private const int PortsANode = 3;
 
+    // The copy beside this program, because .ci/precompile leaves the output of the node's own project as it is.
+    private static readonly string SiloPath = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
+
     // Only prevents waiting forever: a slow machine must not reach it.
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
@@ -116,7 +119,7 @@ internal sealed class ChaosCluster : IDisposable
         var node = new NodeProcess(
             name,
             rest,
-            new NodeBuilds([_options.Silo ?? SiloPath(), .. arguments], OlderBuild(arguments), _options.LimitMib)
+            new NodeBuilds([_options.Silo ?? SiloPath, .. arguments], OlderBuild(arguments), _options.LimitMib)
             {
                 Command = _options.HasHosts ? HostNetwork.CommandOn(number, "dotnet") : ["dotnet"],
             },
@@ -142,7 +145,7 @@ internal sealed class ChaosCluster : IDisposable
     {
         { StartsOlder: false } => null,
         { OlderSilo: { } silo } => [silo, .. arguments],
-        _ => [SiloPath(), .. arguments, "--Node:FeatureLevelMax=0"],
+        _ => [SiloPath, .. arguments, "--Node:FeatureLevelMax=0"],
     };
 
     /// <summary>Returns the feature level that the cluster uses.</summary>
@@ -306,16 +309,4 @@ internal sealed class ChaosCluster : IDisposable
         ["Sha256"] = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))),
         ["Scopes"] = new JsonArray("read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"),
     };
-
-    private static string SiloPath()
-    {
-        var path = Path.Combine(
-            AppContext.BaseDirectory, "..", "..", "TimeMachine.Silo", ConfigurationName(), "TimeMachine.Silo.dll");
-        return File.Exists(path)
-            ? Path.GetFullPath(path)
-            : throw new FileNotFoundException($"the node is not built: {Path.GetFullPath(path)}");
-    }
-
-    private static string ConfigurationName() =>
-        new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar)).Name;
 }

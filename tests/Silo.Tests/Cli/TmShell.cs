@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using TimeMachine.Cli;
 using TimeMachine.Cli.Shell;
-using TimeMachine.Silo.Tests.Documents;
 using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Cli;
@@ -50,7 +49,7 @@ internal sealed partial class TmShell : IDisposable
     /// <summary>Starts a command line in another process, for tests of signals and of the real environment.</summary>
     public ChildProcess Start(string line, params (string Name, string Value)[] variables) => new(
         "dotnet",
-        [Programs.Built("TimeMachine.Cli"), .. WordsOf(line)],
+        [Path.Combine(AppContext.BaseDirectory, "TimeMachine.Cli.dll"), .. WordsOf(line)],
         Variables.Select(static one => (one.Key, one.Value ?? "")).Concat(variables).ToDictionary());
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
