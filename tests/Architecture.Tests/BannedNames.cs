@@ -18,7 +18,7 @@ internal static class BannedNames
         .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(';')[0].Trim());
 
     public static IEnumerable<string> Findings(CSharpCompilation compilation) =>
-        compilation.SyntaxTrees.SelectMany(tree => Findings(tree, compilation.GetSemanticModel(tree)));
+        CoreCompilation.ModelsOf(compilation).SelectMany(model => Findings(model.SyntaxTree, model));
 
     private static IEnumerable<string> Findings(SyntaxTree tree, SemanticModel model) =>
         from name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()

@@ -36,8 +36,9 @@ internal static class CoreArrows
 
     /// <summary>Every use of a folder that the using one may not know, once a file and folder.</summary>
     public static IEnumerable<string> Findings(CSharpCompilation compilation) =>
-        compilation.SyntaxTrees.Where(tree => tree.FilePath.StartsWith(CoreFolder, StringComparison.Ordinal))
-            .SelectMany(tree => Findings(tree, compilation.GetSemanticModel(tree)));
+        CoreCompilation.ModelsOf(compilation)
+            .Where(model => model.SyntaxTree.FilePath.StartsWith(CoreFolder, StringComparison.Ordinal))
+            .SelectMany(model => Findings(model.SyntaxTree, model));
 
     private static IEnumerable<string> Findings(SyntaxTree tree, SemanticModel model)
     {
@@ -53,23 +54,26 @@ internal static class CoreArrows
         }
 
         return tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
-            .SelectMany(name => FoldersOf(model, name))
+            .SelectMany(name => NamespacesOf(model, name))
+            .Distinct<INamespaceSymbol?>(SymbolEqualityComparer.Default)
+            .Select(FolderOf)
+            .OfType<string>()
             .Where(used => used != folder && !allowed.Contains(used))
             .Distinct()
             .Select(used => $"{tree.FilePath}: {folder} uses {used}");
     }
 
     // The member's own place, and that of its type: `var` and chained calls name nothing.
-    private static IEnumerable<string> FoldersOf(SemanticModel model, SimpleNameSyntax name)
+    private static INamespaceSymbol?[] NamespacesOf(SemanticModel model, SimpleNameSyntax name)
     {
         var symbol = model.GetSymbolInfo(name).Symbol;
-        ISymbol?[] symbols = [symbol is INamespaceSymbol ? null : symbol, model.GetTypeInfo(name).Type];
-        return symbols.Select(FolderOf).OfType<string>();
+        var type = model.GetTypeInfo(name).Type;
+        return [symbol is INamespaceSymbol ? null : symbol?.ContainingNamespace, type?.ContainingNamespace];
     }
 
-    private static string? FolderOf(ISymbol? symbol)
+    private static string? FolderOf(INamespaceSymbol? symbol)
     {
-        var place = symbol?.ContainingNamespace?.ToDisplayString();
+        var place = symbol?.ToDisplayString();
         return place is not null && place.StartsWith(CoreNamespace, StringComparison.Ordinal)
             ? place[CoreNamespace.Length..].Split('.')[0]
             : null;

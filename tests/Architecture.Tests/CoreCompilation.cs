@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -24,12 +25,20 @@ internal static class CoreCompilation
     private static readonly Lazy<CSharpCompilation> FromRepository = new(() =>
         Of(SourceFile.All.Where(file => file.IsUnder("Grains/Core")).Select(file => (file.Path, file.Text))));
 
+    private static readonly ConditionalWeakTable<SyntaxTree, SemanticModel> Models = [];
+
     /// <summary>Core as it is.</summary>
     public static CSharpCompilation Real => FromRepository.Value;
 
+    /// <summary>Returns the model of each file. A model remembers its work, so the tests share them.</summary>
+    public static IEnumerable<SemanticModel> ModelsOf(CSharpCompilation compilation) =>
+        compilation.SyntaxTrees.Select(tree => Models.GetValue(tree, _ => compilation.GetSemanticModel(tree)));
+
     public static CSharpCompilation Of(IEnumerable<(string Path, string Text)> files)
     {
-        var options = new CSharpParseOptions(LanguageVersion.Latest);
+        // The analysis of null values is slow, and changes the meaning of no name.
+        var options = new CSharpParseOptions(LanguageVersion.Latest)
+            .WithFeatures([new("run-nullable-analysis", "never")]);
         var trees = files.Append(("GlobalUsings.cs", GlobalUsings))
             .Select(file => CSharpSyntaxTree.ParseText(file.Item2, options, file.Item1));
         return CSharpCompilation.Create(
