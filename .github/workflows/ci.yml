@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [basic, extended, code, scripts, packages, site]
+        part: [basic, extended, code, scripts, packages]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -40,6 +40,13 @@ jobs:
       - name: Install setuptools, which this Python lacks
         run: pip install setuptools
       - run: .ci/run ${{ matrix.part }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: ${{ failure() || cancelled() }}
+        with:
+          name: logs-${{ matrix.part }}
+          path: artifacts/ci
+          if-no-files-found: ignore
+          overwrite: true
 
   windows:
     runs-on: windows-2025

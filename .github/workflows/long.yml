@@ -28,7 +28,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [seeds, mutants, chaos, routines, delivery, resources, soak, manual, decade, storage, timers,
-          upgrade, workers, clients, reminders, console, issuers, aspire]
+          upgrade, workers, clients, reminders, console, issuers, aspire, suite, guards, installations, site]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -38,6 +38,14 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 22
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - name: Install setuptools, which this Python lacks
+        run: pip install setuptools
       - name: Allow the network namespaces of the run with cut links
         if: matrix.part == 'chaos'
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

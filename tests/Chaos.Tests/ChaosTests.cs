@@ -7,7 +7,7 @@ public sealed class ChaosTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-chaos-").FullName;
 
-    [Fact, Extended]
+    [Fact, Long]
     public async Task Schedules_lose_and_double_nothing_when_a_leader_is_killed()
     {
         using var output = new StringWriter();
@@ -30,7 +30,7 @@ public sealed class ChaosTests : IDisposable
     public Task Three_nodes_lose_no_job_and_send_none_early_when_one_is_killed() =>
         No_acknowledged_job_is_lost_or_early("kill");
 
-    [Theory, Extended]
+    [Theory, Long]
     [InlineData("all")]
     [InlineData("upgrade")]
     public async Task No_acknowledged_job_is_lost_or_early(string fault)
@@ -51,7 +51,7 @@ public sealed class ChaosTests : IDisposable
         Assert.True(isGood, output.ToString());
     }
 
-    [Fact, Extended]
+    [Fact, Long]
     public async Task A_backup_is_restored_into_a_cluster_of_another_size()
     {
         using var output = new StringWriter();
@@ -71,5 +71,9 @@ public sealed class ChaosTests : IDisposable
         Assert.True(isGood, output.ToString());
     }
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose()
+    {
+        TestOutput.KeepNodeLogs(_directory);
+        Directory.Delete(_directory, recursive: true);
+    }
 }

@@ -25,7 +25,7 @@ public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<
         Assert.True(isGood, output.ToString());
     }
 
-    [Theory]
+    [Theory, Long]
     [InlineData(SlowRun.Name, 200)]
     [InlineData(AwayRun.Name, 100)]
     [InlineData(BusyRun.Name, 5)]
@@ -44,7 +44,7 @@ public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<
         Assert.True(isGood, output.ToString());
     }
 
-    [Fact]
+    [Fact, Long]
     public async Task Silent_recipients_of_another_database_hold_up_no_healthy_job()
     {
         using var output = new StringWriter();
@@ -54,7 +54,7 @@ public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<
         Assert.True(isGood, output.ToString());
     }
 
-    [Fact]
+    [Fact, Long]
     public async Task A_claim_whose_connection_is_closed_was_one_request()
     {
         using var output = new StringWriter();

@@ -1,27 +1,42 @@
 #!/usr/bin/env bash
 # Follows the README's first job in an empty folder, with the packed files. Then it kills the published application
 # while a job waits, and expects that job at the next start. It uses the port 19110.
-# Usage: first-job.sh install DIRECTORY PACKAGES VERSION, then first-job.sh use DIRECTORY
+# Usage: first-job.sh install DIRECTORY            packs the last release build, and publishes the application
+#        first-job.sh use DIRECTORY                runs it
+#        first-job.sh targets DIRECTORY PACKAGES   builds it for other platforms, and runs it as one self-contained file
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 source "$root/tests/Platforms/dev.sh"
-[[ $# -ge 2 && $1 =~ ^(install|use)$ ]] || fail 'usage: first-job.sh install|use DIRECTORY [PACKAGES VERSION]'
-mkdir -p "$2"
+source "$root/tests/Platforms/pack.sh"
+[[ $# -ge 2 && $1 =~ ^(install|use|targets)$ ]] || fail 'usage: first-job.sh install|use|targets DIRECTORY [PACKAGES]'
+mkdir -p "$2/Hello"
 cd "$2"
+work=$PWD
 url=http://127.0.0.1:19110
+unset "${!TimeMachine__@}"
+trap 'jobs -pr | xargs -r kill; wait' EXIT
 
 # This target is the first of each build, and needs no packages of the platform.
 warnings_for() { dotnet msbuild -t:PrepareForBuild "-p:RuntimeIdentifier=$1" -p:OutDir=other/ -nologo -v:quiet; }
 
-install() {
+# follow_readme PACKAGES
+follow_readme() {
+    cd Hello
+    use_cache "$work"
     dotnet new web --name Hello --output . --no-restore --no-update-check > /dev/null
     echo "<configuration><packageSources><add key='ours' value='$1' /></packageSources></configuration>" > nuget.config
-    dotnet add package TimeMachine.Local --version "$2" > add.log || fail "$(< add.log)"
+    dotnet add package TimeMachine.Local --version "$version" > add.log || fail "$(< add.log)"
 
     local sample=$root/docs/samples/clients/FirstJob.cs changes
     changes=$(diff --strip-trailing-cr Program.cs "$sample" | grep -c '^[<>]' || true)
     ((changes >= 1 && changes <= 10)) || fail "the first job changes $changes lines of the template"
     cp "$sample" Program.cs
+    echo "the first job needs $changes more lines than the template"
+}
+
+install() {
+    pack packages "$root"/Api/Clients/{Client,AspNetCore,Local}/*.csproj
+    follow_readme "$work/packages"
 
     # A developer's job store must not be deployed over the real one.
     mkdir -p data/jobs/node1/data/store/1
@@ -30,16 +45,6 @@ install() {
     [ ! -e published/data ] || fail 'the job store was published'
     grep -q '^Microsoft.Orleans.Core' published/time-machine-node/portable/THIRD-PARTY-NOTICES.txt ||
         fail 'the node lacks its notices'
-    dotnet publish -o single --use-current-runtime --self-contained -p:PublishSingleFile=true --nologo -v quiet \
-        -p:NuGetAudit=false
-    local platform
-    for platform in win-x86 linux-arm; do
-        [[ $(warnings_for "$platform") == *"TM0002"*"cannot run on $platform."* ]] || fail "$platform gets no warning"
-    done
-    for platform in win-arm64 linux-musl-x64; do
-        [[ -z $(warnings_for "$platform") ]] || fail "$platform gets a warning"
-    done
-    echo "the first job needs $changes more lines than the template"
 }
 
 # start_application LOG COMMAND...: sets pid.
@@ -85,9 +90,7 @@ check_watch() {
 }
 
 use() {
-    trap 'jobs -pr | xargs -r kill; wait' EXIT
-    unset "${!TimeMachine__@}"
-    cd published
+    cd Hello/published
     if unshare --map-root-user --mount true; then
         refuses ro 'Read-only file system'
         refuses size=30m 'The disk is full.* has ended with status 5'
@@ -115,11 +118,26 @@ use() {
     fi
 
     kill_application
-    cd ../single
+    echo 'ran a job on a local node, and another one after a kill'
+}
+
+targets() {
+    follow_readme "$1"
+    dotnet publish -o single --use-current-runtime --self-contained -p:PublishSingleFile=true --nologo -v quiet \
+        -p:NuGetAudit=false
+    local platform
+    for platform in win-x86 linux-arm; do
+        [[ $(warnings_for "$platform") == *"TM0002"*"cannot run on $platform."* ]] || fail "$platform gets no warning"
+    done
+    for platform in win-arm64 linux-musl-x64; do
+        [[ -z $(warnings_for "$platform") ]] || fail "$platform gets a warning"
+    done
+
+    cd single
     start_application single.log env PATH=/nonexistent ./Hello
     grep -q 'time-machine-node/runtime/shared' "/proc/$(pgrep --parent "$pid")/maps" ||
         fail 'the node of a self-contained application needs an installed .NET'
-    echo 'ran a job on a local node, and another one after a kill'
+    echo 'started a self-contained application'
 }
 
 "$1" "${@:3}"

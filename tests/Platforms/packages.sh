@@ -2,41 +2,28 @@
 # Installs the packages outside the checkout as docs/clients.md describes, from files and from a git URL of HEAD.
 # Then each installation runs a job on a node of the installed tm, on the ports 19100 to 19103.
 # The .NET packages are also built, and their test server is run, beside the templates of dotnet new.
-# first-job.sh follows the README with the package of the local node, and many-types.sh gives it thirty job types.
-# It needs what .ci/run builds and installs. Usage: packages.sh install DIRECTORY, then packages.sh use DIRECTORY
+# first-job.sh publishes the README's application for other targets, and many-types.sh runs thirty job types.
+# .ci/long builds and installs what it needs. Usage: packages.sh
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 source "$root/tests/Platforms/dev.sh"
-[[ $# = 2 && $1 =~ ^(install|use)$ ]] || fail 'usage: packages.sh install|use DIRECTORY'
-mkdir -p "$2"
-cd "$2"
+source "$root/tests/Platforms/pack.sh"
+cd "$(mktemp -d)"
 work=$PWD clients=$root/Api/Clients python=$root/artifacts/linters/bin/python
-restored=${NUGET_PACKAGES:-$HOME/.nuget/packages}
 quiet=(--nologo -v quiet -p:RunAnalyzers=false)
-
-# No cache of this machine can have this version.
-version=0.0.0-test
+trap 'jobs -pr | xargs -r kill; wait; rm -rf "$work"' EXIT
 
 pack_files() {
-    local project
-    for project in "$root"/{Grains{,/Core,/Storage,.Interfaces},Silo,Api,Api/Clients/*,deploy/Cli}/*.csproj; do
-        echo "<Project Path=\"$project\" />"
-    done | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx
-    # Compiling the framework's generics for the local node would take minutes.
-    # With one process, the order is fixed: Aspire.Hosting queries the node's project before Local publishes it.
-    dotnet pack all.slnx --no-build -m:1 -c Release -o file/packages "-p:PackageVersion=$version" \
-        -p:PublishReadyToRunCrossgen2ExtraArgs= "${quiet[@]}"
+    pack file/packages "$root"/{Grains{,/Core,/Storage,.Interfaces},Silo,Api,Api/Clients/*,deploy/Cli}/*.csproj
     npm pack --silent --ignore-scripts "$clients/TypeScript"
     cp -r "$clients/Python" source
     "$python" -m pip wheel --quiet --no-index --no-build-isolation ./source
 }
 
-use_cache() { export NUGET_PACKAGES=$work/$1/cache NUGET_FALLBACK_PACKAGES=$restored; }
-
 # install_dotnet DIRECTORY PACKAGE...: other packages come from those that the repository has restored.
 install_dotnet() (
     mkdir "$1/dotnet" && cd "$1/dotnet"
-    use_cache "$1"
+    use_cache "$work/$1"
     echo "<configuration><packageSources><clear /><add key='ours' value='../packages' />
         <add key='others' value='$restored' /></packageSources></configuration>" > nuget.config
     echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net10.0</TargetFramework>
@@ -68,7 +55,7 @@ new_tests() {
 # One build for all templates. The packages of the templates come from the machine's usual sources.
 install_beside_templates() (
     mkdir templates && cd templates
-    use_cache file
+    use_cache "$work/file"
     echo "<configuration><packageSources><add key='ours' value='../file/packages' /></packageSources>
         </configuration>" > nuget.config
     local project name ours=()
@@ -105,10 +92,9 @@ install_beside_templates() (
     [[ $usings != *Orleans* ]] || fail 'TimeMachine.Testing imports namespaces of Orleans'
 )
 
-# The test runner gives its host 90 s to start. That is too little during 'install', which may get only leftover CPU.
 test_beside_templates() (
     cd templates
-    use_cache file
+    use_cache "$work/file"
     dotnet test all.slnx --no-build --nologo -v quiet -- RunConfiguration.TreatNoTestsAsError=true
 )
 
@@ -133,8 +119,6 @@ install() {
     pack_files
     install_dotnet file Client AspNetCore EntityFrameworkCore MassTransit Orleans Testing Grains.Interfaces
     install_beside_templates
-    (use_cache file && "$root/tests/Platforms/first-job.sh" install first-job "$work/file/packages" "$version")
-    (use_cache file && "$root/tests/Platforms/many-types.sh" install many-types "$work/file/packages" "$version")
     install_scripts file "$work"/*.tgz "$work"/*.whl
     dotnet tool install TimeMachine.Cli --version "$version" --tool-path tool --source file/packages
     local name
@@ -161,10 +145,9 @@ run_worker() {
 }
 
 use() {
-    trap 'jobs -pr | xargs -r kill; wait' EXIT
     test_beside_templates
-    "$root/tests/Platforms/first-job.sh" use first-job
-    "$root/tests/Platforms/many-types.sh" use many-types
+    "$root/tests/Platforms/first-job.sh" targets first-job "$work/file/packages"
+    (use_cache "$work/file" && "$root/tests/Platforms/many-types.sh" many-types "$work/file/packages" "$version")
     start_dev 19100 tool/tm
     export TimeMachine__Urls=$TIME_MACHINE_URLS TimeMachine__ApiKey=$TIME_MACHINE_KEY
     local way
@@ -175,4 +158,5 @@ use() {
     done
 }
 
-"$1"
+install
+use

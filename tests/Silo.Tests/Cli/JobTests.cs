@@ -166,6 +166,10 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     }
 
     [Fact, Extended]
+    public Task The_tool_runs_a_cluster_and_a_listener_checks_its_webhooks() =>
+        AssertRunsClusterAsync(AppContext.BaseDirectory);
+
+    [Fact, Long]
     public async Task The_published_tool_runs_a_cluster_and_a_listener_checks_its_webhooks()
     {
         string[] publish =
@@ -175,11 +179,17 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
         ];
         using var publishing = new ChildProcess("dotnet", publish, new Dictionary<string, string>());
         Assert.True(await publishing.StatusAsync() == 0, publishing.Output);
+
+        await AssertRunsClusterAsync(_tm.Directory);
+    }
+
+    private async Task AssertRunsClusterAsync(string toolDirectory)
+    {
         var (port, listenPort) = (FreePorts.First(), FreePorts.First());
         string[] dev =
             ["dev", "--port", $"{port + 1}", "--listen-port", $"{port}", "--forward", $"http://127.0.0.1:{listenPort}"];
-        using var listener = Start("listen", "--port", $"{listenPort}", "--secret", Secret);
-        using var cluster = Start(dev);
+        using var listener = Start(toolDirectory, "listen", "--port", $"{listenPort}", "--secret", Secret);
+        using var cluster = Start(toolDirectory, dev);
         await listener.WaitForOutputAsync("listening on");
         await cluster.WaitForOutputAsync("Try this");
 
@@ -195,9 +205,9 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
         Assert.Equal(3, (await _tm.RunAsync("route list dev --profile dev --retry-for 0s")).Status);
     }
 
-    private ChildProcess Start(params string[] args) => new(
+    private ChildProcess Start(string toolDirectory, params string[] args) => new(
         "dotnet",
-        [Path.Combine(_tm.Directory, "TimeMachine.Cli.dll"), .. args],
+        [Path.Combine(toolDirectory, "TimeMachine.Cli.dll"), .. args],
         new Dictionary<string, string> { ["TIME_MACHINE_PROFILES"] = _tm.Variables["TIME_MACHINE_PROFILES"]! });
 
     private static string JobOf(string id, string route) =>

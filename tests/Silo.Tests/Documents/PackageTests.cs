@@ -6,7 +6,8 @@ namespace TimeMachine.Silo.Tests.Documents;
 
 /// <summary>The first program of each guide works in a new project outside the repository, with a real node.</summary>
 [Extended]
-public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
+public sealed class PackageTests(TutorialNode node, PackedClients packages)
+    : IClassFixture<TutorialNode>, IClassFixture<PackedClients>, IDisposable
 {
     private const string Secret = "whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz";
     private static readonly string Clients = Path.Combine(Repository.Root, "Api", "Clients");
@@ -19,7 +20,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
 
     public void Dispose() => _tm.Dispose();
 
-    [Fact]
+    [Fact, Long]
     public async Task An_ASP_NET_project_schedules_cancels_and_receives_with_the_packed_packages()
     {
         CopySample("Program.cs", linesMax: 30);
@@ -40,7 +41,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         Assert.DoesNotContain("order 41 was", shop.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Long]
     public async Task The_application_of_the_how_to_guides_closes_an_order_and_sends_reports()
     {
         await RunAsync($"cp '{Repository.Root}'/docs/samples/how-to/{{Program,Payments,Reports}}.cs .");
@@ -62,7 +63,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         Assert.Equal("closed", (await customer.SendAsync(HttpMethod.Post, "/orders/42/pay", null)).Text);
     }
 
-    [Fact]
+    [Fact, Long]
     public async Task A_worker_service_schedules_and_runs_a_job_with_the_packed_package()
     {
         CopySample("Worker.cs", linesMax: 25);
@@ -71,7 +72,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
         await AssertWorkerWorksAsync($"dotnet out/Work.dll --TimeMachine:Urls={node.Url} --TimeMachine:Database=net");
     }
 
-    [Fact]
+    [Fact, Long]
     public async Task A_silo_schedules_a_job_that_calls_its_grain_with_the_packed_package()
     {
         CopySample("Silo.cs", linesMax: 25);
@@ -135,7 +136,7 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
 
     /// <summary>Builds the sample with one of our packages. Others come from those that the repository has restored.
     /// </summary>
-    private Task BuildAsync(string name, string sdk, string ours, string? other = null) => RunAsync($$"""
+    private async Task BuildAsync(string name, string sdk, string ours, string? other = null) => await RunAsync($$"""
         echo '<Project Sdk="Microsoft.NET.Sdk.{{sdk}}">
           <PropertyGroup>
             <TargetFramework>net10.0</TargetFramework>
@@ -146,14 +147,10 @@ public sealed class PackageTests(TutorialNode node) : IClassFixture<TutorialNode
             {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"10.*\" />")}}
           </ItemGroup>
         </Project>' > {{name}}.csproj
-        echo '<Solution>{{ProjectOf("Client")}}{{(ours == "Client" ? "" : ProjectOf(ours))}}</Solution>' > p.slnx
-        dotnet pack p.slnx -c {{Programs.Configuration}} --no-build --disable-build-servers -m:1 -o packages
-        dotnet build {{name}}.csproj --source "$PWD/packages" --packages cache -o out --disable-build-servers \
+        dotnet build {{name}}.csproj --packages cache -o out --disable-build-servers \
+            --source '{{await packages.FindAsync()}}' \
             --source "${NUGET_PACKAGES:-$HOME/.nuget/packages}" -p:RunAnalyzers=false
         """);
-
-    private static string ProjectOf(string client) =>
-        $"""<Project Path="{Clients}/{client}/TimeMachine.{client}.csproj" />""";
 
     private async Task AssertShopWorksAsync(string command)
     {

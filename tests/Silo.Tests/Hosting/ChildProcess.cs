@@ -9,6 +9,7 @@ internal sealed class ChildProcess : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private readonly Process _process;
+    private readonly string _command;
     private readonly StringBuilder _output = new();
     private readonly List<(string Text, TaskCompletionSource Seen)> _awaited = [];
 
@@ -29,6 +30,7 @@ internal sealed class ChildProcess : IDisposable
             start.Environment[name] = value;
         }
 
+        _command = string.Join(' ', [program, .. start.ArgumentList]);
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Take(line.Data);
         _process.ErrorDataReceived += (_, line) => Take(line.Data);
@@ -99,6 +101,7 @@ internal sealed class ChildProcess : IDisposable
             _process.Kill(entireProcessTree: true);
         }
 
+        TestOutput.Keep(_command, Output.Split('\n'));
         _process.Dispose();
     }
 
@@ -113,10 +116,11 @@ internal sealed class ChildProcess : IDisposable
 
     private void Tell()
     {
-        var text = _output.ToString();
-        foreach (var (_, seen) in _awaited.Where(awaited => text.Contains(awaited.Text, StringComparison.Ordinal)))
+        if (_awaited.Count > 0)
         {
-            seen.TrySetResult();
+            var text = _output.ToString();
+            _awaited.RemoveAll(awaited =>
+                text.Contains(awaited.Text, StringComparison.Ordinal) && awaited.Seen.TrySetResult());
         }
     }
 }

@@ -52,6 +52,7 @@ internal sealed class RunningNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        TestOutput.Keep($"the node at {Url}", Log.Lines);
         Probe.Dispose();
         _stop.Dispose();
     }

@@ -11,9 +11,9 @@ using TimeMachine.Silo.Tests.Sql;
 namespace TimeMachine.Silo.Tests.Releases;
 
 /// <summary>What each release has stored opens, whole.</summary>
-[Collection(nameof(SharedPostgres))]
+/// <remarks>It has its own server, so that it runs beside the other tests of PostgreSQL.</remarks>
 [Extended]
-public sealed class StoredDataTests(PostgresServer postgres)
+public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private readonly ConcurrentDictionary<string, TaskCompletionSource<Webhook>> _webhooks = new();

@@ -32,7 +32,7 @@ public sealed class MutantTests
         Assert.InRange(alone.Count, 0, MutantTable.All.Count / 10);
     }
 
-    [Theory]
+    [Theory, Long]
     [InlineData("vote-before-sync")]
     [InlineData("later-batches-counted-as-synced")]
     [InlineData("lost-wake-up")]
@@ -46,7 +46,7 @@ public sealed class MutantTests
         Assert.True(result.IsCaught, MutantReport.Line(result));
     }
 
-    [Theory]
+    [Theory, Long]
     [InlineData("backup-skips-a-vnode", "--front", 4)]
     [InlineData("bulk-replay-has-a-time-for-each-step", "--together", 40)]
     public void A_mutant_is_seen_by_its_kind_of_run_which_is_clean_without_it(string name, string kind, int seedCount)
@@ -59,7 +59,7 @@ public sealed class MutantTests
         Assert.Equal(0, runner.SeedsNotCounted);
     }
 
-    [Fact]
+    [Fact, Long]
     public void Late_webhooks_need_only_the_first_ordinary_seed_that_judges_lateness()
     {
         var result = Ordinary.Value.Run(Named("webhooks-three-seconds-late"), 1, LatenessSetup.Every);
@@ -68,7 +68,7 @@ public sealed class MutantTests
         Assert.Equal(1, result.SeedsRun);
     }
 
-    [Fact]
+    [Fact, Long]
     public void A_mutant_that_changes_nothing_is_missed_by_the_seeds_that_judge_the_others()
     {
         var results = Ordinary.Value.RunAll([Named("vote-before-sync"), Harmless], 1, 3, threadCount: 2);
@@ -78,7 +78,7 @@ public sealed class MutantTests
         Assert.StartsWith("FAILED: 1 of 2", MutantReport.Lines(results, 3, 0).Last(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Long]
     public void A_mutant_that_no_seed_reaches_is_missed()
     {
         var result = ARunner("--kernel").Run(Named("claim-skipped"), 1, 2);
@@ -86,7 +86,7 @@ public sealed class MutantTests
         Assert.Equal((MutantVerdict.Missed, 0), (result.Verdict, result.SeedsRun));
     }
 
-    [Fact]
+    [Fact, Long]
     public void An_exception_is_no_catch_even_if_the_mutant_names_it()
     {
         var result = ARunner("--kernel").Run(Throwing, 1, 1);
@@ -94,7 +94,7 @@ public sealed class MutantTests
         Assert.Equal((MutantVerdict.SeenByAnotherRule, Violation.OtherException), (result.Verdict, result.Checker));
     }
 
-    [Fact]
+    [Fact, Long]
     public void A_mutant_in_its_own_build_that_only_another_rule_sees_is_not_caught()
     {
         var mutant = ABug.Of("asserts", "SplitMix64.cs", "Require(bound > 0);", "Require(bound < 0);");

@@ -38,7 +38,7 @@ public sealed class NodeRunTests
         Assert.InRange(count, 980, 1_020);
     }
 
-    [Fact, Extended]
+    [Fact, Long]
     public void A_run_with_lossy_links_judges_the_lateness_of_leases_and_lanes()
     {
         // Seed 10 has workers and lanes.
@@ -52,7 +52,7 @@ public sealed class NodeRunTests
         Assert.True(result.Counters[Counter.Judged("lane-late")] > 0);
     }
 
-    [Theory, Extended]
+    [Theory, Long]
     [InlineData(13, "jobs lost as a recovery announced")]
     [InlineData(52, "plans repaired")]
     [InlineData(65, "covered log records damaged")]
@@ -76,7 +76,7 @@ public sealed class NodeRunTests
     }
 
     /// <summary>Consecutive seeds have different faults, so these have all.</summary>
-    [Fact, Extended]
+    [Fact, Long]
     public void Jobs_arrive_on_time_under_each_lasting_fault()
     {
         var lines = new List<string>();
@@ -88,7 +88,7 @@ public sealed class NodeRunTests
         Assert.True(totals.Counters[judged] > 1_000);
     }
 
-    [Fact, Extended]
+    [Fact, Long]
     public void The_grains_keep_their_promises_under_faults_and_run_alike()
     {
         var lines = new List<string>();
@@ -120,7 +120,7 @@ public sealed class NodeRunTests
         Assert.Equal("left-thread", Assert.Single(world.Violations).Checker);
     }
 
-    [Fact, Extended]
+    [Fact, Long]
     public void Ordinary_seeds_over_the_products_own_files_break_no_promise_and_run_alike()
     {
         var lines = new List<string>();

@@ -33,7 +33,7 @@ public sealed class FaultLoopTests : IDisposable
         Assert.StartsWith("OK: 3 failed syncs", lines[^1], StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Long]
     public void Errors_that_hit_all_nodes_at_once_cost_no_replica()
     {
         var lines = new List<string>();
@@ -45,7 +45,7 @@ public sealed class FaultLoopTests : IDisposable
         Assert.StartsWith("OK: 4 rounds", lines[^1], StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Long]
     public void A_disk_that_is_full_for_a_while_under_load_costs_new_work_only()
     {
         var lines = new List<string>();

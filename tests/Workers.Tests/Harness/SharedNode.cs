@@ -6,8 +6,9 @@ using TimeMachine.Core.Primitives;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// Scenarios mostly wait, so many run at once.
-[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 16)]
+// Scenarios mostly wait, so many run at once. xunit.runner.json allows four for each core, because more
+// workers that start together can miss their timeouts.
+[assembly: Parallelization(Mode = ParallelMode.All)]
 [assembly: AssemblyFixture(typeof(SharedNode))]
 [assembly: Extended]
 
