@@ -30,9 +30,12 @@ public sealed class ChaosTests : IDisposable
     public Task Three_nodes_lose_no_job_and_send_none_early_when_one_is_killed() =>
         No_acknowledged_job_is_lost_or_early("kill");
 
+    [Fact, Extended]
+    public Task A_rolling_upgrade_loses_no_job_and_sends_none_early() =>
+        No_acknowledged_job_is_lost_or_early("upgrade");
+
     [Theory, Long]
     [InlineData("all")]
-    [InlineData("upgrade")]
     public async Task No_acknowledged_job_is_lost_or_early(string fault)
     {
         using var output = new StringWriter();

@@ -3,8 +3,16 @@ namespace TimeMachine.Chaos.Tests;
 /// <summary>What recipients see, in the short form of the long runs.</summary>
 [Collection(OneCluster.Name)]
 [Extended]
-public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<ClusterFixture>
+public sealed partial class DeliveryTests(ClusterFixture nodes) : IClassFixture<ClusterFixture>, IDisposable
 {
+    public void Dispose()
+    {
+        foreach (var node in nodes.Cluster.Nodes)
+        {
+            TestOutput.KeepNodeLog(node.Directory);
+        }
+    }
+
     [Fact]
     public async Task A_routes_limits_hold_when_nodes_are_killed()
     {

@@ -13,12 +13,16 @@ internal static class TestOutput
         TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', [$"-- {title}", .. lines]));
     }
 
-    /// <summary>Keeps the log of each node below a directory.</summary>
+    /// <summary>Keeps the log in a node's directory.</summary>
+    public static void KeepNodeLog(string directory) =>
+        Keep(directory, File.ReadLines(Path.Combine(directory, "node.log")));
+
+    /// <summary>Keeps the log of each node below a directory. The nodes must have ended.</summary>
     public static void KeepNodeLogs(string directory)
     {
         foreach (var path in Directory.GetFiles(directory, "node.log", SearchOption.AllDirectories))
         {
-            Keep(Path.GetRelativePath(directory, path), File.ReadLines(path));
+            KeepNodeLog(Path.GetDirectoryName(path)!);
         }
     }
 }

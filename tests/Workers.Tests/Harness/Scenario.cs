@@ -16,9 +16,14 @@ internal sealed class Scenario : IAsyncDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-scenario-").FullName;
     private readonly ConcurrentQueue<ProxiedRequest> _requests = new();
     private readonly List<WorkerProcess> _workers = [];
+    private readonly SharedNode _node;
     private FaultProxy _proxy = null!;
 
-    private Scenario(ScenarioJobs jobs) => Jobs = jobs;
+    private Scenario(SharedNode node, string database)
+    {
+        _node = node;
+        Jobs = new ScenarioJobs(node.Client, database);
+    }
 
     public ScenarioJobs Jobs { get; }
 
@@ -36,7 +41,7 @@ internal sealed class Scenario : IAsyncDisposable
 
     public static async Task<Scenario> StartAsync(SharedNode node, WorkerKind kind, string database)
     {
-        var scenario = new Scenario(new ScenarioJobs(node.Client, database));
+        var scenario = new Scenario(node, database);
         scenario._proxy = await FaultProxy.StartAsync(node.Url, scenario.ChooseAsync);
         scenario.Usual = new WorkerStart(kind, scenario._proxy.Url, node.Key, database, scenario._directory);
         return scenario;
@@ -133,6 +138,7 @@ internal sealed class Scenario : IAsyncDisposable
     /// <summary>Ends the workers. xUnit shows the output only if the scenario has failed.</summary>
     public async ValueTask DisposeAsync()
     {
+        TestOutput.KeepNodeLog(_node.NodeDirectory);
         var lines = _workers.SelectMany(Describe).Concat(Requests.TakeLast(LinesShownMax).Select(Describe)).ToList();
         _workers.ForEach(worker => worker.Dispose());
         await _proxy.DisposeAsync();

@@ -29,6 +29,8 @@ public sealed class SharedNode : IAsyncLifetime
 
     internal string Url => _cluster.Nodes[0].RestUrl;
 
+    internal string NodeDirectory => _cluster.Nodes[0].Directory;
+
     internal TimeMachineClient Client => _cluster.Client;
 
     public async ValueTask InitializeAsync()
