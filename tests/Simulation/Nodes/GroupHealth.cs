@@ -159,10 +159,16 @@ public sealed class GroupHealth : IEventTarget
     }
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
-        _nodes[node - 1] is { IsHealthy: true, WritesSnapshotSlowly: false } && IsLinked(node, NodeSetup.FirstClient)
+        _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
         && !FirstStart.IsWaiting(_run.Swarm.ExpectedNodes, _nodes[node - 1].Core!.Engine.Level)
         && _nodes[node - 1].Core!.Engine.Find(group) is { } raft
-        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter;
+        && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter
+        && !(_nodes[node - 1].WritesSnapshotSlowly && NeedsSnapshot(raft));
+
+    /// <summary>Such a voter can acknowledge nothing until its disk has written the snapshot.</summary>
+    private bool NeedsSnapshot(RaftCore voter) => _nodes.Any(node =>
+        node.Core?.Engine.Find(voter.Group) is { Role: RaftRole.Leader } leader
+        && voter.Log.LastIndex < leader.Log.SnapshotIndex);
 
     private Majority? Find(GroupId group, Configuration configuration)
     {

@@ -106,8 +106,9 @@ public sealed class SearchChecker(ViolationLog violations, ReachCounters reach)
             excess[cell] = excess.GetValueOrDefault(cell) - count;
         }
 
-        // A job that has changed may be counted in each of its states.
-        var excessMax = changed.Count + changes.Count;
+        // A count without counters is a search. It can meet a job at its first place, and again after each change.
+        var isSearch = query.Kind is QueryKind.Count or QueryKind.Histogram && !query.Filter.HasCounters;
+        var excessMax = changes.Count + (isSearch ? changed.Count : 0);
         Count(Judged);
         if (excess.Values.Any(count => count < 0) || excess.Values.Sum() > excessMax)
         {

@@ -121,7 +121,7 @@ internal sealed class LaneRules
         }
 
         // After a fault, the cluster may have stopped waiting for an attempt that still runs.
-        Rule.Places.RequireAfterFaults(_shop, first, holders.Count() < placesMax, Story);
+        Rule.Places.RequireBetweenFaults(_shop, first.During, holders.Count() < placesMax, Story);
     }
 
     /// <summary>A bulk cancel does not hand the place of one covered job to the next.</summary>
@@ -147,9 +147,9 @@ internal sealed class LaneRules
             var gapMs = _limits.GapMsMin(new Period(sinceUs, Math.Max(first.During.ToUs, second.During.FromUs)));
             if (gapMs > 0)
             {
-                Rule.Gap.RequireAfterFaults(
+                Rule.Gap.RequireBetweenFaults(
                     _shop,
-                    first,
+                    new Period(first.During.FromUs, second.During.ToUs),
                     second.During.FromUs - first.During.ToUs >= 1_000 * (gapMs - ClockErrorMs),
                     () => $"{second} follows {first}, but the gap is {gapMs} ms");
             }

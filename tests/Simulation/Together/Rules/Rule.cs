@@ -35,11 +35,11 @@ internal sealed class Rule(string name)
         }
     }
 
-    /// <summary>Judges the timing of an attempt, if it began after the last fault. A fault can delay an attempt on its
-    /// way for any time.</summary>
-    public void RequireAfterFaults(Shop shop, Arrival attempt, bool holds, Func<string> otherwise)
+    /// <summary>Judges the timing of an attempt, if no fault overlaps it. A fault can delay an attempt on its way for
+    /// any time.</summary>
+    public void RequireBetweenFaults(Shop shop, Period attempts, bool holds, Func<string> otherwise)
     {
-        if (attempt.During.FromUs >= shop.Timeline.FaultsOverUs)
+        if (!shop.Timeline.HasFault(attempts))
         {
             Require(shop, holds, otherwise);
         }

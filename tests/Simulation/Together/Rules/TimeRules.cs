@@ -81,7 +81,8 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         var route = arrival.Route;
         var isStopped = route.ConfirmedPauses.Concat(ClosedTimes(route))
             .Any(stop => new Period(stop.FromUs + SlackUs, stop.ToUs - (1_000 * ClockErrorMs)).Contains(beginUs));
-        Rule.Early.RequireAfterFaults(shop, arrival, !isStopped, () => $"{arrival} comes while {route} is stopped");
+        string Story() => $"{arrival} comes while {route} is stopped";
+        Rule.Early.RequireBetweenFaults(shop, arrival.During, !isStopped, Story);
     }
 
     private void CheckWait(Promise promise, Period wait)

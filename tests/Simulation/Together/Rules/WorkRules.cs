@@ -52,7 +52,7 @@ internal sealed class WorkRules(Shop shop)
         else
         {
             // The count is that of a later version. An old attempt may have been on its way for long.
-            Rule.Stale.RequireAfterFaults(shop, stale, holds: false, Story);
+            Rule.Stale.RequireBetweenFaults(shop, stale.During, holds: false, Story);
         }
     }
 
