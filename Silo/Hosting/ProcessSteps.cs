@@ -26,6 +26,9 @@ internal sealed partial class ProcessSteps(
     private const string WaitsForSql = "the node waits for the SQL database";
     private static readonly TimeSpan LookUpEvery = TimeSpan.FromSeconds(1);
 
+    /// <summary>A slow request must leave the later steps time to finish the open jobs.</summary>
+    private static readonly TimeSpan OpenRequestsMax = TimeSpan.FromSeconds(20);
+
     private StartingServer? _starting;
     private SqlDatabase? _sql;
     private SqlEntry? _entry;
@@ -34,6 +37,8 @@ internal sealed partial class ProcessSteps(
     private string? _lastWait;
 
     public IServiceProvider Services => _app!.Services;
+
+    public bool HasJoined => _app is { Lifetime.ApplicationStarted.IsCancellationRequested: true };
 
     public async Task OpenPortAsync(CancellationToken token)
     {
@@ -109,7 +114,7 @@ internal sealed partial class ProcessSteps(
     public async Task LeaveAsync()
     {
         var app = _app!;
-        if (app.Lifetime.ApplicationStarted.IsCancellationRequested)
+        if (HasJoined)
         {
             await app.StopAsync(CancellationToken.None);
         }
@@ -137,10 +142,12 @@ internal sealed partial class ProcessSteps(
     }
 
     /// <summary>Ends the long polls, and waits for the other open requests. It may run twice.</summary>
-    public Task CloseRestAsync(CancellationToken hurry)
+    public async Task CloseRestAsync(CancellationToken hurry)
     {
+        using var limit = new CancellationTokenSource(OpenRequestsMax, time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(hurry, limit.Token);
         _app!.Lifetime.StopApplication();
-        return Services.GetRequiredService<IServer>().StopAsync(hurry);
+        await Services.GetRequiredService<IServer>().StopAsync(end.Token);
     }
 
     public Task StartPlanCopyAsync() => StartAsync(Services.GetRequiredService<ClusterCopyKeeper>());

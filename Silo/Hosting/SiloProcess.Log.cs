@@ -38,6 +38,10 @@ internal sealed partial class SiloProcess
         "The node could not leave the list of members within {Seconds} s. The other nodes or its next start remove it")]
     private partial void LogNotLeft(double seconds);
 
+    [LoggerMessage(14, LogLevel.Error,
+        "The node has not stopped within {Seconds} s, and exits without closing the rest")]
+    private partial void LogNotStopped(double seconds);
+
     [LoggerMessage(20, LogLevel.Error, "The node's directories cannot be read. Nothing was changed: {Reason}")]
     private partial void LogUnreadable(string reason);
 

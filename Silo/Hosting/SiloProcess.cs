@@ -50,6 +50,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     /// <summary>How long a node that serves nothing any more tries to remove itself from the list of members.</summary>
     public TimeSpan LeaveMax { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>Limits the sum of the steps' own limits, because supervisors kill a node after 60 s.</summary>
+    public TimeSpan StopMax { get; init; } = TimeSpan.FromSeconds(52);
+
     /// <summary>Runs the node until SIGTERM, SIGINT or its parent's request, and returns the exit status.</summary>
     public async Task<int> RunAsync(ParentProcess? parent)
     {
@@ -86,15 +89,26 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             return await run;
         }
 
-        LogNotLeft(LeaveMax.TotalSeconds);
-        return ReportStop(runner);
+        if (runner.WaitUntilClosedAsync(NodeSteps.FirstServing).IsCompleted)
+        {
+            LogNotLeft(LeaveMax.TotalSeconds);
+            return ReportStop(runner.HasCloseFailed);
+        }
+
+        LogNotStopped(StopMax.TotalSeconds);
+        return ReportStop(hasCloseFailed: true);
     }
 
     private async Task WaitUntilOverdueAsync(StepRunner runner, CancellationToken stop)
     {
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await runner.WaitUntilClosedAsync(NodeSteps.FirstServing);
-        await Task.Delay(LeaveMax, time, CancellationToken.None);
+        var served = runner.WaitUntilClosedAsync(NodeSteps.FirstServing);
+        await served.WaitAsync(StopMax, time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (served.IsCompleted)
+        {
+            await Task.Delay(LeaveMax, time, CancellationToken.None);
+        }
     }
 
     /// <returns>The exit status if the node must not start.</returns>
@@ -219,7 +233,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         await stop.CancelAsync();
         using var hurry = new CancellationTokenSource(HurryAfter, time);
         await runner.CloseAsync(hurry.Token);
-        return ReportStop(runner);
+        return ReportStop(runner.HasCloseFailed);
     }
 
     /// <summary>Opens the steps, and waits until the node must stop.</summary>
@@ -271,10 +285,19 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
         async Task<StepRunner> OpenOnceAsync()
         {
-            // The previous try may have left a silo with open ports.
+            // The previous try may have failed after its join.
             await runner.CloseBackToAsync(NodeSteps.FirstRepeated, CancellationToken.None);
-            await runner.OpenAsync(stop);
-            return runner;
+            try
+            {
+                await runner.OpenAsync(stop);
+                return runner;
+            }
+            catch when (!stop.IsCancellationRequested && !process.HasJoined)
+            {
+                // A failed join leaves open ports and timers, which must not stay during the pause before the next try.
+                await runner.CloseBackToAsync(NodeSteps.FirstRepeated, CancellationToken.None);
+                throw;
+            }
         }
 
         // Log only the message: the exception's data may hold the connection string.
@@ -285,9 +308,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    private int ReportStop(StepRunner runner)
+    private int ReportStop(bool hasCloseFailed)
     {
-        var status = _status == Stopped && runner.HasCloseFailed ? Failed : _status;
+        var status = _status == Stopped && hasCloseFailed ? Failed : _status;
         LogStopped(settings.Node.Name, status);
         return status;
     }

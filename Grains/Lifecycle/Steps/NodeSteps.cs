@@ -11,7 +11,7 @@ public static class NodeSteps
     /// <summary>Once this step is closed, the node serves nothing, and only has to leave the cluster.</summary>
     public const string FirstServing = "rest";
 
-    /// <summary>For steps that may wait for other nodes or for clients when they close.</summary>
+    /// <summary>For steps that may wait for the disk, for other nodes or for clients when they close.</summary>
     private static readonly TimeSpan LongClose = TimeSpan.FromSeconds(50);
 
     public static IReadOnlyList<NodeStep> All { get; } =
@@ -66,7 +66,10 @@ public static class NodeSteps
         NodeStep.OfNode("plan", needs: ["name", "repair"], open: (node, token) => node.Opener.WaitForPlanAsync(token)),
 
         // Converts the files of an older release.
-        NodeStep.OfNode("format", needs: ["plan"], open: (node, token) => node.Opener.MigrateAsync(token)),
+        NodeStep.OfNode(
+            "format",
+            needs: ["plan"],
+            open: (node, token) => node.Opener.MigrateAsync(token)) with { CloseMax = LongClose },
 
         // Locks and reads the directories, and starts the node's thread. A node that is alone sends jobs at once.
         NodeStep.OfNode(

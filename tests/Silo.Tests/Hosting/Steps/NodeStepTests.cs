@@ -70,6 +70,20 @@ public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
         await _jobs.AssertDeliveredOnceAsync(_place);
     }
 
+    [Fact]
+    public async Task A_stop_that_exceeds_its_limit_ends_the_process_with_status_1()
+    {
+        using var node = new PausedProcess(_place, Closing.OutlastsTheStop);
+        await StallUpToAsync(node, NodeSteps.FirstServing);
+        await node.OrderAsync(Order.WaitForStop);
+
+        await node.TerminateAsync();
+
+        await node.ExpectAsync("ended");
+        await node.AssertExitsWithAsync(SiloProcess.Failed);
+        Assert.Contains("has not stopped within", node.Output, StringComparison.Ordinal);
+    }
+
     public void Dispose()
     {
         _jobs.Respond();

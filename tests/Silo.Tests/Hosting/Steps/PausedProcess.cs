@@ -70,6 +70,12 @@ internal sealed class PausedProcess : IDisposable
         }
 
         DirectoryLock.Take(_place.DataDirectory, Path.Combine(_place.Path, _place.Name, "raft")).Dispose();
+        await AssertExitsWithAsync(status);
+    }
+
+    /// <summary>Ends the last pause.</summary>
+    public async Task AssertExitsWithAsync(int status)
+    {
         await OrderAsync(PausingNode.Order.Continue);
         var found = await _process.StatusAsync();
         Assert.True(found == status, $"The exit status is {found} instead of {status}:\n{Output}");

@@ -9,7 +9,7 @@ using TimeMachine.Silo.Hosting;
 
 namespace TimeMachine.Silo.Tests.Hosting;
 
-/// <summary>A node's process with a pause behind each of its steps. At each pause, it sends a line to the test, and
+/// <summary>A node's process with a pause after each of its steps. At each pause, it sends a line to the test, and
 /// waits for an <see cref="Order"/>. It pauses once more before it exits, because the exit would free all ports and
 /// locks.</summary>
 internal sealed class PausingNode(StreamReader orders, StreamWriter reports, PausingNode.Closing closing)
@@ -33,6 +33,7 @@ internal sealed class PausingNode(StreamReader orders, StreamWriter reports, Pau
         Pauses,
         Fails,
         Hangs,
+        OutlastsTheStop,
     }
 
     public static async Task<int> RunAsync(string port, string closing, string[] args)
@@ -49,6 +50,7 @@ internal sealed class PausingNode(StreamReader orders, StreamWriter reports, Pau
         {
             Steps = [.. NodeSteps.All.SelectMany(node.WithPause)],
             LeaveMax = Patience,
+            StopMax = closing == nameof(Closing.OutlastsTheStop) ? TimeSpan.FromMilliseconds(1) : Patience,
         };
         var status = await process.RunAsync(parent: null);
         await node.AskAsync("ended");
@@ -84,7 +86,7 @@ internal sealed class PausingNode(StreamReader orders, StreamWriter reports, Pau
     {
         Closing.Pauses => AskAsync($"closing {step}"),
         Closing.Fails => throw new InvalidOperationException(Error),
-        Closing.Hangs => new TaskCompletionSource().Task,
+        Closing.Hangs or Closing.OutlastsTheStop => new TaskCompletionSource().Task,
         _ => throw new InvalidOperationException($"{closing} is unknown."),
     };
 
