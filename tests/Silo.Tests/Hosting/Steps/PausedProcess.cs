@@ -66,7 +66,7 @@ internal sealed class PausedProcess : IDisposable
         foreach (var port in _place.Ports.Append(LinkPort))
         {
             var state = await SiloPort.ProbeAsync(new IPEndPoint(IPAddress.Loopback, port), CancellationToken.None);
-            Assert.True(state != PortState.Open, $"Port {port} of {string.Join(", ", _place.Ports)} is open.");
+            Assert.False(state is PortState.Open or PortState.Dropped, $"Port {port} accepts connections.");
         }
 
         DirectoryLock.Take(_place.DataDirectory, Path.Combine(_place.Path, _place.Name, "raft")).Dispose();
