@@ -9,7 +9,7 @@ internal static class FaultsBenchmark
     public const string Usage =
         "       dotnet run -c Release --project tests/Benchmarks -- faults RUN... [the options of tests/Chaos]\n";
 
-    /// <summary>Returns whether the arguments are runs that have limits, and then valid options.</summary>
+    /// <summary>Returns whether the arguments are runs, and then valid options.</summary>
     public static bool Accepts(string[] arguments) => RunsOf(arguments) is { Length: > 0 } runs
         && ChaosOptions.Parse(arguments[runs.Length..]) is not null;
 
@@ -32,7 +32,7 @@ internal static class FaultsBenchmark
         return havePassed && rows.TrueForAll(static row => row.IsMet);
     }
 
-    private static string[] RunsOf(string[] arguments) => [.. arguments.TakeWhile(run => FaultLimit.Of(run).Any())];
+    private static string[] RunsOf(string[] arguments) => [.. arguments.TakeWhile(Runs.All.ContainsKey)];
 
     // The run 'links' starts its own program again in a new network, so the runs need their own process.
     private static async Task<bool> PerformAsync(string[] arguments, List<Slowdown> figures, TextWriter output)

@@ -149,7 +149,7 @@ internal sealed class BackupRun(ChaosOptions options, ChaosCluster cluster, int 
         await ledger.WaitArrivedAsync();
         _report.Require(ledger.Arrived == ledger.Jobs.Count, "restored jobs did not come");
         _report.Require(load.Sum(static job => job.Arrivals.Count) == requestCount, "jobs of the load came again");
-        await Repeats.AfterNoResponse.JudgeAsync(stored.Jobs, ledger.RepeatedIds.Where(id => id[0] == 's'), _report);
+        await Repeats.AfterLostLeader.JudgeAsync(stored.Jobs, ledger.RepeatedIds.Where(id => id[0] == 's'), _report);
     }
 
     private async Task<bool> IsWholeAsync()

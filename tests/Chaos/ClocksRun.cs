@@ -38,7 +38,7 @@ internal sealed class ClocksRun(ChaosOptions options, ChaosCluster cluster, Text
         var calmMs = Lateness.Of(ledger.Jobs).MaxMs;
         await StepForwardAsync(calls, ledger, count, calmMs);
         await StepBackAsync(calls, ledger, count, calmMs);
-        await Repeats.AfterNoResponse.JudgeAsync(calls.Jobs, ledger.RepeatedIds, _report);
+        await Repeats.AfterLostLeader.JudgeAsync(calls.Jobs, ledger.RepeatedIds, _report);
 
         // One clock that is ahead does not keep the other nodes from starting.
         cluster.Nodes[0].Machine.SetWallError(StepMs);

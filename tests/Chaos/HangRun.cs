@@ -89,7 +89,7 @@ internal sealed class HangRun(ChaosOptions options, ChaosCluster cluster, TextWr
         await _clock.WaitAsync(() => backlog.Arrived >= backlog.Jobs.Count - cancelled.Count);
         await Task.Delay(ChaosRun.AftermathMs);
         await Verdict.JudgeAsync(healthy, jobs, _report);
-        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, backlog.RepeatedIds, _report);
+        await Repeats.AfterLostLeader.JudgeAsync(jobs.Jobs, backlog.RepeatedIds, _report);
         CompareLateness(healthy, startMs);
         Judge(backlog, hanging, cancelled);
         return await _report.WriteAsync(output);

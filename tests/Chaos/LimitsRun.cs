@@ -36,8 +36,7 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
     {
         var ledger = new Ledger(_clock);
         var jobs = new RunJobs(cluster, Name);
-        using var single = RecipientOf(
-            ledger, seen => seen.Number >= HeldNumber && seen.Number <= _lastHeldNumber ? HeldMs : SingleServiceMs);
+        using var single = RecipientOf(ledger, seen => IsHeld(seen) ? HeldMs : SingleServiceMs);
         using var paced = RecipientOf(ledger, static _ => 0);
         await jobs.Routes.PutAsync(Single, RouteTo(single) with { Concurrency = 1 });
         await jobs.Routes.PutAsync(Paced, RouteTo(paced));
@@ -58,7 +57,13 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
         await ledger.WaitArrivedAsync();
         await Task.Delay(AftermathMs);
 
-        await Verdict.JudgeAsync(ledger, jobs, _report);
+        Verdict.JudgeFirstRequests(ledger, _report);
+
+        // A held request nearly reaches its timeout.
+        var held = single.Requests.Where(IsHeld).Select(static seen => seen.Job).ToHashSet();
+        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, ledger.RepeatedIds.Where(held.Contains), _report);
+        await Repeats.AfterLostLeader.JudgeAsync(
+            jobs.Jobs, ledger.RepeatedIds.Where(id => !held.Contains(id)), _report);
         Judge(single, paced);
         return await _report.WriteAsync(output);
     }
@@ -68,6 +73,8 @@ internal sealed class LimitsRun(ChaosOptions options, ChaosCluster cluster, Text
         RatePerSecond = RatePerSecond,
         Timeout = TimeSpan.FromMilliseconds(TimeoutMs),
     };
+
+    private bool IsHeld(SeenRequest seen) => seen.Number >= HeldNumber && seen.Number <= _lastHeldNumber;
 
     private SocketRecipient RecipientOf(Ledger ledger, Func<SeenRequest, int> serviceMs) => new(
         _clock, static _ => Manner.Answer, request => ledger.NoteArrival(request.Job, request.FirstByteUs / 1_000))

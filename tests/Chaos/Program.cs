@@ -15,7 +15,7 @@ const string Usage = """
       sql      takes the database of members and plan away for a minute, and kills a node meanwhile
       join     takes a fourth node in and the first one out
       all      kills all nodes at once
-      crash    does the same, and again as soon as the first node is ready
+      crash    does the same, and again during their start
       freeze   freezes the node with most leaders for 20 s; no process may end
       starve   kills all nodes, and starts each with a fifth of a core; no process may end
       log      restarts a node without its log

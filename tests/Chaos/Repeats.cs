@@ -9,9 +9,10 @@ internal sealed class Repeats(params string[] errors)
     public const string LeaderLost = "leader_lost";
     private const int NamedMax = 5;
 
+    /// <summary>For runs whose faults can outlast a timeout or a lease.</summary>
     public static Repeats AfterNoResponse { get; } = new(LeaderLost, "timeout", "lease_expired");
 
-    /// <summary>For runs in which a timeout is the bug, because it would include the wait in the queue.</summary>
+    /// <summary>For all other runs. Their recipients and workers respond in time.</summary>
     public static Repeats AfterLostLeader { get; } = new(LeaderLost);
 
     /// <summary>Reads the repeated jobs, and fails the run for each repeat without a cause.</summary>

@@ -6,6 +6,10 @@ namespace TimeMachine.Chaos;
 internal sealed class RunJobs(ChaosCluster cluster, string collection, string database = RunJobs.Database)
 {
     public const string Database = "chaos";
+
+    /// <summary>The longest timeout of a webhook. A slow machine does not reach it.</summary>
+    public const int TimeoutMs = 60_000;
+
     public static readonly RouteSpec ForWorkers = RouteSpec.ForWorkers with { KeepDelivered = true };
     private const int BatchJobs = 1_000;
     private const int TriesMax = 6;
@@ -17,7 +21,8 @@ internal sealed class RunJobs(ChaosCluster cluster, string collection, string da
     public RoutesClient Routes => cluster.Client.Routes(database);
 
     /// <summary>Returns a route whose delivered jobs keep the history that <see cref="Repeats"/> needs.</summary>
-    public static RouteSpec RouteTo(string url) => new() { WebhookUrl = url, KeepDelivered = true };
+    public static RouteSpec RouteTo(string url) =>
+        new() { WebhookUrl = url, KeepDelivered = true, Timeout = TimeSpan.FromMilliseconds(TimeoutMs) };
 
     public Task PutRouteAsync(string route, string url) => Routes.PutAsync(route, RouteTo(url));
 

@@ -76,7 +76,8 @@ internal static class Runs
             [SqlRoutine.Older] = static (options, output) =>
                 AloneAsync(options, cluster => new SqlRoutine(options, cluster, output).RunAsync(SqlRoutine.Older)),
             [NodeRoutines.Disks] = Routine.Of(NodeRoutines.Disks, NodeRoutines.ReplaceDisksAsync),
-            [NodeRoutines.Addresses] = Routine.Of(NodeRoutines.Addresses, NodeRoutines.ChangeAddressesAsync),
+            [NodeRoutines.Addresses] = Routine.Of(
+                NodeRoutines.Addresses, NodeRoutines.ChangeAddressesAsync, mustBeUnnoticed: true),
             [PlanRoutines.Scale] = PlanRoutines.ScaleAsync,
             [PlanRoutines.NodeGone] = PlanRoutines.LoseNodeAsync,
             [PlanRoutines.ZoneGone] = PlanRoutines.LoseZoneAsync,

@@ -54,7 +54,7 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
         var times = arrivals.Keys.GroupBy(static id => id.Split('@')[0], TimeOf);
         _report.Require(
             times.All(one => one.Max() - one.Min() == (options.Seconds - 1) * 1_000L), "a schedule left out a time");
-        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, repeatedIds, _report);
+        await Repeats.AfterLostLeader.JudgeAsync(jobs.Jobs, repeatedIds, _report);
         JudgeLateness(arrivals);
         return await _report.WriteAsync(output);
     }
@@ -98,6 +98,7 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
         if (lateness.Count > 0)
         {
             _report.Say($"lateness with the kills: p50 {lateness[lateness.Count / 2]} ms, at most {lateness[^1]} ms");
+            _report.Compare(Slowdown.Recovery, lateness[^1], cluster.FirstStartMs);
             _report.Require(lateness[0] >= -1, $"a job was {-lateness[0]} ms early");
         }
     }

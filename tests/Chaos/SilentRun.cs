@@ -15,6 +15,11 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
     private const int JobsPerRouteMin = 5;
     private const int JobsUsual = 20_000;
     private const int StoreMsPerRoute = 10;
+
+    /// <summary>The healthy jobs that are due this long after the first silent ones must come before any timeout.
+    /// </summary>
+    private const int JudgedMs = RunJobs.TimeoutMs / 4;
+
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
 
@@ -53,15 +58,19 @@ internal sealed class SilentRun(ChaosOptions options, ChaosCluster cluster, Text
         await StoreSilentAsync(neighbour, hung, silentMs);
         await load.StoreAheadAsync(startMs);
         await _clock.WaitAsync(startMs);
-        await load.CreateAsync();
+        await load.CreateAsync(_clock.WaitAsync(() => hung.Requests > 0));
         await healthy.WaitArrivedAsync();
-        await _clock.WaitAsync(() => hung.Requests > 0);
 
         await Verdict.JudgeAsync(healthy, jobs, _report);
         _report.Say(string.Create(
             CultureInfo.InvariantCulture,
             $"silent: {hung.Requests:N0} requests of {hung.Jobs.Count:N0} jobs on {RouteCount} routes"));
         _report.Require(hung.Requests > 0, "the silent recipient saw nothing");
+        var firstMs = hung.Jobs.SelectMany(static job => job.Arrivals).DefaultIfEmpty(silentMs).Min();
+        _report.Require(
+            healthy.Jobs.Where(job => job.TriggerMs < firstMs + JudgedMs)
+                .All(job => job.Arrivals is [var atMs, ..] && atMs < firstMs + RunJobs.TimeoutMs),
+            "healthy jobs waited until silent requests timed out");
         new Periods(startMs + (options.CalmMs / 2), silentMs, startMs + LengthMs).Compare(healthy, _report);
         await Task.WhenAll(SilentRoutes.Select(route => neighbour.Routes.DeleteAsync(route, force: true)));
         return await _report.WriteAsync(output);

@@ -31,7 +31,8 @@ internal sealed class SlowRun(ChaosOptions options, ChaosCluster cluster, TextWr
         });
         foreach (var (kind, mode) in Enumerable.Zip("lm", Enum.GetValues<DeliveryMode>()))
         {
-            await calls.Routes.PutAsync($"{mode}", RunJobs.RouteTo(recipient.Url) with { Mode = mode });
+            // The queue is longer than the default timeout, which must not include the wait in it.
+            await calls.Routes.PutAsync($"{mode}", RunJobs.RouteTo(recipient.Url) with { Mode = mode, Timeout = null });
             await jobs.StoreAsync($"{mode}", kind, count / 2);
         }
 

@@ -8,11 +8,11 @@ internal static class Verdict
     private const int EarlyMsMax = 1;
     private const int NamedMax = 5;
 
-    /// <summary>Requires that each job was created and came, not early, and again only with a cause.</summary>
+    /// <summary>Requires that each job was created and came, not early, and again only after a lost leader.</summary>
     public static Task JudgeAsync(Ledger ledger, RunJobs jobs, Report report)
     {
         JudgeFirstRequests(ledger, report);
-        return Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, ledger.RepeatedIds, report);
+        return Repeats.AfterLostLeader.JudgeAsync(jobs.Jobs, ledger.RepeatedIds, report);
     }
 
     /// <summary>Requires that each job was created and came, and not early.</summary>

@@ -55,7 +55,7 @@ internal sealed class LanesRun(ChaosOptions options, ChaosCluster cluster, int r
 
         // A restore may send the jobs that were open during the backup again.
         var jobs = cluster.Client.Jobs(Name, RunJobs.Database);
-        await Repeats.AfterNoResponse.JudgeAsync(jobs, _order.RepeatedIds, _report);
+        await Repeats.AfterLostLeader.JudgeAsync(jobs, _order.RepeatedIds, _report);
         await FinishInRestoredClusterAsync();
         _report.Say($"{_order.ArrivedCount} jobs of {_keyCount} keys in order, {_order.RepeatedIds.Count} repeated");
         _report.Require(_order.Misplaced.Take(10));

@@ -49,7 +49,7 @@ internal sealed class RedriveRun(ChaosOptions options, ChaosCluster cluster, Tex
         _report.Require(ended.Changed == JobCount, $"{ended.Changed} of {JobCount} jobs were redriven");
         _report.Require(_order.Misplaced.Take(10));
         _report.Require(_order.ArrivedCount == JobCount, "jobs are missing");
-        await Repeats.AfterNoResponse.JudgeAsync(jobs.Jobs, _order.RepeatedIds, _report);
+        await Repeats.AfterLostLeader.JudgeAsync(jobs.Jobs, _order.RepeatedIds, _report);
         return await _report.WriteAsync(output);
     }
 

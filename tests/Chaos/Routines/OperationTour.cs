@@ -53,7 +53,7 @@ internal sealed class OperationTour(NodeProcess node, string db, Uri recipient)
         await node.AskAsync("PUT", $"/job/{db}/tour/sent", """{"route":"hook","delay_ms":0,"meta":1}""");
         await node.AskAsync("PUT", $"/job/{db}/tour/pulled", Later);
         await node.AskAsync("POST", $"/job/{db}/tour/pulled/run");
-        var pulled = await node.AskAsync("POST", $"/route/{db}/work/pull", """{"wait_ms":30000}""");
+        var pulled = await node.AskAsync("POST", $"/route/{db}/work/pull", """{"wait_ms":20000}""");
         if (pulled["jobs"]!.AsArray() is not [{ } job])
         {
             throw new TimeoutException("a pull did not return the due job");

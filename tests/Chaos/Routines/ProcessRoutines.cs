@@ -42,12 +42,15 @@ internal sealed class ProcessRoutines(ChaosCluster cluster, Report report)
         return "all were killed at once";
     }
 
-    /// <summary>Kills all nodes at once, and again as soon as the first one is ready.</summary>
+    /// <summary>Kills all nodes at once, and again during their start, as soon as the first one responds.</summary>
     public async Task<string> KillAllTwiceAsync()
     {
         await RestartAllAsync();
-        await ChaosCluster.WaitReadyAsync(cluster.Nodes[0]);
+        await ChaosCluster.WaitUntilAsync("a node to respond", async () =>
+            (await Task.WhenAll(cluster.Nodes.Select(static node => node.ReadAsync("/livez")))).Any(IsResponse));
         return $"{await KillAllAsync()}, twice";
+
+        static bool IsResponse(string? body) => body is not null;
     }
 
     /// <summary>Kills all nodes, and gives each new process a fifth of a core until all are ready. None may end.
@@ -98,7 +101,7 @@ internal sealed class ProcessRoutines(ChaosCluster cluster, Report report)
     private async Task<Stopwatch> RestartAllAsync()
     {
         var restarts = cluster.Nodes.Select(static node => node.Restarts).ToList();
-        await cluster.KillAsync(cluster.Nodes);
+        cluster.Nodes.ToList().ForEach(static node => node.Kill());
         var watch = Stopwatch.StartNew();
         await Task.WhenAll(cluster.Nodes.Zip(restarts, ChaosCluster.WaitRestartedAsync));
         return watch;

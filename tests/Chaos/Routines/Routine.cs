@@ -8,6 +8,10 @@ internal sealed class Routine
 {
     private const int PeriodMs = 3_000;
     private const int AftermathMs = 3_000;
+
+    /// <summary>If no job was later than this, no process has stalled.</summary>
+    private const int UnstalledMsMax = 500;
+
     private const long StoredForMs = 86_400_000;
     private readonly RunClock _clock = new();
 
@@ -17,14 +21,18 @@ internal sealed class Routine
 
     public Report Report { get; }
 
+    private bool MustBeUnnoticed { get; init; }
+
     /// <summary>Returns a line for the table of runs.</summary>
     /// <param name="name">The name of the run.</param>
     /// <param name="steps">What the operator does. It adds its findings and checks to <see cref="Report"/>.</param>
-    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(string name, Func<Routine, Task> steps) =>
+    /// <param name="mustBeUnnoticed">Whether only a stalled process excuses a refused create or a repeat.</param>
+    public static Func<ChaosOptions, TextWriter, Task<bool>> Of(
+        string name, Func<Routine, Task> steps, bool mustBeUnnoticed = false) =>
         async (options, output) =>
         {
             using var cluster = await ChaosCluster.StartAsync(options);
-            var routine = new Routine(name, cluster);
+            var routine = new Routine(name, cluster) { MustBeUnnoticed = mustBeUnnoticed };
             await routine.RunAsync(options, name, steps);
             return await routine.Report.WriteAsync(output);
         };
@@ -64,6 +72,12 @@ internal sealed class Routine
         new Periods(fromMs - (options.CalmMs / 3), fromMs, toMs).Compare(ledger, Report);
         Report.Compare(Slowdown.Refusals, load.RefusedCount - refusedBefore, refusedBefore);
         Report.Compare(Slowdown.Repeated, ledger.RepeatedIds.Count(), calm: 0);
+        if (MustBeUnnoticed && ledger.LatenessIn(fromMs, long.MaxValue).MaxMs <= UnstalledMsMax)
+        {
+            Report.Require(load.RefusedCount == refusedBefore, "creates were refused");
+            Report.Require(!ledger.RepeatedIds.Any(), "jobs came twice");
+        }
+
         if (load.LastRefusal is { } refusal)
         {
             Report.Say($"the last refusal: {refusal}");

@@ -1,9 +1,13 @@
 namespace TimeMachine.Chaos.Upgrades;
 
-/// <summary>Gives jobs to each <see cref="OlderWorker"/> during a fault, and checks that each job runs.</summary>
+/// <summary>Gives jobs to each <see cref="OlderWorker"/> during a fault, and checks that each job runs, and
+/// again only after a lost leader.</summary>
 internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunClock clock)
 {
     private const int JobsPerSecond = 20;
+
+    /// <summary>A slow machine does not reach it, so no lease may expire.</summary>
+    private static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
 
     /// <param name="isOver">Jobs are created until this is true.</param>
     /// <param name="report">Gets the findings.</param>
@@ -23,7 +27,7 @@ internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunCloc
     {
         var ledger = new Ledger(clock);
         var jobs = new RunJobs(cluster, kind);
-        await jobs.Routes.PutAsync(kind, RunJobs.ForWorkers);
+        await jobs.Routes.PutAsync(kind, RunJobs.ForWorkers with { Lease = Lease });
         var urls = string.Join(',', cluster.Nodes.Select(static node => node.RestUrl));
         using var worker = new OlderWorker(kind, tree, urls, ledger);
         for (var secondMs = clock.NowMs; !isOver(); secondMs += 1_000)
