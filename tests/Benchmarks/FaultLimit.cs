@@ -35,6 +35,7 @@ internal sealed record FaultLimit(string Figure, double RatioMax, long CalmMin, 
         new(Slowdown.Pace, RatioMax: 1.34, CalmMin: 1, "limits"),
         new(Slowdown.P99, RatioMax: 1.25, CalmMin: 20, "soak"),
         new(Slowdown.UsualP99, RatioMax: 10, CalmMin: 10, "soak"),
+        new(Slowdown.Omitted, RatioMax: 0, CalmMin: 1, "soak"),
         new(Slowdown.Start, RatioMax: 1.5, CalmMin: 3_000, "decade"),
     ];
 

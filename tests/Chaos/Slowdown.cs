@@ -20,6 +20,7 @@ internal sealed partial record Slowdown(string Figure, long Disturbed, long Calm
     public const string Green = "time until the health is green (ms)";
     public const string Pace = "time between requests at the peak (us)";
     public const string Refusals = "refused creates";
+    public const string Omitted = "omitted creates";
     public const string Repeated = "repeated requests";
 
     /// <summary>Returns the figure in a line of a report; null if the line has none.</summary>

@@ -18,6 +18,10 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
     private readonly ConcurrentQueue<string> _repeatedIds = [];
     private readonly int _scheduleCount = options.Jobs ?? 100;
     private int _judgedCount;
+    private long _omittedCount;
+
+    /// <summary>The jobs that were not created, because earlier creates were still open at their time.</summary>
+    public long OmittedCount => Interlocked.Read(ref _omittedCount);
 
     /// <summary>The wall clock, which the nodes use too. Another clock could drift from it in hours.</summary>
     public static long NowMs => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
@@ -46,6 +50,13 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
         {
             var (id, dueMs) = ($"j{number}", startMs + (number * 1_000 / options.CreatesPerSecond));
             await WaitAsync(dueMs - AheadMs, stop);
+            if (NowMs > dueMs)
+            {
+                // A slow machine gets less load, because a backlog would look like loss and growth.
+                Interlocked.Increment(ref _omittedCount);
+                return;
+            }
+
             ledger.Expect(id, dueMs);
             if (await _jobs.CreateAsync(number % JobsPerPulledJob == 0 ? Work : Webhooks, id, dueMs) is { } error)
             {

@@ -79,6 +79,7 @@ internal sealed class SoakRun(ChaosOptions options, ChaosCluster cluster, TextWr
         _report.Require(_ledger.Broken());
         _report.Require(cluster.Nodes.Sum(static node => node.Ends) == faults.EndCount, "a process ended by itself");
         Flatness.Judge(_samples, _report, Shrink(SegmentMib, options));
+        _report.Compare(Slowdown.Omitted, load.OmittedCount, calm: 0);
         var p99sMs = _samples.ConvertAll(static sample => sample.P99Ms);
         Flatness.Compare(Slowdown.P99, p99sMs, _report);
         _report.Compare(Slowdown.UsualP99, Lateness.OfMs(p99sMs).P50Ms, p99sMs.Min());
