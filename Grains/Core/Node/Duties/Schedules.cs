@@ -74,7 +74,7 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
             RunStep(led, now, output);
             if (led.IsOver)
             {
-                // The damaged vnode has left the list, so this loop may skip another one.
+                // Removing the damaged vnode may make this loop skip another one, so the next round begins at once.
                 _nextRoundAt = now;
             }
         }

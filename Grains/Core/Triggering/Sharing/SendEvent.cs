@@ -18,8 +18,8 @@ internal enum SendEvent
     /// <summary>The recipient accepted a probe. While the route is suspect, any request counts as one.</summary>
     ProbeAccepted,
 
-    /// <summary>The pace may be wrong: it has lasted long, a second job was accepted, or only a lane was refused.
-    /// </summary>
+    /// <summary>The paced state must end, because it has reached its limit, the recipient has accepted a second job,
+    /// or the refusal concerned only one lane.</summary>
     PaceEnded,
 
     /// <summary>An untried job was accepted, or the probes have come back to one of a few failed jobs.</summary>
