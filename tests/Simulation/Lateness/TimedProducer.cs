@@ -30,6 +30,7 @@ internal sealed class TimedProducer : ISimProcess
     private readonly Dictionary<ulong, Action<JobAnswer>> _open = [];
     private ulong _sequence;
     private int _routeCount;
+    private UnixMs _lastDue;
     private long _nextUs = 2_000_000;
 
     public TimedProducer(TimedCluster cluster, List<Target> targets, LatenessChecker checker)
@@ -68,14 +69,17 @@ internal sealed class TimedProducer : ISimProcess
     }
 
     /// <summary>Creates the jobs that their recipients always refuse. They are retried until the run ends.</summary>
+    /// <remarks>No healthy job has their time. It could be found among them only by sending them all, and a recipient
+    /// that accepts nothing must be spared.</remarks>
     public void CreateBadJobs()
     {
+        var due = _lastDue + 1;
         for (var i = 0; i < BadJobsPerNode * _cluster.Nodes.Count; i++)
         {
-            Submit(TargetOf(WebhookKind.BesideFailures), $"{WebhookKinds.Bad}-{i}", isExpected: false);
+            Submit(TargetOf(WebhookKind.BesideFailures), $"{WebhookKinds.Bad}-{i}", due, isExpected: false);
         }
 
-        Submit(TargetOf(WebhookKind.BesideQuota), $"{{{WebhookKinds.Bad}}}job", isExpected: false);
+        Submit(TargetOf(WebhookKind.BesideQuota), $"{{{WebhookKinds.Bad}}}job", due, isExpected: false);
     }
 
     public void Start(in ProcessStart start) => Step();
@@ -121,6 +125,7 @@ internal sealed class TimedProducer : ISimProcess
 
     private void Create(Target target, int count)
     {
+        _lastDue = _host.Clock.Wall + DelayMs;
         for (var i = 0; i < count; i++)
         {
             var number = _sequence + 1;
@@ -130,14 +135,13 @@ internal sealed class TimedProducer : ISimProcess
                 { Kind: WebhookKind.BesideQuota } => $"{{{number}}}job",
                 _ => $"{number}",
             };
-            Submit(target, id, isExpected: !target.IsHoarding);
+            Submit(target, id, _lastDue, isExpected: !target.IsHoarding);
         }
     }
 
-    private void Submit(Target target, string id, bool isExpected)
+    private void Submit(Target target, string id, UnixMs due, bool isExpected)
     {
         var route = target.Route.Key;
-        var due = _host.Clock.Wall + DelayMs;
         var request = new JobRequest
         {
             Kind = JobRequestKind.Create,

@@ -38,6 +38,10 @@ internal static class TogetherMutants
         {
             Rule = "together-late",
         },
+        new("alert-comes-at-half-its-time", "ScheduleRow.cs", "+ alert.AfterMs +", "+ (alert.AfterMs / 2) +")
+        {
+            Rule = "together-alert",
+        },
         Again(NodeMutants.All, "paused-route-sends", "together-early"),
         Again(WorkerMutants.All, "duplicate-jobs-reach-two-polls", "together-doubled"),
     ];

@@ -65,8 +65,8 @@ internal sealed class NoticeRules(Shop shop)
         var (closesMs, opensMs) = shop.Schedule.Work.Route.Closed;
         var closedMs = Math.Max(0, Math.Min(sinceMs, opensMs) - Math.Max(nominalMs, closesMs));
         var openMs = sinceMs - nominalMs - closedMs;
-        Rule.Alert.Require(
-            shop, openMs >= shop.Schedule.Spec.Alert?.AfterMs, () => $"{arrival} comes after {openMs} ms of open time");
+        var hasWaited = openMs + shop.Timeline.SteppedMs >= shop.Schedule.Spec.Alert?.AfterMs;
+        Rule.Alert.Require(shop, hasWaited, () => $"{arrival} comes after {openMs} ms of open time");
         _alertedMs.Add(sinceMs);
     }
 }

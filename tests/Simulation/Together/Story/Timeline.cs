@@ -22,6 +22,9 @@ internal sealed class Timeline(World world, TogetherKind kind)
     /// clocks have made up for it, because any wait may be longer by the step.</summary>
     public long FaultsOverUs { get; private set; }
 
+    /// <summary>The sum of all steps of the clocks, in either direction. A wait may change by this much.</summary>
+    public long SteppedMs { get; private set; }
+
     /// <summary>Counts the steps of clients that rely on clocks that do not go back.</summary>
     public int ClockHoldCount { get; set; }
 
@@ -48,6 +51,7 @@ internal sealed class Timeline(World world, TogetherKind kind)
         var (during, offsetMs) = _clocks[^1];
         _clocks[^1] = (during with { ToUs = world.NowUs }, offsetMs);
         _clocks.Add((new Period(world.NowUs, Period.NeverUs), offsetMs + byMs));
+        SteppedMs += Math.Abs(byMs);
         _faults.Add(new Period(world.NowUs, world.NowUs + RecoveryUs));
         FaultsOverUs = Math.Max(FaultsOverUs, world.NowUs + RecoveryUs) + (1_000 * Math.Max(0, -byMs));
     }
