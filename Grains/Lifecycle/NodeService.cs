@@ -78,7 +78,6 @@ internal sealed partial class NodeService(
         readiness.BeginStopping();
         await _stopping.CancelAsync();
         await Task.WhenAll(_runs);
-        LogStopped(local.Name);
     }
 
     /// <summary>Finishes the open jobs, and then records how far the log has got.</summary>
@@ -97,15 +96,18 @@ internal sealed partial class NodeService(
 
     public async Task CloseDiskAsync(CancellationToken hurry)
     {
-        using var host = opener.Host;
         var hasSettled = local.Host is not null;
         local.Host = null;
-
-        // The node's thread may send jobs before the start is complete.
-        if (host is not null && !hasSettled)
+        using (var host = opener.Host)
         {
-            await FinishJobsAsync(host, hurry);
+            // The node's thread may send jobs before the start is complete.
+            if (host is not null && !hasSettled)
+            {
+                await FinishJobsAsync(host, hurry);
+            }
         }
+
+        LogStopped(local.Name);
     }
 
     public void Dispose() => _stopping.Dispose();
@@ -134,9 +136,11 @@ internal sealed partial class NodeService(
     private async Task FinishJobsAsync(NodeHost host, CancellationToken hurry)
     {
         readiness.BeginStopping();
+        var isWaitOver = host.StartTimeLimit(HandoverMax, hurry);
         await HandOverAsync(host, hurry);
 
         // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
+        await host.FinishWebhooksAsync(isWaitOver);
         await host.FinishClaimsAsync(FinishMax, hurry);
     }
 

@@ -75,6 +75,9 @@ public sealed class TriggerEngine
     /// <summary>The number of claims that hold a slot of the node.</summary>
     public int ClaimCount => _queues.Shares.ClaimCount;
 
+    /// <summary>How many of these claims are for webhooks.</summary>
+    public int WebhookCount => _queues.Shares.WebhookCount;
+
     /// <summary>The size of the metas of these claims.</summary>
     public long ClaimBytes => _queues.Memory.Bytes;
 

@@ -9,7 +9,7 @@ namespace TimeMachine.Local;
 internal sealed class NodeProcess : IAsyncDisposable
 {
     private const int AccessDenied = 13;
-    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(25);
     private readonly Process _process;
 
     private NodeProcess(Process process)
@@ -59,7 +59,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets the node finish its open attempts and close its files. It gets ten seconds for that.</summary>
+    /// <summary>Lets the node finish its open attempts and close its files. It gets 25 s for that.</summary>
     public async Task StopAsync()
     {
         if (TryRequestStop())

@@ -25,6 +25,8 @@ internal sealed class ClaimShares(TriggerContext context)
     /// <summary>The number of claims that hold a slot.</summary>
     public int ClaimCount => _claims.Total + _claims[ClaimPool.Lease];
 
+    public int WebhookCount => _claims.Total;
+
     public int LeaseCount => _claims.LeaseCount;
 
     public bool IsFull => FreeCount <= ClaimsMax / 16;

@@ -10,6 +10,11 @@ namespace TimeMachine.Silo.Tests.Hosting;
 public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
 {
     private static readonly string[] Names = [.. NodeSteps.All.Select(static step => step.Name)];
+
+    /// <summary>Longer than the wait for jobs on their way to workers, and far shorter than that for webhooks.
+    /// </summary>
+    private static readonly TimeSpan SlowResponse = TimeSpan.FromSeconds(4);
+
     private readonly StoredJobs _jobs;
     private readonly NodePlace _place;
     private readonly NodeProbe _probe;
@@ -67,6 +72,29 @@ public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
 
         await node.AssertEndsWithAsync(SiloProcess.Failed);
         Assert.All(Names, name => Assert.Contains($"'after {name}' {report}", node.Output, StringComparison.Ordinal));
+        await _jobs.AssertDeliveredOnceAsync(_place);
+    }
+
+    [Fact]
+    public async Task A_single_node_waits_for_slow_webhooks_when_it_stops()
+    {
+        using var node = new PausedProcess(_place, Closing.Pauses);
+        await StallUpToAsync(node, Names[^1]);
+        await node.OrderAsync(Order.WaitForStop);
+        await node.TerminateAsync();
+
+        foreach (var step in Names.Reverse())
+        {
+            await node.ExpectAsync($"closing {step}");
+            await node.OrderAsync(Order.Continue);
+            if (step == "replicas")
+            {
+                await Task.Delay(SlowResponse, TestContext.Current.CancellationToken);
+                _jobs.Respond();
+            }
+        }
+
+        await node.AssertEndsWithAsync(SiloProcess.Stopped);
         await _jobs.AssertDeliveredOnceAsync(_place);
     }
 
