@@ -5,6 +5,12 @@ namespace TimeMachine.Chaos;
 /// <param name="Text">The command, on one line.</param>
 internal sealed record ManualCommand(string Page, string Text)
 {
+    /// <summary>Their commands need a damaged node. <c>LocalRepairTests</c> and <c>FillTests</c> have one.</summary>
+    private static readonly string[] PagesOnDamage = ["docs/repair.md", "docs/in-doubt.md"];
+
+    /// <summary>The reader replaces these words.</summary>
+    private static readonly string[] Placeholders = ["DB", "FILE", "NAME"];
+
     /// <summary>Whether it stands within a sentence, where it may only be the name of a command.</summary>
     public bool IsInline { get; init; }
 
@@ -21,6 +27,10 @@ internal sealed record ManualCommand(string Page, string Text)
     public bool IsEndless => Array.Exists(
         ["curl -N ", "tm events ", "tm listen ", "tm work ", "deploy/tm work "],
         start => Text.StartsWith(start, StringComparison.Ordinal));
+
+    /// <summary>Whether it is a command of <c>tm</c> that cannot succeed on the run's healthy cluster.</summary>
+    public bool CanOnlyBeParsed => Text.StartsWith("tm ", StringComparison.Ordinal)
+        && (PagesOnDamage.Contains(Page) || Text.Split(' ').Intersect(Placeholders).Any());
 
     /// <inheritdoc/>
     public override string ToString() => $"{Page}: {Text}";

@@ -79,7 +79,15 @@ internal sealed class ManualRun(ManualShell shell, TextWriter output)
     {
         using var session = new Session(Terminal.OfProcess());
         var tm = Tm.CreateRoot(session);
-        var toRun = commands.FindAll(command => !command.IsInline || command.IsCurl || !IsName(tm, command.Text));
+        var complete = commands.FindAll(command => !command.IsInline || command.IsCurl || !IsName(tm, command.Text));
+        var toParse = complete.FindAll(static command => command.CanOnlyBeParsed);
+        var toRun = complete.FindAll(static command => !command.CanOnlyBeParsed);
+        foreach (var command in toParse)
+        {
+            var errors = tm.Parse(command.Text["tm ".Length..]).Errors;
+            _report.Require(errors.Count == 0, $"{command} ({string.Join(' ', errors)})");
+        }
+
         foreach (var page in toRun.GroupBy(static command => command.Page))
         {
             await CheckPageAsync([.. page]);
@@ -88,7 +96,8 @@ internal sealed class ManualRun(ManualShell shell, TextWriter output)
         var requestCount = toRun.Count(static command => command.IsCurl);
         _report.Require(requestCount > 0, "the pages have no requests");
         _report.Say($"{toRun.Count} commands were run, {requestCount} of them with curl");
-        _report.Say($"{commands.Count - toRun.Count} names of commands within sentences exist in tm");
+        _report.Say($"{toParse.Count} commands with placeholders or for damaged nodes were only parsed");
+        _report.Say($"{commands.Count - complete.Count} names of commands within sentences exist in tm");
     }
 
     private async Task CheckPageAsync(List<ManualCommand> commands)
