@@ -112,7 +112,8 @@ internal sealed class BackupGrain(
                 new RestoreReply { Error = Replies.NeedsLevel("Jobs in doubt can be restored", FeatureLevel.Doubts) },
             ErrorCode.None when content.Kind == BackupKind.Jobs =>
                 await WriteLanesAsync(restore.RequestsForLanes(content))
-                    ?? await WriteJobsAsync(restore.RequestsFor(content), content.CountJobs(page.Database)),
+                    ?? await WriteJobsAsync(
+                        restore.RequestsFor(content), content.CountJobs(page.Database), inTurn: content.HasLanes),
             ErrorCode.None when content.Kind == BackupKind.Schedules =>
                 await WriteSchedulesAsync(restore.RequestsForSchedules(content)),
             ErrorCode.None => await WriteAllAsync(content!, restore, page.KeysExpireAtMs),
@@ -226,7 +227,8 @@ internal sealed class BackupGrain(
         return Task.FromResult(new RestoreReply { Error = error });
     }
 
-    private async Task<RestoreReply> WriteJobsAsync(IReadOnlyList<KeyedCall> requests, int jobCount)
+    private async Task<RestoreReply> WriteJobsAsync(
+        IReadOnlyList<KeyedCall> requests, int jobCount, bool inTurn = false)
     {
         var bytes = requests.Sum(static request => (long)request.PayloadBytes);
         if (requests is [var first, ..] && !vnodes.MayBegin(first.Key.Database, requests.Count, bytes, out var afterMs))
@@ -234,8 +236,8 @@ internal sealed class BackupGrain(
             return new RestoreReply { Error = Replies.Overloaded(afterMs) };
         }
 
-        var answers = await vnodes.AskAllAsync(
-            [.. requests.Select(request => request with { RequestId = NewRequestId() })]);
+        var calls = requests.Select(request => request with { RequestId = NewRequestId() }).ToList();
+        var answers = await (inTurn ? vnodes.AskInTurnAsync(calls) : vnodes.AskAllAsync(calls));
         var restored = answers.Sum(static answer => answer.RestoredCount + (answer.IsNew ? 1 : 0));
         var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
         return new RestoreReply

@@ -114,19 +114,19 @@ internal sealed class FillGrain(
 
     private Task<FillReply> WriteAsync(LossFill fill, BackupPage page) => page.Kind switch
     {
-        BackupKind.Jobs => WriteJobsAsync(fill.RequestsForLanes(page), fill.RequestsForJobs(page)),
+        BackupKind.Jobs => WriteJobsAsync(fill.RequestsForLanes(page), fill.RequestsForJobs(page), page.HasLanes),
         BackupKind.Schedules => WriteSchedulesAsync(fill.RequestsForSchedules(page)),
         _ => WriteCatalogAsync(fill.CommandsFor(page)),
     };
 
-    private async Task<FillReply> WriteJobsAsync(List<FillVNode> lanes, List<FillVNode> blocks)
+    private async Task<FillReply> WriteJobsAsync(List<FillVNode> lanes, List<FillVNode> blocks, bool inTurn)
     {
         if ((CheckRoom([.. lanes, .. blocks]) ?? FirstErrorOf(await SendAsync(lanes))) is { } error)
         {
             return new FillReply { Error = error };
         }
 
-        var answers = await SendAsync(blocks);
+        var answers = await (inTurn ? vnodes.AskInTurnAsync(WithIds(blocks)) : SendAsync(blocks));
         return new FillReply
         {
             Error = FirstErrorOf(answers),
@@ -169,8 +169,10 @@ internal sealed class FillGrain(
             : null;
     }
 
-    private Task<JobAnswer[]> SendAsync(List<FillVNode> requests) =>
-        vnodes.AskAllAsync(requests.ConvertAll(request => request with { RequestId = NewRequestId() }));
+    private Task<JobAnswer[]> SendAsync(List<FillVNode> requests) => vnodes.AskAllAsync(WithIds(requests));
+
+    private List<FillVNode> WithIds(List<FillVNode> requests) =>
+        requests.ConvertAll(request => request with { RequestId = NewRequestId() });
 
     private Task<JobAnswer> AskAsync(FillCatalog command) =>
         systemGroup.AskAsync(command with { RequestId = NewRequestId() });

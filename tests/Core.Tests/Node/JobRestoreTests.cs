@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
+using TimeMachine.Core.Tests.Flow;
 using TimeMachine.Core.Tests.Jobs;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -295,6 +296,19 @@ public sealed partial class JobRestoreTests
         Assert.All(requests, request => Assert.InRange(request.Block.Length, 1, 64 * 1024));
         Assert.InRange(requests.Count, 6, 30);
         Assert.Equal(300, ApplyAll(requests).Sum(answer => answer.RestoredCount));
+    }
+
+    [Fact]
+    public void The_first_request_has_the_first_jobs_of_a_long_lane()
+    {
+        var ids = Enumerable.Range(0, 1_000).Select(static i => $"{{k}}{i:D4}").Reverse().ToList();
+        ids.ForEach(id => _old.Enter(id));
+
+        var requests = PlanOf(_old).RequestsFor(PageOf(_old));
+
+        Assert.True(requests.Count > 1);
+        Assert.True(RestoreBlock.TryRead(requests[0].Block, out var first));
+        Assert.Equal(ids.Take(first.Jobs.Count).Select(AVnode.Key), first.Jobs.Select(static job => job.Key));
     }
 
     [Theory]

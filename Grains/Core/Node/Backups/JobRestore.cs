@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Hashing;
+using System.Linq;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
@@ -60,7 +61,7 @@ public sealed record JobRestore
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
 
-    /// <summary>Returns the requests that write the jobs of a page.</summary>
+    /// <summary>Returns the requests that write the jobs of a page. They have each lane's jobs in its order.</summary>
     public IReadOnlyList<RestoreJobBlock> RequestsFor(BackupPage page) =>
         RequestsFor(page.Jobs, job => PrepareVersions(job, page.VNode));
 
@@ -70,7 +71,7 @@ public sealed record JobRestore
         var blocks = new Dictionary<(VNodeId VNode, string Database), List<(JobKey Key, JobRow Row)>>();
         var sizes = new Dictionary<(VNodeId VNode, string Database), int>();
         var requests = new List<RestoreJobBlock>();
-        foreach (var job in jobs)
+        foreach (var job in jobs.OrderBy(static job => TurnOf(job.Row)))
         {
             if (Database is not null && Database != job.Key.Database)
             {
@@ -157,6 +158,10 @@ public sealed record JobRestore
     /// <summary>Returns a job's row as this cluster stores it, with the state that it had in the backup.</summary>
     internal JobRow Adapt(in StoredJob job, VNodeId? source) =>
         job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
+
+    /// <summary>Jobs without a lane stay in the order of their keys, which is the cheapest to store.</summary>
+    private static (long TriggerTimeMs, long Rank) TurnOf(JobRow row) =>
+        row.Content.Lane.IsSet ? (row.TriggerTime.Value, row.LaneRank.Value) : default;
 
     private RestoreJobBlock RequestOf(JobKey key, List<(JobKey Key, JobRow Row)> jobs) => new()
     {
