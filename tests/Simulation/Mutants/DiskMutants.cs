@@ -18,7 +18,7 @@ internal static class DiskMutants
             "_inFlight.Enqueue(batch);", "_inFlight.Enqueue(batch);\n        ReleaseBelow(batch.OldestEpoch);",
             "A crash finds a segment overwritten whose facts were written again, but not synced.")
         {
-            Rule = "lost-without-cause",
+            Rule = "slot-reused",
         },
         new("missing-log-taken-for-a-new-one", LostLog,
             "recovered.NewestEpoch < Identity.LogEpoch ||", "") { Rule = "disk-term" },

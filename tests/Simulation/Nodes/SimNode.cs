@@ -309,7 +309,8 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         }
     }
 
-    private static bool HasChange(in RaftMessage message)
+    /// <summary>A committed change, which is sent to a replica that catches up, cannot be truncated any more.</summary>
+    private static bool HasOpenChange(in RaftMessage message)
     {
         var reader = new ByteReader(message.EntriesBytes.Span);
         var hasChange = false;
@@ -317,7 +318,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         {
             var isRead = RaftMessageCodec.TryReadEntry(ref reader, out _, out var kind, out _);
             Invariant.Require(isRead);
-            hasChange = kind == EntryKind.Configuration;
+            hasChange = kind == EntryKind.Configuration && message.Index + i + 1 > message.Commit;
         }
 
         return hasChange;
@@ -338,7 +339,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             var isRead = RaftMessageCodec.TryRead(body, ref position, out var message);
             Invariant.Require(isRead);
             _observer.Floods.Sent(message);
-            if (Host.Changing is { } changing && HasChange(message))
+            if (Host.Changing is { } changing && HasOpenChange(message))
             {
                 changing();
             }

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
+using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Disk;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Runner;
@@ -14,6 +15,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     public const long BootSync = long.MaxValue;
 
     private const long IdentityKey = 1;
+    private SlotChecker _slots = new(run.World);
     private bool _isSyncing;
     private long _newestWritten;
     private long _newestSynced;
@@ -34,6 +36,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
         _isSyncing = false;
         _newestWritten = 0;
         _newestSynced = 0;
+        _slots = new SlotChecker(run.World);
         Log.Sync(BootSync);
     }
 
@@ -70,6 +73,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     {
         Errors.Meet(DiskUses.Removal);
         node.NoteNewLog();
+        _slots = new SlotChecker(run.World);
         Log.SetAside();
     }
 
@@ -94,6 +98,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     public void Write(LogBatch batch)
     {
         Errors.Meet(DiskUses.LogWrite);
+        _slots.OnWritten(batch);
         for (var i = 0; i < batch.Operations.Count; i++)
         {
             var operation = batch.Operations[i];
@@ -111,6 +116,7 @@ internal sealed class SimNodeDisk(SimRun run, SimNode node) : INodeDisk
     {
         _isSyncing = false;
         _newestSynced = batch;
+        _slots.OnSynced(batch);
         SyncWritten();
     }
 

@@ -35,7 +35,10 @@ public sealed class LogBatch
     internal LogPosition End { get; set; }
 
     /// <summary>Segments below this epoch are free once the batch is synced.</summary>
-    internal uint OldestEpoch { get; set; }
+    public uint OldestEpoch { get; internal set; }
+
+    /// <summary>The epoch of the segment that the batch is written to.</summary>
+    public uint Epoch => End.Epoch;
 
     internal Span<byte> Bytes => _buffer;
 
