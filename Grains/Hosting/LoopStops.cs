@@ -37,20 +37,13 @@ internal static class LoopStops
         return loop.Core.IsLeaving;
     });
 
-    /// <summary>Stops claiming jobs, and waits until the open webhooks have their outcomes, or the time is over.
-    /// </summary>
-    public static async Task FinishWebhooksAsync(this NodeHost host, Func<bool> isOver)
-    {
-        await host.AskLoopAsync(static loop => loop.Core.Trigger.IsStopping = true);
-        await host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount, until: count => count == 0 || isOver());
-    }
-
-    /// <summary>Waits for the outcomes of all other claims. The time limit and the token end the wait without an
-    /// error.</summary>
-    public static Task FinishClaimsAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
+    /// <summary>Stops claiming jobs, and waits for the outcomes of open claims. The time limit and the token end the
+    /// wait without an error.</summary>
+    public static async Task FinishClaimsAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
     {
         var isOver = host.StartTimeLimit(limit, token);
-        return host.AskLoopAsync(
+        await host.AskLoopAsync(static loop => loop.Core.Trigger.IsStopping = true);
+        await host.AskLoopAsync(
             static loop => loop.Core.Trigger is { ClaimCount: 0, HasOpenHere: false },
             until: isFinished => isFinished || isOver());
     }

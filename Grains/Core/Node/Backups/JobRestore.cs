@@ -71,18 +71,14 @@ public sealed record JobRestore
         var blocks = new Dictionary<(VNodeId VNode, string Database), List<(JobKey Key, JobRow Row)>>();
         var sizes = new Dictionary<(VNodeId VNode, string Database), int>();
         var requests = new List<RestoreJobBlock>();
-        foreach (var job in jobs.OrderBy(static job => TurnOf(job.Row)))
+        var prepared = jobs.Where(job => Database is null || Database == job.Key.Database)
+            .Select(job => (job.Key, Row: prepare(job)));
+        foreach (var (key, row) in prepared.OrderBy(static job => TurnOf(job.Row)))
         {
-            if (Database is not null && Database != job.Key.Database)
-            {
-                continue;
-            }
-
-            var place = (VNodeOf(job.Key), job.Key.Database);
-            var row = prepare(job);
+            var place = (VNodeOf(key), key.Database);
             _writer.Clear();
             row.Write(_writer);
-            var size = job.Key.Bytes.Length + _writer.Length;
+            var size = key.Bytes.Length + _writer.Length;
             var bytes = sizes.GetValueOrDefault(place) + size;
             if (blocks.TryGetValue(place, out var block) && bytes > BlockBytes)
             {
@@ -92,7 +88,7 @@ public sealed record JobRestore
             }
 
             block ??= blocks[place] = [];
-            block.Add((job.Key, row));
+            block.Add((key, row));
             sizes[place] = bytes;
         }
 
