@@ -48,6 +48,10 @@ internal static class LoopStops
             until: isFinished => isFinished || isOver());
     }
 
+    /// <summary>Waits until the open webhooks have their outcomes, or the time is over.</summary>
+    public static Task FinishWebhooksAsync(this NodeHost host, Func<bool> isOver) =>
+        host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount, until: count => count == 0 || isOver());
+
     /// <summary>Waits, for a limited time, until no job needs the log of a node that has the only copy.</summary>
     public static Task CoverLogAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
     {

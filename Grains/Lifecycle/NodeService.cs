@@ -140,8 +140,13 @@ internal sealed partial class NodeService(
         await HandOverAsync(host, hurry);
 
         // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
-        await host.FinishWebhooksAsync(isWaitOver);
         await host.FinishClaimsAsync(FinishMax, hurry);
+        var openCount = await host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount);
+        if (openCount > 0 && !isWaitOver())
+        {
+            LogWaitsForWebhooks(local.Name, openCount);
+            await host.FinishWebhooksAsync(isWaitOver);
+        }
     }
 
     private async Task HandOverAsync(NodeHost host, CancellationToken hurry)
@@ -154,6 +159,9 @@ internal sealed partial class NodeService(
 
     [LoggerMessage(LogLevel.Information, "Node {Node} has stopped.")]
     private partial void LogStopped(string node);
+
+    [LoggerMessage(LogLevel.Information, "Node {Node} waits for {OpenCount} open webhooks before it stops.")]
+    private partial void LogWaitsForWebhooks(string node, int openCount);
 
     [LoggerMessage(LogLevel.Warning, "Background work of node {Node} failed while the node was stopping.")]
     private partial void LogFailedWhileStopping(Exception error, string node);

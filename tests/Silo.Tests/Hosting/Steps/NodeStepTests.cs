@@ -10,11 +10,6 @@ namespace TimeMachine.Silo.Tests.Hosting;
 public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
 {
     private static readonly string[] Names = [.. NodeSteps.All.Select(static step => step.Name)];
-
-    /// <summary>Longer than the wait for jobs on their way to workers, and far shorter than that for webhooks.
-    /// </summary>
-    private static readonly TimeSpan SlowResponse = TimeSpan.FromSeconds(4);
-
     private readonly StoredJobs _jobs;
     private readonly NodePlace _place;
     private readonly NodeProbe _probe;
@@ -78,7 +73,7 @@ public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
     [Fact]
     public async Task A_single_node_waits_for_slow_webhooks_when_it_stops()
     {
-        using var node = new PausedProcess(_place, Closing.Pauses);
+        using var node = new PausedProcess(_place, Closing.Pauses, "--Console:Level=information");
         await StallUpToAsync(node, Names[^1]);
         await node.OrderAsync(Order.WaitForStop);
         await node.TerminateAsync();
@@ -89,8 +84,7 @@ public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
             await node.OrderAsync(Order.Continue);
             if (step == "replicas")
             {
-                await Task.Delay(SlowResponse, TestContext.Current.CancellationToken);
-                _jobs.Respond();
+                await RespondLateAsync(node);
             }
         }
 
@@ -149,6 +143,18 @@ public sealed class NodeStepTests : IClassFixture<StoredJobs>, IDisposable
         {
             await poll.PauseAsync($"No job has arrived:\n{node.Output}");
         }
+    }
+
+    /// <summary>The node logs this line once its short wait for all other jobs is over.</summary>
+    private async Task RespondLateAsync(PausedProcess node)
+    {
+        var poll = new Poll();
+        while (!node.Output.Contains("open webhooks", StringComparison.Ordinal))
+        {
+            await poll.PauseAsync($"The node does not wait for its webhooks:\n{node.Output}");
+        }
+
+        _jobs.Respond();
     }
 
     /// <summary>The recipient responds only once the stop has begun, so the node must wait for its outcomes.</summary>

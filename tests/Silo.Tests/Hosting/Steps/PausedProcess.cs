@@ -23,13 +23,13 @@ internal sealed class PausedProcess : IDisposable
     private StreamReader? _reports;
     private StreamWriter? _orders;
 
-    public PausedProcess(NodePlace place, PausingNode.Closing closing)
+    public PausedProcess(NodePlace place, PausingNode.Closing closing, params string[] more)
     {
         _place = place;
         _listener.Start();
         var program = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.Tests.dll");
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
-        var settings = place.Args(StoredJobs.AllowLoopback, $"--Listen:LinkPort={LinkPort}");
+        var settings = place.Args([StoredJobs.AllowLoopback, $"--Listen:LinkPort={LinkPort}", .. more]);
         _process = new ChildProcess(
             "dotnet", [program, PausingNode.Option, $"{port}", $"{closing}", .. settings], Variables);
     }
