@@ -48,6 +48,9 @@ internal static class LoopStops
             until: isFinished => isFinished || isOver());
     }
 
+    public static Task<int> CountOpenWebhooksAsync(this NodeHost host) =>
+        host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount);
+
     /// <summary>Waits until the open webhooks have their outcomes, or the time is over.</summary>
     public static Task FinishWebhooksAsync(this NodeHost host, Func<bool> isOver) =>
         host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount, until: count => count == 0 || isOver());

@@ -141,7 +141,7 @@ internal sealed partial class NodeService(
 
         // This node may still lead vnodes. Unless it commits their outcomes, it repeats those jobs after a restart.
         await host.FinishClaimsAsync(FinishMax, hurry);
-        var openCount = await host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount);
+        var openCount = await host.CountOpenWebhooksAsync();
         if (openCount > 0 && !isWaitOver())
         {
             LogWaitsForWebhooks(local.Name, openCount);
