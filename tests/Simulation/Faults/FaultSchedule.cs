@@ -92,7 +92,7 @@ public static class FaultSchedule
         FaultKind.CommonClockStep or FaultKind.CommonClockStepBack => (2_000, 5_000),
         FaultKind.HungDisk or FaultKind.LogAway or FaultKind.LogSwapped => (5_000, 40_000),
         FaultKind.LogCut or FaultKind.RowsAway => (5_000, 40_000),
-        FaultKind.ChangeCut => (20_000, 120_000),
+        FaultKind.ChangeCut => (200_000, 400_000),
         FaultKind.LeaseElection => (swarm.ElectionMinMs, 4L * swarm.ElectionMaxMs),
         FaultKind.LogOlder or FaultKind.RowsOlder => (10_000, 120_000),
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),

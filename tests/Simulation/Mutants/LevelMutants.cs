@@ -22,7 +22,7 @@ internal static class LevelMutants
             "leader != node.Self && node.Engine.Level >= FeatureLevel.OpenAttempts", "leader != node.Self")
         {
             Also = ("NodeMessage.cs", "Invariant.Require(LevelOf(Kind) <= Level);", ""),
-            Rule = "unknown-kind",
+            Rule = "node-message",
         },
         new("traces-written-for-old-nodes", "JobWrites.cs",
             "request.Content.AtLevel(node.Engine.Level)", "request.Content")

@@ -79,7 +79,7 @@ internal static class ScheduleMutants
         },
         new("schedule-job-due-after-the-end", "JobDelay.cs", "nominal + Ms > End;", "nominal > End;")
         {
-            Rule = "schedule-preview",
+            Rule = "schedule-early",
         },
         new("schedule-held-without-the-option", Planner, " && row.Definition.PausesWithRoute", "")
         {

@@ -153,11 +153,13 @@ public sealed partial class SimNode
         }
     }
 
-    /// <summary>Checks that no node still claims by an older revision when a pause or a delete is answered. A retired
+    /// <summary>Checks that no node still claims by an older revision when a change of a route is answered. A retired
     /// node has no replica, so it claims nothing.</summary>
     private void CheckInForce(SystemCommandKind kind, in JobAnswer answer)
     {
-        if (!answer.IsOk || kind is not (SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting))
+        var endsRevision = kind is SystemCommandKind.PauseRoute or SystemCommandKind.MarkRouteDeleting
+            || (kind == SystemCommandKind.PutRoute && !answer.IsNew);
+        if (!answer.IsOk || !endsRevision)
         {
             return;
         }

@@ -138,6 +138,7 @@ public sealed partial class SimNode
         }
 
         var send = attempt.Request;
+        CheckRevision(_core!, send);
         var raft = _core!.Engine.Find(send.Group);
         var record = _observer.Recipients.BeginRequest(new SendInfo
         {
@@ -164,6 +165,17 @@ public sealed partial class SimNode
         var afterMs = Math.Min(record.Plan.AfterMs, send.Route.TimeoutMs);
         Host.Work(afterMs * 1_000, AnswerWork, 0, record);
         Host.Sending?.Invoke(true);
+    }
+
+    /// <summary>A node that knows a change of a route may confirm it at any moment, and the change is then answered.
+    /// </summary>
+    private void CheckRevision(NodeCore core, in SendRequest send)
+    {
+        if (core.Routes.TryGet(send.Route.Key, out var route) && route.Revision != send.Route.Revision)
+        {
+            _run.World.Violate("sent-stale", $"node {Id} sends {send.Key} by revision {send.Route.Revision}, "
+                + $"and knows revision {route.Revision}");
+        }
     }
 
     private void EndSend(SendRecord record)

@@ -324,6 +324,9 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
         return hasChange;
     }
 
+    /// <summary>Only a new leader truncates a change, and the other voters must be a majority to elect it.</summary>
+    private bool CanLoseLeader(GroupId group) => _core?.Engine.Find(group) is { Configuration.VoterCount: >= 3 };
+
     private void CheckLeaving(in PeerBatch batch)
     {
         var body = batch.Bytes[PeerBatchHeader.Bytes..^PeerBatchHeader.TrailerBytes];
@@ -339,7 +342,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             var isRead = RaftMessageCodec.TryRead(body, ref position, out var message);
             Invariant.Require(isRead);
             _observer.Floods.Sent(message);
-            if (Host.Changing is { } changing && HasOpenChange(message))
+            if (Host.Changing is { } changing && HasOpenChange(message) && CanLoseLeader(message.Group))
             {
                 changing();
             }

@@ -26,6 +26,7 @@ public sealed partial class RaftChecker
             }
         }
 
+        CheckCommit(watch, ready);
         var hard = ready.HardState;
         watch.CommitAtReady = core.CommitIndex;
         ReadyTaken(
@@ -41,6 +42,7 @@ public sealed partial class RaftChecker
         watch.VotersBefore = watch.Voters;
         if (watch.ConfigurationIndex != core.ConfigurationIndex || watch.Voters.Count == 0)
         {
+            CheckTruncated(watch, core.Log);
             ConfigurationObserved(watch, core.ConfigurationIndex, VotersOf(core.Configuration));
         }
 
@@ -115,6 +117,19 @@ public sealed partial class RaftChecker
         {
             violations.Add("configuration-in-force", $"{watch} goes by a configuration at {index}, which its log does "
                 + $"not hold; the log ends at {core.Log.LastIndex}");
+        }
+    }
+
+    /// <summary>A new leader often repeats a truncated change, which then hides the void one. A snapshot of an index
+    /// between them would still get the void one.</summary>
+    private void CheckTruncated(ReplicaWatch watch, RaftLog log)
+    {
+        var index = watch.ConfigurationIndex;
+        var isReplaced = index > log.SnapshotIndex && index > watch.Log.Base
+            && watch.Log.TryGet(index, out var item) && !item.IsConfiguration;
+        if (isReplaced && !ReferenceEquals(log.ConfigurationAt(index), log.ConfigurationAt(index - 1)))
+        {
+            violations.Add("configuration-in-force", $"{watch} keeps the truncated configuration at {index}");
         }
     }
 

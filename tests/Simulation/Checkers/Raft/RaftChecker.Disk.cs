@@ -1,3 +1,5 @@
+using TimeMachine.Core.Raft;
+
 namespace TimeMachine.Simulation.Checkers.Raft;
 
 /// <summary>What is appended, written and synced, and what leaves a node because of it.</summary>
@@ -12,7 +14,6 @@ public sealed partial class RaftChecker
     /// <param name="hard">The hard state to persist, or null.</param>
     public void ReadyTaken(ReplicaWatch watch, LogIndex first, ReadOnlySpan<EntryFact> entries, HardFact? hard)
     {
-        CheckCommit(watch, entries.Length > 0 && first <= watch.Log.Last ? first - 1 : watch.Log.Last, hard);
         if (entries.Length > 0)
         {
             CheckTruncation(watch, first, entries[0]);
@@ -33,11 +34,14 @@ public sealed partial class RaftChecker
 
     /// <summary>The hard state is written before the entries of its Ready. A crash between them must not leave a log
     /// that looks cut.</summary>
-    private void CheckCommit(ReplicaWatch watch, LogIndex writtenBefore, HardFact? hard)
+    /// <remarks>Few Readies have both a new term and new entries, so the hard state of each Ready is checked.</remarks>
+    private void CheckCommit(ReplicaWatch watch, RaftReady ready)
     {
-        if (hard is { } written && written.Commit > writtenBefore)
+        var isOverwriting = ready.PersistFirst <= ready.PersistLast && ready.PersistFirst <= watch.Log.Last;
+        var writtenBefore = isOverwriting ? ready.PersistFirst - 1 : watch.Log.Last;
+        if (ready.HardState.Commit > writtenBefore)
         {
-            violations.Add("commit-unwritten", $"{watch} writes commit index {written.Commit} before its entries, "
+            violations.Add("commit-unwritten", $"{watch} notes commit {ready.HardState.Commit} before its entries, "
                 + $"which end at {writtenBefore}");
         }
     }
