@@ -110,6 +110,61 @@ public sealed class ScheduleHerdTests
         Assert.Equal(40, CountOf("herd"));
     }
 
+    [Theory]
+    [InlineData(AtNine, AtNine)]
+    [InlineData(AtNine, "5 0 9 * * *")]
+    [InlineData("3 0 9 * * *", "3 0 9 * * *")]
+    [InlineData("3 0 9 * * *", "5 0 9 * * *")]
+    public void Schedules_that_wait_for_memory_hold_up_no_others_of_their_database(string secondCron, string cron)
+    {
+        Put("shop", "a-large", AtNine, HerdCount, metaBytes: 5_000);
+        Put("shop", "b-large", secondCron, HerdCount, metaBytes: 5_000);
+        Put("shop", "others", cron, 40);
+        GoToNine(5_000);
+
+        _rounds.IsMemoryShort = true;
+        RunRounds(10);
+        Assert.Equal((40, 40), (CountOf("others"), _created.Count));
+
+        _rounds.IsMemoryShort = false;
+        RunRounds(20);
+        Assert.Equal((2 * HerdCount) + 40, _created.Count);
+        Assert.Distinct(_created);
+    }
+
+    [Fact]
+    public void A_waiting_schedule_whose_meta_becomes_small_waits_no_longer()
+    {
+        Put("shop", "a-large", AtNine, HerdCount, metaBytes: 5_000);
+        Put("shop", "changed", AtNine, 1, metaBytes: 5_000);
+        GoToNine(0);
+        _rounds.IsMemoryShort = true;
+        RunRounds(10);
+
+        Put("shop", "changed", AtNine, 1);
+        RunRounds(10);
+
+        Assert.Equal(1, CountOf("changed"));
+    }
+
+    [Fact]
+    public void Rounds_pause_only_when_all_schedules_that_wait_for_memory_are_passed()
+    {
+        Put("shop", "large", AtNine, HerdCount, metaBytes: 5_000);
+        GoToNine(1_000);
+        _rounds.IsMemoryShort = true;
+        var now = new MonoMs(1_000_000);
+        var roundCount = 0;
+
+        while (roundCount < 100 && _rounds.NextRound(now, _vnode.Now) <= now)
+        {
+            Assert.Empty(_rounds.Plan(now, _vnode.Now));
+            roundCount++;
+        }
+
+        Assert.InRange(roundCount, 2, 10);
+    }
+
     private int CountOf(string collection) => _created.Count(key => key.Collection == collection);
 
     private void Put(string database, string collection, string cron, int count, int metaBytes = 0)

@@ -9,6 +9,7 @@ namespace TimeMachine.Core.Jobs.Schedules;
 /// schedules than one round can plan. Format: docs/formats/schedule.md.</remarks>
 internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 {
+    private const int SmallMetaBytesMax = 4 * 1024;
     private const byte TotalsVersion = 1;
 
     /// <summary>It is written only while a wait follows a route's hours, so that older versions can read the totals.
@@ -35,6 +36,10 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     /// <summary>Where the leader looks for schedules that can pass a herd. It is only a hint: a row that it misses is
     /// found from the floor.</summary>
     private byte[] _passingFrom = [];
+
+    /// <summary>The index has only tombstones and large schedules below this key. Only a leader that is short of memory
+    /// raises it.</summary>
+    private byte[] _smallFloor = [];
     private int _tombstoneCount;
     private bool _isUsed;
 
@@ -53,6 +58,11 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
     /// <summary>Whether a schedule sleeps until its route is resumed.</summary>
     public bool HasSuspended => _byEdition.ContainsKey(ScheduleRow.SuspendedEdition);
+
+    private byte[] SmallFloor => IsBelow(_smallFloor, _floor) ? _floor : _smallFloor;
+
+    /// <summary>Returns whether a schedule has so much meta that it waits while memory is short.</summary>
+    public static bool IsLarge(ScheduleRow row) => row.Definition.Content.Meta.Length > SmallMetaBytesMax;
 
     public static ScheduleRow Decode(ReadOnlyMemory<byte> value)
     {
@@ -92,34 +102,48 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
         _writer.ClearAndShrink();
         MoveWake(key, old?.NextWake ?? default, next?.NextWake ?? default);
+        if (_smallFloor.Length > 0 && next is { NextWake.Value: not 0 } && !IsLarge(next))
+        {
+            var wake = WakeKey(key, next.NextWake);
+            _smallFloor = IsBelow(wake, _smallFloor) ? wake : _smallFloor;
+        }
+
         MarkOverdue(key, old is { Watch.IsOverdue: true }, next is { Watch.IsOverdue: true });
     }
 
     /// <summary>Finds the <paramref name="rowsMax"/> most urgent schedules that are awake at a time. During a herd, it
     /// adds up to <paramref name="passingMax"/> that have a later wake time or another database. The two kinds
-    /// alternate in the result, so a caller that stops early serves both.</summary>
-    public List<JobKey> FindAwake(UnixMs time, int rowsMax, int passingMax)
+    /// alternate in the result, so a caller that stops early serves both. With <paramref name="passesLarge"/>, large
+    /// schedules take no place in a herd, and each call gets further past them.</summary>
+    public List<JobKey> FindAwake(UnixMs time, int rowsMax, int passingMax, bool passesLarge)
     {
         var end = WakeKey(default, time + 1);
+        var smallFloor = _smallFloor;
         var rows = ReadFromFloor(FirstPageRows);
         if (rows.Count == FirstPageRows && IsBelow(rows[^1].Key.Span, end))
         {
-            rows = ReadFromFloor(2 * rowsMax);
+            rows = passesLarge ? ReadFromSmallFloor(2 * rowsMax, end) : ReadFromFloor(2 * rowsMax);
         }
 
         var awake = LiveBelow(rows, end, rowsMax);
         var isFull = awake.Count == rowsMax;
         if (isFull || (rows.Count == 2 * rowsMax && IsBelow(rows[^1].Key.Span, end)))
         {
-            var passing = ReadPassing(AfterDatabase(isFull ? awake[^1] : rows[^1]), time, passingMax, isFull);
+            var from = AfterDatabase(isFull ? awake[^1] : rows[^1]);
+            var passing = ReadPassing(from, time, passingMax, isFull, passesLarge);
             for (var i = 0; i < passing.Count; i++)
             {
                 awake.Insert(Math.Min((2 * i) + 1, awake.Count), passing[i]);
             }
         }
 
+        // The repeat after a fetch must read the same rows, or it would miss again.
+        _smallFloor = jobs.Probe.HasMissed ? smallFloor : _smallFloor;
         return awake.ConvertAll(static row => RowKeys.ReadPosition(row.Key.Span, 1).Key);
     }
+
+    /// <summary>Returns false once <see cref="FindAwake"/> has found that all awake schedules are large.</summary>
+    public bool MayHaveSmallAwake(UnixMs time) => IsBelow(SmallFloor, WakeKey(default, time + 1));
 
     /// <summary>Moves the floor before a command has to, because a command cannot wait for a fetch.</summary>
     public void TidyEarly()
@@ -196,6 +220,13 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         return live.Count > rowsMax ? live[..rowsMax] : live;
     }
 
+    /// <summary>Returns the first key that is not known to be a tombstone, given a page of the index.</summary>
+    private static byte[] FloorOf(List<StoredRow> rows, int rowsMax)
+    {
+        var live = rows.FindIndex(static row => !row.IsDeleted);
+        return live >= 0 ? rows[live].Key.ToArray() : rows.Count < rowsMax ? IndexEnd : After(rows[^1]);
+    }
+
     /// <summary>The totals lack this number, because older versions do not keep it.</summary>
     private long CountOverdue()
     {
@@ -227,16 +258,43 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
             store.Scan(_floor, IndexEnd, rowsMax, rows);
         }
 
-        var live = rows.FindIndex(static row => !row.IsDeleted);
-        _floor = live >= 0 ? rows[live].Key.ToArray() : rows.Count < rowsMax ? IndexEnd : After(rows[^1]);
+        _floor = FloorOf(rows, rowsMax);
         _tombstoneCount = 0;
         return rows;
+    }
+
+    /// <summary>Like <see cref="ReadFromFloor"/>, but the awake schedules that are large count as tombstones.</summary>
+    private List<StoredRow> ReadFromSmallFloor(int rowsMax, byte[] end)
+    {
+        var rows = new List<StoredRow>();
+        if (!IsBelow(SmallFloor, end) || !jobs.Probe.HasPage(SmallFloor, IndexEnd, rowsMax))
+        {
+            return rows;
+        }
+
+        store.Scan(SmallFloor, IndexEnd, rowsMax, rows);
+        HideLarge(rows, end);
+        _smallFloor = FloorOf(rows, rowsMax);
+        return jobs.Probe.HasMissed ? [] : rows;
+    }
+
+    /// <summary>A schedule that the probe misses stays visible.</summary>
+    private void HideLarge(List<StoredRow> rows, byte[] end)
+    {
+        for (var i = 0; i < rows.Count && IsBelow(rows[i].Key.Span, end); i++)
+        {
+            var key = RowKeys.ReadPosition(rows[i].Key.Span, 1).Key;
+            if (!rows[i].IsDeleted && jobs.Probe.Has([RowSpace.Schedules, .. key.Bytes]) && IsLarge(Find(key)!))
+            {
+                rows[i] = rows[i] with { IsDeleted = true };
+            }
+        }
     }
 
     /// <summary>Reads awake rows, starting at a key. The next call starts at the first of them, so a lost step is
     /// planned again. If they are a second herd with one wake time, the next call starts after that time instead.
     /// </summary>
-    private List<StoredRow> ReadPassing(byte[] from, UnixMs time, int rowsMax, bool isBehindHerd)
+    private List<StoredRow> ReadPassing(byte[] from, UnixMs time, int rowsMax, bool isBehindHerd, bool passesLarge)
     {
         var (rows, end) = (new List<StoredRow>(), WakeKey(default, time + 1));
         if (IsBelow(from, _passingFrom))
@@ -250,6 +308,11 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         }
 
         store.Scan(from, end, 2 * rowsMax, rows);
+        if (passesLarge)
+        {
+            HideLarge(rows, end);
+        }
+
         var live = LiveBelow(rows, end, rowsMax);
         var next = live.Count > 0 ? live[0].Key.ToArray() : rows.Count == 2 * rowsMax ? After(rows[^1]) : end;
         if (isBehindHerd && live.Count == rowsMax && live[^1].Key.Span.StartsWith(next.AsSpan(0, InstantBytes)))

@@ -23,7 +23,6 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
     private const int MetaBytesMax = 1024 * 1024;
 
-    private const int SmallMetaBytesMax = 4 * 1024;
     private const int RetimeRowsMax = 32;
 
     /// <summary>While a herd waits, the other schedules get a round this often. That is well within
@@ -101,7 +100,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <returns>The commands, each with the size of the job that it may create. None if the probe misses.</returns>
     public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time, int rowsMax = RowsMax)
     {
-        var keys = vnode.NextWake <= time ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax) : [];
+        var isAwake = vnode.NextWake <= time;
+        var keys = isAwake ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax, IsMemoryShort) : [];
         if (!vnode.Probe.HasMissed)
         {
             HasHerd = keys.Count >= rowsMax;
@@ -124,7 +124,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         {
             var row = vnode.Schedules.Find(keys[i]);
             Invariant.Require(row is not null);
-            if (IsMemoryShort && row.Definition.Content.Meta.Length > SmallMetaBytesMax)
+            if (IsMemoryShort && ScheduleTable.IsLarge(row))
             {
                 continue;
             }
@@ -145,7 +145,8 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             bytes += row.Definition.Content.Meta.Length;
         }
 
-        if (commands.Count == 0 && keys.Count > 0)
+        var isOnlyLargeAwake = isAwake && IsMemoryShort && !vnode.Schedules.MayHaveSmallAwake(time);
+        if (commands.Count == 0 && (keys.Count > 0 || isOnlyLargeAwake))
         {
             _retryAt = now + StepMs;
         }
