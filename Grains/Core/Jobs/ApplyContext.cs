@@ -28,6 +28,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public LaneWrites LaneWrites => field ??= new LaneWrites(this);
 
+    public WrongTimes WrongTimes => field ??= new WrongTimes(this);
+
     public LaneBarriers Barriers => field ??= new LaneBarriers(this);
 
     public LossTable Losses => field ??= new LossTable(this);

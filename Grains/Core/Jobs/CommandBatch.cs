@@ -13,8 +13,11 @@ public sealed class CommandBatch
     /// <summary>The version below <see cref="FeatureLevel.LaneOrder"/>.</summary>
     public const byte SecondVersion = 2;
 
+    /// <summary>The version below <see cref="FeatureLevel.ConfinedTimes"/>.</summary>
+    public const byte ThirdVersion = 3;
+
     /// <summary>The newest version.</summary>
-    public const byte Version = 3;
+    public const byte Version = 4;
 
     /// <summary>The most bytes of a batch with more than one command.</summary>
     public const int BytesMax = 64 * 1024;
@@ -79,7 +82,8 @@ public sealed class CommandBatch
     /// <summary>Returns the version that a cluster at a level writes.</summary>
     public static byte VersionAt(FeatureLevel level) => level switch
     {
-        _ when level >= FeatureLevel.LaneOrder => Version,
+        _ when level >= FeatureLevel.ConfinedTimes => Version,
+        _ when level >= FeatureLevel.LaneOrder => ThirdVersion,
         _ when level >= FeatureLevel.BatchRules => SecondVersion,
         _ => FirstVersion,
     };
@@ -89,7 +93,8 @@ public sealed class CommandBatch
     {
         FirstVersion => FeatureLevel.First,
         SecondVersion => FeatureLevel.BatchRules,
-        _ => FeatureLevel.LaneOrder,
+        ThirdVersion => FeatureLevel.LaneOrder,
+        _ => FeatureLevel.ConfinedTimes,
     };
 
     /// <summary>Like the other overload, but copies the payload first.</summary>

@@ -222,6 +222,14 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// level such a restore is refused.</summary>
     public static readonly FeatureLevel Doubts = new(6);
 
+    /// <summary>A time from a clock that was far ahead delays no other job of its lane. Below this level it can.
+    /// </summary>
+    public static readonly FeatureLevel ConfinedTimes = new(6);
+
+    /// <summary>A retry frees its lane at once if another route has taken the name of its own. Below this level it does
+    /// so when it is due.</summary>
+    public static readonly FeatureLevel ReplacedRoutes = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

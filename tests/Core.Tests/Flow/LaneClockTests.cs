@@ -17,6 +17,8 @@ public sealed class LaneClockTests
     private readonly AVnode _vnode = new();
 
     [Theory]
+    [InlineData(400, 6, A)]
+    [InlineData(120_000, 6, A)]
     [InlineData(400, 5, A)]
     [InlineData(HourMs, 5, A)]
     [InlineData(400, 4, B)]
@@ -84,13 +86,16 @@ public sealed class LaneClockTests
     }
 
     [Theory]
-    [InlineData(1, HourMs, JobWarning.TimeWasRaised)]
-    [InlineData(2, 0, JobWarning.None)]
+    [InlineData(6, 60_000, 1, 60_000, JobWarning.TimeWasRaised)]
+    [InlineData(6, 60_000, 2, 0, JobWarning.None)]
+    [InlineData(5, HourMs, 1, HourMs, JobWarning.TimeWasRaised)]
+    [InlineData(5, HourMs, 2, 0, JobWarning.None)]
     public void A_job_waits_for_one_from_before_a_step_only_for_the_order_and_says_so(
-        int places, long waitMs, JobWarning warning)
+        ushort level, long stepMs, int places, long waitMs, JobWarning warning)
     {
+        _vnode.Level = new FeatureLevel(level);
         _vnode.Apply(_vnode.EntryOf(A, places: places) with { HasDelay = true });
-        _vnode.Now -= HourMs;
+        _vnode.Now -= stepMs;
 
         var answer = _vnode.Apply(_vnode.EntryOf(B, places: places) with { HasDelay = true });
 

@@ -32,7 +32,7 @@ public sealed class LossCodecTests
         batch.TryAdd(Sample);
         var system = SystemCommandCodec.Encode(new FillCatalog { Source = Source, IsEnd = true });
 
-        Assert.Equal("0301000000290004056400630069020164020107000608", Convert.ToHexString(batch.Payload));
+        Assert.Equal("0401000000290004056400630069020164020107000608", Convert.ToHexString(batch.Payload));
         Assert.EndsWith("1300000000000000000000000000000000" + "00020164000001", Convert.ToHexString(system));
     }
 

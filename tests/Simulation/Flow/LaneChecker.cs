@@ -18,6 +18,9 @@ internal sealed class LaneChecker(FlowChecker flow)
     /// <summary>A gap begins again if the time falls by more than this.</summary>
     private const int StepMsMin = 5_000;
 
+    /// <summary>A retry keeps its place through a step back of up to this much.</summary>
+    private const int OrderedStepMsMax = 120_000;
+
     private static readonly Counter OrderJudged = Counter.Judged("lane-order");
     private static readonly Counter LateJudged = Counter.Judged("lane-late");
     private static readonly Counter GapJudged = Counter.Judged("lane-gap");
@@ -102,6 +105,11 @@ internal sealed class LaneChecker(FlowChecker flow)
             lane.GapEndMs = timeMs + lane.Terms.GapMs;
         }
 
+        foreach (var job in lane.Jobs.Values.Where(static job => job is { HasBegun: true, IsClaimed: false }))
+        {
+            job.IsLeftAhead |= flow.Rules >= FeatureLevel.ConfinedTimes && job.TriggerMs - timeMs > OrderedStepMsMax;
+        }
+
         // An empty lane forgets its gap then, even if the clocks step back afterwards.
         lane.GapEndMs = timeMs >= lane.GapEndMs ? 0 : lane.GapEndMs;
         lane.LatestMs = Math.Max(lane.LatestMs, latestMs + lane.Terms.GapMs);
@@ -144,6 +152,7 @@ internal sealed class LaneChecker(FlowChecker flow)
 
             job.IsClaimed = step.OpensClaim || (job.IsClaimed && !step.EndsClaim);
             job.HasBegun |= step.CountsAttempt;
+            job.IsLeftAhead &= !step.CountsAttempt;
             Leave(lane, step.Finishes ? job : null, step);
         }
     }
@@ -170,6 +179,7 @@ internal sealed class LaneChecker(FlowChecker flow)
     {
         lane.SetTerms(job.Terms, job.Version);
         job.HasBegun = false;
+        job.IsLeftAhead = false;
         job.EnteredUs = flow.NowUs;
         lane.Jobs.Add(job.Key, job);
         lane.ChangedUs = flow.NowUs;
@@ -186,7 +196,7 @@ internal sealed class LaneChecker(FlowChecker flow)
         lane.Jobs.Remove(job.Key);
         lane.ChangedUs = flow.NowUs;
         lane.FreedMs = step.TimeMs;
-        if (job.HasBegun && lane.Terms.GapMs > 0)
+        if (job is { HasBegun: true, IsLeftAhead: false } && lane.Terms.GapMs > 0)
         {
             lane.GapEndMs = step.TimeMs + lane.Terms.GapMs;
         }
@@ -222,7 +232,8 @@ internal sealed class LaneChecker(FlowChecker flow)
     {
         var limit = lane.Terms.Concurrency;
         var claimCount = lane.Jobs.Values.Count(static job => job.IsClaimed) + lane.DebouncedClaims.Count;
-        var retryCount = lane.Jobs.Values.Count(static job => job is { HasBegun: true, IsClaimed: false });
+        var retryCount = lane.Jobs.Values
+            .Count(static job => job is { HasBegun: true, IsClaimed: false, IsLeftAhead: false });
         flow.Require(claimCount < limit, "lane-limit", $"{key} begins beside {claimCount} claims, limit {limit}");
         flow.Require(
             claimCount >= limit || claimCount + retryCount < limit,

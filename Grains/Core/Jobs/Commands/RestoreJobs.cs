@@ -78,6 +78,7 @@ public sealed record RestoreJobs : KeyedCommand
                 return new JobAnswer(ErrorCode.VNodeFull) { RestoredCount = count };
             }
 
+            row = row with { Due = vnode.WrongTimes.DueOfRestored(key, row, block) };
             Store(vnode, key, old, old is null || isOlder ? row : Renewed(vnode, key, row, Salt + (ulong)i));
             count++;
         }

@@ -145,7 +145,8 @@ internal sealed class LanePlaces(ApplyContext vnode)
     }
 
     /// <summary>Parks a holder that has not begun, if an earlier job needs its place or the limit has fallen. So a job
-    /// for next year blocks nothing. Lower limits of an operator also park the holders that wait for a retry.</summary>
+    /// for next year blocks nothing, even if a wrong clock has let it begin. Lower limits of an operator also park the
+    /// holders that wait for a retry.</summary>
     private bool TryDisplace(LaneRow lane)
     {
         var surplus = lane.Holders.Count - lane.Terms.Concurrency;
@@ -178,8 +179,10 @@ internal sealed class LanePlaces(ApplyContext vnode)
     private LanePosition? FindLastIdle(LaneRow lane, bool mayHaveBegun)
     {
         LanePosition? last = null;
-        foreach (var (position, hasBegun, _) in lane.Holders)
+        foreach (var holder in lane.Holders)
         {
+            var position = holder.Position;
+            var hasBegun = holder.HasBegun && !vnode.WrongTimes.MustYield(holder);
             if ((mayHaveBegun || !hasBegun) && !vnode.Jobs.IsClaimed(position.Job) && last?.Precedes(position) != false)
             {
                 last = position;

@@ -71,7 +71,8 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>No job begins before this time.</summary>
     public UnixMs GapEnd { get; set; }
 
-    /// <summary>The last job that was written with a delay, until it begins or leaves.</summary>
+    /// <summary>The last job that was written with a delay, until it begins or leaves. Only the rules below
+    /// <see cref="FeatureLevel.ConfinedTimes"/> read it.</summary>
     public DelayedWrite? LastDelayed { get; set; }
 
     /// <summary>The trigger time of the first parked job, or a slightly earlier one before a refill; 0 for none.

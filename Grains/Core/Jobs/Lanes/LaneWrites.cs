@@ -89,12 +89,13 @@ internal sealed class LaneWrites(ApplyContext vnode)
         }
     }
 
-    /// <summary>After a larger step back, only the last delayed job is known to have counted from the old time.
-    /// </summary>
+    /// <summary>The older rules follow the last delayed job after a step back of any size. So each job passes a wrong
+    /// time on to the next.</summary>
     private UnixMs TriggerTimeOf(WriteJob write, LaneRow? lane)
     {
         var time = AfterFall(write.Key, write.TriggerTime);
-        return lane is { Terms.Concurrency: 1, LastDelayed: { } last }
+        return !vnode.WrongTimes.AreConfined
+            && lane is { Terms.Concurrency: 1, LastDelayed: { } last }
             && last.TriggerTime > time
             && last.DelayMs <= DelayMsOf(write)
             && vnode.Jobs.Find(write.Key)?.Version != last.Version

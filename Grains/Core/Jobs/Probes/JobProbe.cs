@@ -76,7 +76,7 @@ internal sealed class JobProbe(JobTable jobs)
                 jobs.Operations.ProbeMarks(claim.Key);
                 if (claim.Supersedes != CommandNumber.None)
                 {
-                    Lanes.Visit(claim.Key);
+                    Lanes.Visit(claim.Key, command.Time);
                 }
 
                 break;
@@ -87,7 +87,7 @@ internal sealed class JobProbe(JobTable jobs)
                 foreach (var (key, row) in block.Jobs)
                 {
                     HasJob(key);
-                    Lanes.Visit(key, row.Content.Lane);
+                    Lanes.Visit(key, command.Time, row.Content.Lane);
                 }
 
                 break;
@@ -99,7 +99,7 @@ internal sealed class JobProbe(JobTable jobs)
                 {
                     HasDue(item.Key, item.Due);
                     VisitDependents(item.Key, command.Time);
-                    Lanes.Visit(item.Key);
+                    Lanes.Visit(item.Key, command.Time);
                 }
 
                 break;
@@ -126,7 +126,7 @@ internal sealed class JobProbe(JobTable jobs)
             case KeyedCommand keyed:
                 HasJob(keyed.Key);
                 VisitDependents(keyed.Key, command.Time);
-                Lanes.Visit(keyed.Key, keyed is WriteJob write ? write.Content.Lane : default);
+                Lanes.Visit(keyed.Key, command.Time, keyed is WriteJob write ? write.Content.Lane : default);
                 break;
         }
     }

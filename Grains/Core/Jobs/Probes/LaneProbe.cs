@@ -14,7 +14,7 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
     public bool HasLaneOf(JobKey job) => !MayHaveLane(job) || jobs.Probe.Has(LaneKeys.Row(LaneRow.KeyOf(job)));
 
     /// <summary>Probes for a job that leaves its lane, or enters it with some terms.</summary>
-    public void Visit(JobKey job, LaneTerms terms = default)
+    public void Visit(JobKey job, UnixMs time, LaneTerms terms = default)
     {
         if (PeekLaneOf(job) is not { } lane)
         {
@@ -25,7 +25,8 @@ internal sealed class LaneProbe(JobTable jobs, JobProbe probe)
         VisitFirst(lane.Listed, freeCount + 1);
         foreach (var holder in lane.Holders)
         {
-            var mayChange = !holder.HasBegun || lane.Terms.GapMs > 0 || lane.Holders.Count > lane.Terms.Concurrency;
+            var mayChange = !holder.HasBegun || lane.Terms.GapMs > 0 || lane.Holders.Count > lane.Terms.Concurrency
+                || WrongTimes.IsLeftAhead(holder, time);
             if (mayChange && !jobs.IsClaimed(holder.Position.Job))
             {
                 VisitJob(holder.Position.Job);
