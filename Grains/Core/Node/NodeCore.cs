@@ -64,6 +64,7 @@ public sealed partial class NodeCore
             new LaneRounds(_node),
             waitRewinds,
             _blockedLanes,
+            new StuckLanes(_node),
             _triggers,
             new LeasePauses(_node, _leases),
             _leases,

@@ -47,6 +47,7 @@ public sealed partial class LevelGateTests
         RecordOutcome: Claim Outcome At HttpStatus Error DurationMs Due WroteNothing KeepsDelivered=3 Message=3
           TraceId=3 Details=4 Progress=4 OpenedAt=4 ClosedMs=4
         RefileJob: ToBacklog
+        EndJobWithoutRoute: RouteCreated=6
         AdvanceLane: Step Found End
         FixLane: Limits IfUnset
         RewindLanes: Lanes Ends

@@ -183,7 +183,8 @@ public sealed partial class SimNode
         _ => false,
     };
 
-    private static bool IsOfLevel6(JobCommand command) => command is PutSchedule { Definition.ReplacesRetries: true };
+    private static bool IsOfLevel6(JobCommand command) =>
+        command is PutSchedule { Definition.ReplacesRetries: true } or EndJobWithoutRoute { RouteCreated.Value: > 0 };
 
     private bool IsOfLanes(JobCommand command) =>
         command is { HasDelay: true } or WriteJob { Content.KeepsLaneLimits: true } or FixLane or RewindLanes

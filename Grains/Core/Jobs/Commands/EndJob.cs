@@ -9,16 +9,23 @@ public abstract record EndJob : VersionCommand
         where T : EndJob, new()
     {
         var command = new T { Head = head, Key = reader.Key(), Version = reader.Number() };
-        reader.Closed(0, 0);
-        return command;
+        return (T)command.ReadRest(ref reader);
     }
 
-    private protected override void WriteFields(ByteWriter writer)
+    private protected sealed override void WriteFields(ByteWriter writer)
     {
         writer.Bytes(Key.Bytes);
         writer.VarI64(Version.Value);
-        writer.U8(0); // Reserved.
+        WriteRest(writer);
     }
+
+    private protected virtual EndJob ReadRest(ref ByteReader reader)
+    {
+        reader.Closed(0, 0);
+        return this;
+    }
+
+    private protected virtual void WriteRest(ByteWriter writer) => writer.U8(0); // Reserved.
 }
 
 /// <summary>Ends a waiting job that has expired by the command's time.</summary>
@@ -45,10 +52,22 @@ public sealed record EndJobWithoutRoute : EndJob
 {
     public override JobCommandKind Kind => JobCommandKind.RouteGone;
 
+    /// <summary>If another route has taken the name: the revision that created it. A job that was accepted for that
+    /// route meanwhile does not end.</summary>
+    public CommandNumber RouteCreated { get; init; }
+
+    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.ReplacedRoutes, IsReplaced);
+
+    private bool IsReplaced => RouteCreated != CommandNumber.None;
+
+    private protected override EndJob ReadRest(ref ByteReader reader) => this with { RouteCreated = reader.Number() };
+
+    private protected override void WriteRest(ByteWriter writer) => writer.VarI64(RouteCreated.Value);
+
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         var row = vnode.Jobs.Find(Key);
-        if (!IsWaiting(vnode, row))
+        if (!IsWaiting(vnode, row) || (IsReplaced && row.RouteRevision >= RouteCreated))
         {
             return new JobAnswer(ErrorCode.VersionMismatch);
         }
