@@ -40,6 +40,23 @@ class SiteTests(unittest.TestCase):
         _, start = json.loads((stage / "docs/toc.yml").read_bytes())
         self.assertEqual(start["items"][0]["items"], [{"name": "New", "href": "jobs/new.md"}])
 
+    def test_a_page_that_the_contents_name_only_in_a_sentence_stays_outside_the_navigation(self) -> None:
+        contents = MANUAL["docs/README.md"] + "\n## Other\n\nSee [old jobs](jobs/old.md).\n"
+
+        stage = self.stage({"docs/README.md": contents, "docs/jobs/old.md": "# Old"})
+
+        _, start = json.loads((stage / "docs/toc.yml").read_bytes())
+        self.assertEqual(start["items"], [{"name": "Jobs", "href": "jobs.md"}])
+        self.assertTrue((stage / "docs/jobs/old.md").exists())
+
+    def test_a_subheading_of_the_contents_becomes_a_part_within_its_part(self) -> None:
+        contents = MANUAL["docs/README.md"] + "\n### Rare\n\n- [New](new.md)\n"
+
+        stage = self.stage({"docs/README.md": contents, "docs/new.md": "# New"})
+
+        _, start = json.loads((stage / "docs/toc.yml").read_bytes())
+        self.assertEqual(start["items"][1:], [{"name": "Rare", "items": [{"name": "New", "href": "new.md"}]}])
+
     def test_a_linked_source_file_becomes_a_page_and_code_stays_unchanged(self) -> None:
         code = "```\na[0](b)\n```\n`c[0](d)` "
 
