@@ -7,9 +7,12 @@ namespace TimeMachine.Chaos;
 internal static partial class ManualPages
 {
     /// <summary>These need the engines of <c>tests/Deployment</c>, the app host of <c>aspire.py</c>, or the
-    /// application of <c>MoveToClusterTests</c>.</summary>
+    /// application of <c>MoveToClusterTests</c> or <c>ProductionGuideTests</c>.</summary>
     private static readonly string[] ForOtherRuns =
-        ["docs/container.md", "docs/kubernetes.md", "docs/aspire.md", "docs/local-node.md"];
+    [
+        "docs/container.md", "docs/kubernetes.md", "docs/aspire.md", "docs/local-node.md",
+        "docs/guide/production.md", "docs/guide/damage.md",
+    ];
 
     /// <summary>The folders of <c>docs</c> that are not a part of the user manual.</summary>
     private static readonly string[] OtherFolders = ["adr", "develop", "formats", "samples", "site"];
@@ -54,7 +57,7 @@ internal static partial class ManualPages
             return [];
         }
 
-        // This run does not have the application that the reader of a how-to page has written.
+        // This run does not have the application that the reader of the guide has written.
         if (Array.Exists(lines, static line => ApplicationRequest().IsMatch(line)))
         {
             return [];

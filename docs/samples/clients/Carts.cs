@@ -11,7 +11,6 @@ timeMachine.AddJobType((Reminder job) =>
 
     Console.WriteLine($"reminder for cart {job.Cart}");
 });
-timeMachine.AddJobType((Offer job) => Console.WriteLine($"offer for {job.Customer}"));
 var app = builder.Build();
 
 app.MapPut("/carts/{cart}", async (int cart, int seconds, IJobScheduler jobs) =>
@@ -26,18 +25,6 @@ app.MapPost("/carts/{cart}/pay", async (int cart, IJobScheduler jobs) =>
     return $"{outcome}\n";
 });
 
-app.MapPut("/offers/{customer}", async (string customer, IJobScheduler jobs) =>
-{
-    await jobs.RepeatAsync(new Offer(customer), new() { Cron = "*/3 * * * * *" }, id: customer);
-});
-
-app.MapDelete("/offers/{customer}", async (string customer, IJobScheduler jobs) =>
-{
-    await jobs.SchedulesOf<Offer>().DeleteAsync(customer);
-});
-
 app.Run();
 
 record Reminder(int Cart);
-
-record Offer(string Customer);

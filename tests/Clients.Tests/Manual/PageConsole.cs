@@ -8,16 +8,25 @@ internal sealed class PageConsole
 {
     private readonly StringBuilder _printed = new();
 
+    /// <param name="page">The page's path within <c>docs</c>.</param>
+    public static string TextOf(string page) => File.ReadAllText(Path.Combine(FindRepository(), "docs", page));
+
     public void WriteLine(string line) => _printed.Append(line).Append('\n');
+
+    /// <summary>Returns the lines since the previous call, and forgets them.</summary>
+    public string[] TakeLines()
+    {
+        var lines = _printed.ToString().Split('\n')[..^1];
+        _printed.Clear();
+        return lines;
+    }
 
     /// <summary>Asserts that a page has a block with exactly the lines since the previous call.</summary>
     public void ShouldBeShownOn(string page)
     {
-        var text = File.ReadAllText(Path.Combine(FindRepository(), "docs", page));
-        var block = $"```text\n{_printed}```";
-        _printed.Clear();
+        var block = $"```text\n{string.Join('\n', TakeLines())}\n```";
 
-        Assert.True(text.Contains(block, StringComparison.Ordinal), $"{page} lacks this block:\n{block}");
+        Assert.True(TextOf(page).Contains(block, StringComparison.Ordinal), $"{page} lacks this block:\n{block}");
     }
 
     private static string FindRepository()

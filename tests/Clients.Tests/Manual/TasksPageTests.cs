@@ -2,7 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace TimeMachine.Clients.Tests.Manual;
 
-/// <summary>The examples of "Tasks" print what the page shows.</summary>
+/// <summary>A task follows the rules of "Tasks".</summary>
 public sealed class TasksPageTests
 {
     private PageConsole Console { get; } = new();
@@ -17,7 +17,9 @@ public sealed class TasksPageTests
         await PressButtonAsync(app.Jobs);
         await app.Cluster.AdvanceAsync(TimeSpan.FromHours(7));
 
-        Console.ShouldBeShownOn("tasks.md");
+        const string Refused = "already waiting or running";
+        Assert.Equal(
+            ["queued", Refused, "scanning books at 20:00", "scanning books at 02:00", Refused], Console.TakeLines());
     }
 
     private void AddTasks(TimeMachineBuilder timeMachine)

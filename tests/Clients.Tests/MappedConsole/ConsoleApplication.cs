@@ -1,13 +1,8 @@
 using System.Collections.Concurrent;
-using System.Security.Claims;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using TimeMachine.Clients.Tests.Client;
 
 namespace TimeMachine.Clients.Tests.MappedConsole;
@@ -36,12 +31,8 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         _network.Before = NoteAsync;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddRouting().AddLogging().AddCors().AddWebEncoders();
-        builder.Services.AddAuthenticationCore(options =>
-        {
-            options.AddScheme<NamedUsers>("named", displayName: null);
-            options.DefaultScheme = "named";
-        });
+        builder.Services.AddRouting().AddLogging().AddCors();
+        NamedUsers.AddTo(builder.Services);
         builder.Services.AddAuthorizationBuilder()
             .AddPolicy("staff", policy => policy.RequireRole(Operator, Viewer))
             .AddPolicy("operators", policy => policy.RequireRole(Operator));
@@ -143,22 +134,6 @@ internal sealed class ConsoleApplication : IAsyncDisposable
     {
         Forwarded.Enqueue(request);
         return Task.CompletedTask;
-    }
-
-    private sealed class NamedUsers(
-        IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory loggers, UrlEncoder encoder)
-        : AuthenticationHandler<AuthenticationSchemeOptions>(options, loggers, encoder)
-    {
-        protected override Task<AuthenticateResult> HandleAuthenticateAsync()
-        {
-            if (Request.Cookies["user"] is not { } name)
-            {
-                return Task.FromResult(AuthenticateResult.NoResult());
-            }
-
-            var identity = new ClaimsIdentity([new(ClaimTypes.Name, name), new(ClaimTypes.Role, name)], Scheme.Name);
-            return Task.FromResult(AuthenticateResult.Success(new(new ClaimsPrincipal(identity), Scheme.Name)));
-        }
     }
 }
 

@@ -30,8 +30,7 @@ public sealed partial class SettingNamesTests
         var text = File.ReadAllText(Path.Combine(Repository.Root, path));
 
         var isOfClient = path.StartsWith(Path.Combine("Api", "Clients"), StringComparison.Ordinal)
-            || path == Path.Combine("docs", "how-to", "README.md") || path == Path.Combine("docs", "rabbitmq.md")
-            || path == Path.Combine("docs", "tutorial.md");
+            || path == Path.Combine("docs", "rabbitmq.md");
         var names = NamesIn(text).Except(OfApplication);
         Assert.DoesNotContain(names, name => isOfClient ? !IsClientOption(name) : !IsSetting(name));
     }

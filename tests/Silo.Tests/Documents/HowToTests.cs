@@ -7,7 +7,7 @@ using TimeMachine.Testing;
 
 namespace TimeMachine.Silo.Tests.Documents;
 
-/// <summary>The C# of the how-to guides does what they say.</summary>
+/// <summary>The samples of the guide and of the how-to pages do what these say.</summary>
 public sealed class HowToTests : IAsyncLifetime
 {
     /// <summary>The clocks in Berlin go forward on 31 March.</summary>

@@ -42,9 +42,9 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
     }
 
     [Fact, Long]
-    public async Task The_application_of_the_how_to_guides_closes_an_order_and_sends_reports()
+    public async Task The_application_of_the_guide_closes_an_order_and_sends_reports()
     {
-        await RunAsync($"cp '{Repository.Root}'/docs/samples/how-to/{{Program,Payments,Reports}}.cs .");
+        await RunAsync($"cp '{Repository.Root}'/docs/samples/guide/{{Program,Payments,Reports}}.cs .");
         await BuildAsync("Shop", "Web", "Client");
         var url = $"http://127.0.0.1:{_port}";
         using var shop = Start($"dotnet out/Shop.dll --urls {url} --TimeMachine:Urls={node.Url}");

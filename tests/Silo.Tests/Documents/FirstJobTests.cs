@@ -4,13 +4,13 @@ using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Documents;
 
-/// <summary>The tutorial's program and commands do what it says.</summary>
+/// <summary>The guide's first program, and the first job with REST, do what their pages say.</summary>
 [Extended]
-public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
+public sealed class FirstJobTests(TutorialNode node) : IClassFixture<TutorialNode>, IDisposable
 {
     private const string KeyHeader = "-H \"Authorization: Bearer $TIME_MACHINE_KEY\" ";
 
-    private static readonly string Tutorial = File.ReadAllText(Path.Combine(Repository.Root, "docs", "tutorial.md"));
+    private static readonly string[] Pages = ["guide/first-job.md", "guide/several-instances.md", "how-to/README.md"];
     private readonly TmShell _tm = new(node.Url);
     private readonly string _url = $"http://127.0.0.1:{FreePorts.First()}";
 
@@ -39,9 +39,10 @@ public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNod
         await worker.WaitForOutputAsync(LineOf("{\"name\":"));
     }
 
-    /// <summary>Returns the first line of the tutorial that has this start.</summary>
-    private static string LineOf(string start) =>
-        Tutorial.Split('\n').First(line => line.StartsWith(start, StringComparison.Ordinal));
+    /// <summary>Returns the first line of the pages that has this start.</summary>
+    private static string LineOf(string start) => Pages
+        .SelectMany(page => File.ReadLines(Path.Combine(Repository.Root, "docs", page)))
+        .First(line => line.StartsWith(start, StringComparison.Ordinal));
 
     private static async Task StopAsync(ChildProcess application)
     {
@@ -67,10 +68,6 @@ public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNod
         await WaitForStoredErrorAsync("cart-44", "The mail service is down");
         await FollowAsync("rm ");
         await application.WaitForOutputAsync(LineOf("reminder for cart 44"));
-
-        await FollowAsync("curl -X PUT localhost:5000/offers/ada");
-        await application.WaitForOutputAsync(LineOf("offer for ada"));
-        await FollowAsync("curl -X DELETE localhost:5000/offers/ada");
         await StopAsync(application);
     }
 
@@ -79,10 +76,10 @@ public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNod
         using var application = Start($"TimeMachine__Urls={node.Url}");
         await application.WaitForOutputAsync("Application started");
 
-        await FollowAsync("curl -X PUT localhost:5000/offers/bob");
+        await FollowAsync("curl -X PUT 'localhost:5000/carts/45");
 
-        await application.WaitForOutputAsync("offer for bob");
-        await _tm.OutputAsync("schedule get default offer bob");
+        await application.WaitForOutputAsync(LineOf("reminder for cart 45"));
+        await _tm.OutputAsync("job get default reminder cart-45");
         await StopAsync(application);
     }
 
@@ -121,7 +118,7 @@ public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNod
         ln -s '{AppContext.BaseDirectory}' out/time-machine-node/portable
         """);
 
-    /// <summary>Runs a command of the tutorial with the addresses of this test, whose cluster needs no key.</summary>
+    /// <summary>Runs a command of the pages with the addresses of this test, whose cluster needs no key.</summary>
     private Task<string> FollowAsync(string start) => RunAsync(LineOf(start)
         .Replace(KeyHeader, "", StringComparison.Ordinal)
         .Replace("curl ", "curl --silent --show-error --fail-with-body ", StringComparison.Ordinal)
@@ -144,7 +141,7 @@ public sealed class TutorialTests(TutorialNode node) : IClassFixture<TutorialNod
         ["-ec", "unset \"${!TimeMachine__@}\"\nmkdir -p \"$PROJECT\"\ncd \"$PROJECT\"\n" + script],
         new Dictionary<string, string>
         {
-            ["PROJECT"] = Path.Combine(_tm.Directory, "carts"),
+            ["PROJECT"] = Path.Combine(_tm.Directory, "shop"),
             ["no_proxy"] = "127.0.0.1",
         });
 }
