@@ -23,8 +23,8 @@ public sealed record LaneSpec
     [Id(2)]
     public long GapMs { get; init; }
 
-    /// <summary>If true, the limits above apply only to a lane that has none yet. Below feature level 5 it has no
-    /// effect.</summary>
+    /// <summary>If true, the limits above apply only to a lane that has none yet, neither from a job nor fixed ones.
+    /// Below feature level 5 it has no effect.</summary>
     [Id(3)]
     public bool KeepsLimits { get; init; }
 

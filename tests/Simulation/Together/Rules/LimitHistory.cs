@@ -27,7 +27,8 @@ internal sealed class LimitHistory
             }
             else if (!hadJobs(request))
             {
-                everNamed.UnionWith(limits is null ? [] : [limits]);
+                // A job that keeps limits sets none in a lane that has fixed ones, which leaves the defaults.
+                everNamed.UnionWith(limits is null ? [] : [ofOperator is null ? limits : new LaneSpec()]);
                 ofJobs = [.. everNamed];
             }
 
