@@ -55,6 +55,14 @@ internal static class LoopStops
     public static Task FinishWebhooksAsync(this NodeHost host, Func<bool> isOver) =>
         host.AskLoopAsync(static loop => loop.Core.Trigger.WebhookCount, until: count => count == 0 || isOver());
 
+    /// <summary>Returns the node's shares of the routes' limits. The time limit and the token end the wait without an
+    /// error.</summary>
+    public static Task ReturnSharesAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
+    {
+        var isOver = host.StartTimeLimit(limit, token);
+        return host.AskLoopAsync(PlannedStop.TryReturnShares, until: isReturned => isReturned || isOver());
+    }
+
     /// <summary>Waits, for a limited time, until no job needs the log of a node that has the only copy.</summary>
     public static Task CoverLogAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
     {

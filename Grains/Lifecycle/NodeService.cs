@@ -20,6 +20,7 @@ internal sealed partial class NodeService(
 {
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReturnMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CoverMax = TimeSpan.FromSeconds(2);
     private readonly CancellationTokenSource _stopping = new();
     private Task[] _runs = [];
@@ -80,7 +81,7 @@ internal sealed partial class NodeService(
         await Task.WhenAll(_runs);
     }
 
-    /// <summary>Finishes the open jobs, and then records how far the log has got.</summary>
+    /// <summary>Finishes the open jobs, returns the shares, and then records how far the log has got.</summary>
     public async Task SettleAsync(CancellationToken hurry)
     {
         if (local.Host is not { } host)
@@ -89,6 +90,7 @@ internal sealed partial class NodeService(
         }
 
         await FinishJobsAsync(host, hurry);
+        await host.ReturnSharesAsync(ReturnMax, hurry);
         await host.CoverLogAsync(CoverMax, hurry);
         await plans.NoteDiskAsync(host, CancellationToken.None);
         history.Save(finalBatch: (await host.ReadStateAsync()).Mark.Batch);

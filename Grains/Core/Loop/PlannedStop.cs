@@ -1,9 +1,11 @@
 using System.Linq;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
+using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Loop;
 
-/// <summary>Hands over the groups of a node that is drained, or whose process is about to end.</summary>
+/// <summary>Hands over the groups and shares of a node that is drained, or whose process is about to end.</summary>
 public static class PlannedStop
 {
     /// <summary>Ends the node's polls, and begins a handover for each group that it leads. The caller repeats this
@@ -31,6 +33,17 @@ public static class PlannedStop
         }
     }
 
+    /// <summary>Stops claiming jobs, and returns the node's shares of all route limits, except the slots of open
+    /// attempts and leases. This cannot be undone. Call it after each turn, for a limited time.</summary>
+    /// <returns>Whether the system group has recorded that.</returns>
+    public static bool TryReturnShares(NodeLoop loop)
+    {
+        var core = loop.Core;
+        core.Trigger.IsStopping = true;
+        core.Gate.Close();
+        return core.Gate.IsReported && (core.SystemMachine?.Permits is not { } book || !HasSpareRecord(core, book));
+    }
+
     /// <summary>Checkpoints the groups that have no other copy, and then closes the log. Damage to the log of the
     /// stopped node then costs no job. Call it after each turn, for a limited time.</summary>
     /// <returns>Whether that is complete.</returns>
@@ -45,6 +58,13 @@ public static class PlannedStop
 
         return alone.Count == 0 || (behind.Count == 0 && loop.Core.Engine.Log.TryClose());
     }
+
+    private static bool HasSpareRecord(NodeCore core, PermitBook book) => book.Routes.Any(route =>
+    {
+        var record = book.Of(route, core.Self, core.Gate.Session);
+        var held = core.Gate.HeldOf(route);
+        return record.Slots > held.Slots || record.Rate > held.Rate;
+    });
 
     private static bool MayHandOver(RaftCore raft) => raft.Role == RaftRole.Leader && raft.Configuration.VoterCount > 1;
 }

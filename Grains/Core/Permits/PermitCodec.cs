@@ -34,6 +34,14 @@ public static class PermitCodec
                 writer.VarInt(age);
             }
         }
+
+        if (request.LevelNeeded >= FeatureLevel.Cooldowns)
+        {
+            foreach (var demand in request.Demands)
+            {
+                writer.VarInt(demand.SendCount);
+            }
+        }
     }
 
     public static void Write(ByteWriter writer, PermitResponse response)
@@ -139,7 +147,21 @@ public static class PermitCodec
             });
         }
 
+        ReadSendCounts(ref reader, demands);
         return demands;
+    }
+
+    private static void ReadSendCounts(ref ByteReader reader, List<PermitDemand> demands)
+    {
+        if (reader.AtEnd)
+        {
+            return;
+        }
+
+        for (var i = 0; i < demands.Count; i++)
+        {
+            demands[i] = demands[i] with { SendCount = reader.VarInt() };
+        }
     }
 
     private static int[] ReadAges(ref ByteReader reader)

@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Permits;
@@ -13,6 +14,10 @@ public readonly record struct PermitDemand(
     /// <summary>The ages of the sends in the last <see cref="PermitTiming.RestMs"/>, in ms, newest first; at most
     /// <see cref="SendsMax"/>.</summary>
     public ReadOnlyMemory<int> SendAgesMs { get; init; }
+
+    /// <summary>An upper bound of the number of sends in that time; 0 if there was none, or the level is too low.
+    /// </summary>
+    public int SendCount { get; init; }
 }
 
 /// <summary>A node's periodic request to the system group to confirm its route table and renew its permits.</summary>
@@ -45,4 +50,13 @@ public sealed record PermitRequest
 
     /// <summary>The demands that changed since the last request that got a response; at most one per route.</summary>
     public IReadOnlyList<PermitDemand> Demands { get; init; } = [];
+
+    /// <summary>The feature level that a reader needs.</summary>
+    public FeatureLevel LevelNeeded =>
+        FeatureLevel.First.With(FeatureLevel.Cooldowns, Demands.Any(static demand => demand.SendCount > 0));
+
+    /// <summary>Returns the request without the fields that a feature level lacks.</summary>
+    public PermitRequest AtLevel(FeatureLevel level) => level >= LevelNeeded
+        ? this
+        : this with { Demands = [.. Demands.Select(static demand => demand with { SendCount = 0 })] };
 }

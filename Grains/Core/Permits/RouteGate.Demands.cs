@@ -34,13 +34,14 @@ public sealed partial class RouteGate
             use.StarvedAt = now;
         }
 
+        use.LacksSlots = !HasSlot(route, use, now);
+        use.LacksRate |= !HasWriteSlotSoon(route, use, now);
         AskForMore(route, use, now);
     }
 
     private void AskForMore(Route route, RouteUse use, MonoMs now)
     {
         use.RefusedAt = now;
-        use.IsRefused = true;
         if (!route.IsLimited)
         {
             return;
@@ -149,7 +150,7 @@ public sealed partial class RouteGate
             var use = _unsaid[i];
             use.Said = DemandOf(use, now);
             use.SaidIn = _sequence;
-            demands[i] = use.Said with { SendAgesMs = use.SendAgesMs(now) };
+            demands[i] = use.Said with { SendAgesMs = use.Sends.AgesMs(now), SendCount = use.Sends.CountAtMost(now) };
         }
 
         return demands;
@@ -176,13 +177,18 @@ public sealed partial class RouteGate
         return new PermitDemand(use.Key, use.HeldSlots, use.HeldRate, 0, 0);
     }
 
-    private static PermitDemand DemandOf(Route route, RouteUse use)
+    private PermitDemand DemandOf(Route route, RouteUse use)
     {
-        var isWaiting = use.RefusedAt is not null && use.IsRefused;
-        var slots = isWaiting
+        if (_isClosed)
+        {
+            return new PermitDemand(route.Key, use.HeldSlots, use.HeldRate, use.HeldSlots, use.HeldRate);
+        }
+
+        var isWaiting = use.RefusedAt is not null;
+        var slots = isWaiting && use.LacksSlots
             ? More(use.PeakInUse, use.Slots, route.Concurrency)
             : Enough(use.PeakInUse, use.InUse, route.Concurrency);
-        var rate = isWaiting
+        var rate = isWaiting && use.LacksRate
             ? More(use.PeakRate, use.Rate, route.RatePerSecond)
             : Enough(use.PeakRate, use.Unwritten, route.RatePerSecond);
         return new PermitDemand(route.Key, use.HeldSlots, use.HeldRate, slots, rate);

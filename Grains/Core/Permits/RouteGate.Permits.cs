@@ -187,8 +187,10 @@ public sealed partial class RouteGate
         foreach (var grant in response.Grants)
         {
             // A grant that arrives after its permit has expired is void: another node may have the share by now.
-            Take(HasPermit(now) ? grant : grant with { Slots = 0, Rate = 0 });
+            Take(HasPermit(now) && !_isClosed ? grant : grant with { Slots = 0, Rate = 0 });
         }
+
+        _isUrgent |= _isClosed && !IsReported;
     }
 
     /// <summary>Renews the permit and the confirmation. Only the first response to a request does this.</summary>
@@ -230,8 +232,7 @@ public sealed partial class RouteGate
 
         if (grant.Slots < use.Slots || grant.Rate < use.Rate)
         {
-            // Another node needs the share, so past peaks no longer count as demand.
-            use.ForgetPeaks();
+            use.ForgetPeaks(grant);
             _isUrgent = true;
         }
 

@@ -49,6 +49,7 @@ public sealed partial class RouteGate
         use.OnReserved(now);
         if (route.RatePerSecond > 0 && IsSlotFar(route, use, now))
         {
+            use.LacksRate = true;
             AskForMore(route, use, now);
         }
 
@@ -66,7 +67,7 @@ public sealed partial class RouteGate
         if (route.RatePerSecond > 0)
         {
             var share = HasPermit(now) ? Math.Min(use.HeldRate, route.RatePerSecond) : 0;
-            if (share == 0 || !use.HasRoomFor(share, now))
+            if (share == 0 || !use.Sends.HasRoomFor(share, now))
             {
                 return false;
             }

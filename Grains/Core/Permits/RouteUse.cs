@@ -13,12 +13,12 @@ internal sealed class RouteUse(RouteKey key)
     private int _rateCount;
     private int _ratePeak;
     private int _ratePeakBefore;
-    private readonly MonoMs?[] _sends = new MonoMs?[PermitDemand.SendsMax];
-    private int _sendCount;
 
     public WritePacer Pacer;
 
     public RouteKey Key { get; } = key;
+
+    public RecentSends Sends { get; } = new();
 
     /// <summary>Slots that are reserved and not yet released.</summary>
     public int InUse { get; set; }
@@ -61,8 +61,11 @@ internal sealed class RouteUse(RouteKey key)
     /// <summary>When a job was last refused for lack of a share; null if none was refused lately.</summary>
     public MonoMs? RefusedAt { get; set; }
 
-    /// <summary>Whether a job waits for a share, as far as is known.</summary>
-    public bool IsRefused { get; set; }
+    /// <summary>Whether a job waits for a slot, as far as is known.</summary>
+    public bool LacksSlots { get; set; }
+
+    /// <summary>Whether a job waits for a larger share of the rate, as far as is known.</summary>
+    public bool LacksRate { get; set; }
 
     /// <summary>When the first of the waiting jobs was refused.</summary>
     public MonoMs StarvedAt { get; set; }
@@ -80,36 +83,12 @@ internal sealed class RouteUse(RouteKey key)
     /// <summary>The peak of sends per second in the last few seconds.</summary>
     public int PeakRate => Math.Max(Math.Max(_ratePeak, _ratePeakBefore), _rateCount);
 
-    /// <summary>Returns the value of <see cref="PermitDemand.SendAgesMs"/>.</summary>
-    public int[] SendAgesMs(MonoMs now)
-    {
-        var count = 0;
-        while (count < _sends.Length && now - SendAt(count) < PermitTiming.RestMs)
-        {
-            count++;
-        }
-
-        var ages = count == 0 ? [] : new int[count];
-        for (var i = 0; i < count; i++)
-        {
-            ages[i] = (int)(now - SendAt(i)!.Value);
-        }
-
-        return ages;
-    }
-
-    /// <summary>Whether one more send keeps the last second within the share, even if the share has changed.</summary>
-    public bool HasRoomFor(int share, MonoMs now) =>
-        share > _sends.Length || SendAt(share - 1) is not { } at || now - at >= WritePacer.WindowMs;
-
-    /// <summary>Returns the time of a recent send: 0 is the last send, 1 the one before it.</summary>
-    private MonoMs? SendAt(int before) => _sends[(_sendCount + (2 * _sends.Length) - 1 - before) % _sends.Length];
-
     public void OnReserved(MonoMs now)
     {
         InUse++;
         Unwritten++;
-        IsRefused = false;
+        LacksSlots = false;
+        LacksRate = false;
         TouchedAt = now;
         Roll(now);
         _peakNow = Math.Max(_peakNow, InUse);
@@ -118,8 +97,7 @@ internal sealed class RouteUse(RouteKey key)
     public void OnWritten(MonoMs now)
     {
         Unwritten--;
-        _sends[_sendCount] = now;
-        _sendCount = (_sendCount + 1) % _sends.Length;
+        Sends.Add(now);
         Roll(now);
         _rateCount++;
     }
@@ -175,12 +153,21 @@ internal sealed class RouteUse(RouteKey key)
         }
     }
 
-    public void ForgetPeaks()
+    /// <summary>Another node needs a part of the share, so past peaks no longer count as demand. A rate that covers its
+    /// peak has only lost spare units.</summary>
+    public void ForgetPeaks(in PermitGrant smaller)
     {
-        _peakNow = InUse;
-        _peakBefore = InUse;
-        _rateCount = Unwritten;
-        _ratePeak = Unwritten;
-        _ratePeakBefore = Unwritten;
+        if (smaller.Slots < Slots)
+        {
+            _peakNow = InUse;
+            _peakBefore = InUse;
+        }
+
+        if (smaller.Rate < Math.Min(Rate, PeakRate))
+        {
+            _rateCount = Unwritten;
+            _ratePeak = Unwritten;
+            _ratePeakBefore = Unwritten;
+        }
     }
 }

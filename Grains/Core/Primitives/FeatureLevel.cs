@@ -230,6 +230,11 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// so when it is due.</summary>
     public static readonly FeatureLevel ReplacedRoutes = new(6);
 
+    /// <summary>A node counts its recent sends, and the permit records cover the rate that cools down. Below this level
+    /// all rate that a busy node gives up cools down, and all free rate after an election of the system group.
+    /// </summary>
+    public static readonly FeatureLevel Cooldowns = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

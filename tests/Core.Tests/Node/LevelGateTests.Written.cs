@@ -190,7 +190,7 @@ public sealed partial class LevelGateTests
         NodeMessage: Kind From Group Replica Body Level
         PermitRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands
-        PermitDemand: Route HeldSlots HeldRate WantedSlots WantedRate SendAgesMs
+        PermitDemand: Route HeldSlots HeldRate WantedSlots WantedRate SendAgesMs SendCount=6
         PermitGrant: Route Slots Rate Since
         PermitResponse: Node Session Sequence Number Code Term RouteRevision Grants
         RouteFence: Route Revision IsForced UnfinishedCount VNodes Floor Code

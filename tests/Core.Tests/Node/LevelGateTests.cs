@@ -21,6 +21,14 @@ public sealed partial class LevelGateTests
     {
         ["NodeMessageKind.OpenAttempts"] = NodeMessage.LevelOf(NodeMessageKind.OpenAttempts),
         ["NodeMessageKind.UsageCheck"] = NodeMessage.LevelOf(NodeMessageKind.UsageCheck),
+        ["PermitDemand.SendCount"] = new Permits.PermitRequest
+        {
+            Node = default,
+            Incarnation = 1,
+            Session = 1,
+            Sequence = 1,
+            Demands = [new() { SendCount = 1 }],
+        }.LevelNeeded,
         ["RaftMessageKind.RowsWanted"] = FeatureLevel.Repairs,
         ["JobCommandKind.BackfillRun"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
         ["BackfillSchedule.Later"] = new BackfillSchedule { Later = [default] }.LevelNeeded,

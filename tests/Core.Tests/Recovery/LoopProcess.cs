@@ -29,6 +29,9 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
     /// <summary>The work of this kind waits for <see cref="ReleaseHeld"/>.</summary>
     public BackgroundKind? HeldKind { get; set; }
 
+    /// <summary>The requests that this process has written.</summary>
+    public Queue<SendRequest> Written { get; } = new();
+
     /// <summary>How many pieces of work are held.</summary>
     public int HeldCount => _held.Count;
 
@@ -91,6 +94,7 @@ internal sealed class LoopProcess : INodeClock, IBackground, ILoopOutlets
             if (mayWrite)
             {
                 process._cluster.Sent.Add(request);
+                process.Written.Enqueue(request);
             }
 
             if (mayWrite && !process._cluster.IsRecipientSilent)

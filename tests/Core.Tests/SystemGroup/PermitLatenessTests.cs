@@ -42,6 +42,79 @@ public sealed class PermitLatenessTests
     }
 
     [Theory]
+    [InlineData(15, 110)]
+    [InlineData(20, 100)]
+    [InlineData(40, 50)]
+    [InlineData(100, 50)]
+    [InlineData(1_000, 3)]
+    public void A_job_gets_spare_rate_from_a_busy_node_within_300_ms(int rate, int busyGapMs)
+    {
+        var world = new PermitWorld(new PermitWorldOptions { Rate = rate });
+        var (busy, idle) = (world.Nodes[0], world.Nodes[1]);
+        busy.Demand = 100;
+        world.RunFor(3_000);
+        busy.Demand = 0;
+        RunSteadily(5_000);
+
+        idle.Jobs.Enqueue(world.NowUs);
+        RunSteadily(300);
+
+        Assert.Equal(1, idle.Written);
+
+        void RunSteadily(int milliseconds)
+        {
+            for (var left = milliseconds / busyGapMs; left > 0; left--)
+            {
+                busy.Jobs.Enqueue(world.NowUs);
+                world.RunFor(busyGapMs);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(10, 0, 20, 8)]
+    [InlineData(3, 0, 50, 25)]
+    [InlineData(3, 0, 100, 60)]
+    [InlineData(3, 8, 100, 20)]
+    [InlineData(3, 8, 100, 60)]
+    public void Jobs_at_random_times_and_nodes_do_not_wait_for_a_cooldown(
+        int nodes, int concurrency, int rate, int perSecond)
+    {
+        var world = new PermitWorld(new PermitWorldOptions
+        {
+            Nodes = nodes,
+            Concurrency = concurrency,
+            Rate = rate,
+            HasHangs = false,
+        });
+        world.RunFor(3_000);
+        var draws = new SplitMix64(7);
+
+        for (var job = 0; job < 30 * perSecond; job++)
+        {
+            world.Nodes[(int)draws.Below(nodes)].Jobs.Enqueue(world.NowUs);
+            world.RunFor(draws.Between(0, 2_000 / perSecond));
+        }
+
+        world.RunFor(3_000);
+        var late = world.Lateness.Order().ToList();
+        Assert.Equal(30 * perSecond, late.Count);
+        Assert.True(late[^1] <= 750, $"{late[late.Count / 2]}, {late[late.Count * 99 / 100]}, {late[^1]}");
+    }
+
+    [Fact]
+    public void A_job_gets_unused_rate_from_a_new_granter_within_300_ms()
+    {
+        var world = new PermitWorld(new PermitWorldOptions { Rate = 10 });
+        world.RunFor(3_000);
+
+        world.Elect(world.Nodes[1]);
+        world.Nodes[2].Jobs.Enqueue(world.NowUs);
+
+        Assert.Equal(1, world.WrittenIn(300));
+    }
+
+    [Theory]
     [InlineData(1, 0)]
     [InlineData(5, 0)]
     [InlineData(0, 5)]

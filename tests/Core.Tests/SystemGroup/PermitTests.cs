@@ -153,8 +153,10 @@ public sealed class PermitTests
         Assert.Equal(before, world.Nodes[1].Written);
     }
 
-    [Fact]
-    public void Neither_limit_is_ever_passed_whatever_happens()
+    [Theory]
+    [InlineData(5)]
+    [InlineData(6)]
+    public void Neither_limit_is_ever_passed_whatever_happens(ushort level)
     {
         var worlds =
             from seed in Gen.ULong
@@ -173,11 +175,35 @@ public sealed class PermitTests
                 LongDelayPercent = longDelay,
                 CommitMsMax = commit,
                 TimeoutMs = timeout,
+                Level = new FeatureLevel(level),
                 Seed = seed,
             };
 
         worlds.SampleFixed(RunRoughly, iter: 100);
     }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(200)]
+    public void A_rate_holds_while_shares_are_returned_and_the_granter_changes(int rate) => Gen.ULong.SampleFixed(
+        seed =>
+        {
+            var world = new PermitWorld(new PermitWorldOptions { Rate = rate, Seed = seed });
+            var draws = new SplitMix64(seed);
+            for (var round = 0; round < 12; round++)
+            {
+                var (stopping, next) = (world.Nodes[round % 3], world.Nodes[(round + 1) % 3]);
+                world.Nodes.ForEach(node => node.Demand = (int)draws.Below(2) * 20);
+                world.RunFor(draws.Between(100, 1_200));
+                world.Nodes.ForEach(static node => node.Demand = 20);
+                stopping.Gate.Close();
+                world.RunFor(draws.Between(0, 200));
+                world.Elect(next);
+                PermitWorld.Crash(stopping);
+                world.Restart(stopping);
+            }
+        },
+        iter: 20);
 
     /// <summary>A holder whose share falls has sent some jobs at the faster pace of before.</summary>
     [Theory]

@@ -106,6 +106,19 @@ public sealed class SystemCodecTests
     }
 
     [Fact]
+    public void The_counts_of_sends_end_a_request_and_are_left_out_below_their_level()
+    {
+        var counted = ARequest with { Demands = [ARequest.Demands[0] with { SendCount = 9 }] };
+
+        var bytes = Bytes(writer => PermitCodec.Write(writer, counted.AtLevel(FeatureLevel.Cooldowns)));
+        var older = Bytes(writer => PermitCodec.Write(writer, counted.AtLevel(new FeatureLevel(5))));
+
+        Assert.Equal((GoldenRequest + "09", GoldenRequest), (Convert.ToHexString(bytes), Convert.ToHexString(older)));
+        Assert.Equal(ErrorCode.None, PermitCodec.TryRead(bytes, out PermitRequest? read));
+        Assert.Equal(9, read!.Demands[0].SendCount);
+    }
+
+    [Fact]
     public void A_newer_version_is_refused_as_such()
     {
         byte[] bytes = [2, 0, 0];

@@ -77,7 +77,7 @@ public sealed partial class ClusterDriver
     {
         var stopping = _nodes[node - 1];
         HandOverAll(stopping);
-        return stopping.Core is null || PlannedStop.CountLeft(stopping.Loop!) == 0;
+        return stopping.Core is null || (PlannedStop.CountLeft(stopping.Loop!) == 0 && stopping.TryReturnShares());
     }
 
     /// <inheritdoc/>

@@ -241,10 +241,10 @@ public sealed partial class SimNode
     {
         var isRead = SystemCommandCodec.TryDecode(payload.Span, out var commands) == ErrorCode.None;
         Invariant.Require(isRead);
-        foreach (var change in commands.OfType<GrantPermits>().SelectMany(command => command.Permits))
+        var changes = commands.OfType<GrantPermits>().SelectMany(command => command.Permits);
+        foreach (var change in changes.Where(static change => change.Node != NodeId.None))
         {
-            var record = machine.Permits.Of(change.Route)
-                .FirstOrDefault(permit => permit.Node == change.Node && permit.Session == change.Session);
+            var record = machine.Permits.Of(change.Route, change.Node, change.Session);
             var isLowered = _observer.Permits.Granted(machine, change, record);
             var holder = All[change.Node.Value - 1];
             if (holder._core is not { } core || core.Gate.Session != change.Session)

@@ -39,6 +39,14 @@ public sealed partial class SimNode
     /// <summary>Begins or continues a planned stop, without a turn.</summary>
     internal void BeginHandovers() => PlannedStop.BeginHandovers(_loop!);
 
+    /// <inheritdoc cref="PlannedStop.TryReturnShares"/>
+    internal bool TryReturnShares()
+    {
+        var isReturned = PlannedStop.TryReturnShares(_loop!);
+        Turn();
+        return isReturned;
+    }
+
     /// <summary>Proposes the keeper's admissions and retirements. Their responses are not awaited.</summary>
     internal void Propose(List<SystemCommand> commands)
     {

@@ -9,15 +9,17 @@ namespace TimeMachine.Core.Node;
 internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Duty
 {
     private readonly ByteWriter _writer = new();
+    private NodeId? _granter;
 
     public override MonoMs NextDeadline(MonoMs now) => node.Gate.NextDeadline(now);
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
+        FollowGranter();
         if (node.Gate.TakeRequest(now) is { } request)
         {
             node.Gate.AskBy(Cadence.Next(now, node.Clock.Due.Own(now), PermitTiming.RequestEveryMs));
-            Send(request with { LevelMax = node.Engine.LevelMax }, now, output);
+            Send(request.AtLevel(node.Engine.Level) with { LevelMax = node.Engine.LevelMax }, now, output);
         }
     }
 
@@ -84,6 +86,17 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
         }
 
         node.Engine.TryFollow(machine.Level);
+    }
+
+    /// <summary>A new granter moves no share until the holders have reported to it.</summary>
+    private void FollowGranter()
+    {
+        var granter = node.Messenger.LeaderOf(GroupId.System);
+        if (granter != _granter)
+        {
+            _granter = granter;
+            node.Gate.AskSoon();
+        }
     }
 
     private void Send(PermitRequest request, MonoMs now, NodeOutput output)

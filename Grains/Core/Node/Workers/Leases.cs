@@ -159,7 +159,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
 
         if (!applied.IsArmed)
         {
-            NoteTimeouts(applied, jobs, now);
+            FollowLeases(applied, jobs, now);
             return;
         }
 
@@ -226,8 +226,9 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         }
     }
 
-    /// <summary>A follower needs the timeouts too, because a step of the clocks often changes the leader.</summary>
-    private void NoteTimeouts(in AppliedEntry applied, JobStateMachine jobs, MonoMs now)
+    /// <summary>A follower needs the timeouts too, because a step of the clocks often changes the leader. It may
+    /// also still hold the slots of leases that it has handed over.</summary>
+    private void FollowLeases(in AppliedEntry applied, JobStateMachine jobs, MonoMs now)
     {
         foreach (ref readonly var effect in CollectionsMarshal.AsSpan(applied.Output.Effects))
         {
@@ -235,6 +236,10 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
                 && node.Clock.TryNow(applied.Replica.Group, now, out var time))
             {
                 NoteTimeout(claim, now, time);
+            }
+            else if (effect.Kind == JobEffectKind.Settled)
+            {
+                Slots.FreeIfHandedOver(applied.Replica.Group, effect.Claim, now);
             }
         }
     }

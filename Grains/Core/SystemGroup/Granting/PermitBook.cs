@@ -6,6 +6,7 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>The upper bound of a holder's share of a limited route: all that was granted and is not known to be
 /// released. Slots are concurrent sends, the rate is in sends per second, and <paramref name="TimeoutMs"/> is the
 /// longest timeout that the route has had since the holder got a share.</summary>
+/// <remarks>The record of <see cref="NodeId.None"/> has the part of the rate that is cooling down.</remarks>
 public readonly record struct PermitRecord(NodeId Node, ulong Session, int Slots, int Rate, int TimeoutMs);
 
 /// <summary>New values for one <see cref="PermitRecord"/>. Zero slots and a zero rate remove the record.</summary>
@@ -25,6 +26,20 @@ public sealed class PermitBook
     /// <summary>Returns the records of a route, ordered by node and session.</summary>
     public ImmutableArray<PermitRecord> Of(RouteKey route) =>
         _copy.Records.TryGetValue(route, out var records) ? records : [];
+
+    /// <summary>Returns the record of one holder; zero if it has none.</summary>
+    public PermitRecord Of(RouteKey route, NodeId node, ulong session)
+    {
+        foreach (var record in Of(route))
+        {
+            if (record.Node == node && record.Session == session)
+            {
+                return record;
+            }
+        }
+
+        return default;
+    }
 
     internal void Put(RouteKey route, PermitRecord record)
     {

@@ -122,7 +122,7 @@ public sealed partial class PermitGranter
         var limit = new PermitAmount(route?.Concurrency ?? 0, route?.RatePerSecond ?? 0);
         foreach (var share in permits.Shares)
         {
-            var record = RecordOf(permits.Key, share.Holder);
+            var record = _book.Of(permits.Key, share.Holder.Node, share.Holder.Session);
             share.Applied = new PermitAmount(record.Slots, record.Rate);
 
             // The leases of a failed node move to other leaders, so its slots need not wait for their timeout.
@@ -132,14 +132,15 @@ public sealed partial class PermitGranter
         }
 
         var isPull = route is { IsPull: true };
-        SetTargets(permits, isPull ? limit : permits.WithoutAbsentSlots(limit, now), now);
+        SetTargets(permits, permits.WithoutAbsentSlots(limit, now), now);
         if (isPull)
         {
             permits.WithdrawSlotsAbove(limit.Slots, now);
         }
 
         var free = Lower(permits, limit, isPull, now);
-        var leaseRoom = isPull ? permits.UnrecordedSlots(limit.Slots) : 0;
+        RecordCooldown(permits, limit, now);
+        var leaseRoom = isPull ? permits.Unrecorded(limit).Slots : 0;
         foreach (var share in permits.Shares)
         {
             Raise(share, ref free, share.SlotsToRecord(ref leaseRoom, now), now);
@@ -166,8 +167,8 @@ public sealed partial class PermitGranter
             rates[i].Busy = share.BusyRate(now);
         }
 
-        PermitShares.Divide(limit.Slots, slots);
-        PermitShares.Divide(limit.Rate, rates);
+        PermitShares.DivideSlots(limit.Slots, slots);
+        PermitShares.DivideRate(limit.Rate, permits.RestingRate(now), rates);
         for (var i = 0; i < slots.Length; i++)
         {
             permits.Shares[i].Target = new PermitAmount(slots[i].Target, rates[i].Target);
@@ -204,11 +205,21 @@ public sealed partial class PermitGranter
             }
         }
 
-        // A new leader does not know which parts of the rate are cooling down, so it treats none as free. Nor
-        // does it know the leases that nodes have inherited.
-        var isUnknown = now - _electedAt < PermitTiming.RestMs;
-        var rate = isUnknown ? 0 : free.Rate - permits.RestingRate(now);
-        return new PermitAmount(isUnknown && isPull ? 0 : free.Slots, rate).AtLeast(default);
+        var slots = isPull && !_takeover.KnowsLeases(now) ? 0 : free.Slots;
+        var rate = _takeover.KnowsCooldowns(now) ? free.Rate - permits.RestingRate(now) : 0;
+        return new PermitAmount(slots, rate).AtLeast(default);
+    }
+
+    /// <summary>Keeps the rate that cools down in a record, so that the next granter can grant all other free rate at
+    /// once. A granter of an older version takes this record for that of a silent holder.</summary>
+    private void RecordCooldown(RoutePermits permits, PermitAmount limit, MonoMs now)
+    {
+        var rate = Math.Min(permits.RestingRate(now), permits.Unrecorded(limit).Rate);
+        if (rate != _book.Of(permits.Key, NodeId.None, session: 0).Rate)
+        {
+            _changes.Add(new PermitChange(permits.Key, NodeId.None, Session: 0, Slots: 0, rate));
+            _changed.Add(permits);
+        }
     }
 
     /// <summary>Raises a share towards its target, as far as the free amount allows.</summary>
@@ -287,9 +298,9 @@ public sealed partial class PermitGranter
             }
 
             next = MonoMs.Min(next, share.NextExpiry(now));
-            if (share.Target != share.Applied && now < _electedAt + PermitTiming.RestMs)
+            if (share.Target != share.Applied && now < _takeover.EndsAt)
             {
-                next = MonoMs.Min(next, _electedAt + PermitTiming.RestMs);
+                next = MonoMs.Min(next, _takeover.EndsAt);
             }
         }
 
@@ -339,18 +350,5 @@ public sealed partial class PermitGranter
         }
 
         return permits;
-    }
-
-    private PermitRecord RecordOf(RouteKey route, PermitHolder holder)
-    {
-        foreach (var record in _book.Of(route))
-        {
-            if (holder.Is(record.Node, record.Session))
-            {
-                return record;
-            }
-        }
-
-        return default;
     }
 }

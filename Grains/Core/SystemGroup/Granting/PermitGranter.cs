@@ -17,6 +17,7 @@ public sealed partial class PermitGranter
     private const int ForgetMs = 60_000;
     private const int IdleMs = PermitTiming.RequestEveryMs;
 
+    private readonly SystemStateMachine _machine;
     private readonly RouteTable _routes;
     private readonly NodeRegistry _nodes;
     private readonly PermitBook _book;
@@ -28,6 +29,7 @@ public sealed partial class PermitGranter
     private readonly Dictionary<NodeId, MonoMs> _heardAt = [];
     private Term _term;
     private MonoMs _electedAt;
+    private Takeover _takeover = new(default, FeatureLevel.First);
     private ulong _lastRead;
     private bool _isReading;
     private MonoMs _readAt;
@@ -41,6 +43,7 @@ public sealed partial class PermitGranter
     /// <summary>Creates a granter for the node's replica of the system group. It does not lead yet.</summary>
     public PermitGranter(SystemStateMachine machine)
     {
+        _machine = machine;
         _routes = machine.Routes;
         _nodes = machine.Nodes;
         _book = machine.Permits;
@@ -73,18 +76,14 @@ public sealed partial class PermitGranter
         IsLeading = true;
         _term = term;
         _electedAt = now;
+        _takeover = new Takeover(now, _machine.Level);
         var routes = new List<RouteKey>(_book.Routes);
         routes.Sort();
         foreach (var route in routes)
         {
             foreach (var record in _book.Of(route))
             {
-                var permits = PermitsOf(route);
-                var share = permits.ShareOf(HolderOf(record.Node, record.Session, now));
-                share.Inherit(
-                    new PermitAmount(record.Slots, record.Rate), now + PermitTiming.Waited(PermitTiming.PermitMs));
-                Open(share);
-                Queue(permits);
+                Inherit(PermitsOf(route), record, now);
             }
         }
     }
@@ -121,6 +120,10 @@ public sealed partial class PermitGranter
 
         Take(holder, request, now);
         _revisions.OnNode(request.Node, request.RouteRevision);
+        if (_takeover.TryCompleteReports(_nodes, _holders, now))
+        {
+            _holders.ForEach(known => known.Shares.ForEach(share => Queue(share.Route)));
+        }
     }
 
     /// <summary>Replans a route that was written or removed, because its limits may have changed.</summary>
@@ -210,6 +213,20 @@ public sealed partial class PermitGranter
         _pending = null;
         _proposeAt = null;
         _lastNumber = 0;
+    }
+
+    private void Inherit(RoutePermits permits, PermitRecord record, MonoMs now)
+    {
+        Queue(permits);
+        if (record.Node == NodeId.None)
+        {
+            permits.Rest(record.Rate, _takeover.EndsAt);
+            return;
+        }
+
+        var share = permits.ShareOf(HolderOf(record.Node, record.Session, now));
+        share.Inherit(new PermitAmount(record.Slots, record.Rate), now + PermitTiming.Waited(PermitTiming.PermitMs));
+        Open(share);
     }
 
     private PermitHolder HolderOf(NodeId node, ulong session, MonoMs now)

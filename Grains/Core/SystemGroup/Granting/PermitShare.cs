@@ -36,6 +36,9 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
     /// <summary>The times of the holder's recent sends, newest first.</summary>
     private MonoMs[] _sentAt = [];
 
+    /// <inheritdoc cref="PermitDemand.SendCount"/>
+    private int _sendCount;
+
     public RoutePermits Route { get; } = route;
 
     public PermitHolder Holder { get; } = holder;
@@ -103,6 +106,7 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
         Reported = new PermitAmount(demand.HeldSlots, demand.HeldRate);
         Wanted = wanted;
         _sentAt = Array.ConvertAll(demand.SendAgesMs.ToArray(), age => now - age);
+        _sendCount = demand.SendCount;
     }
 
     /// <summary>Records that the response with this number announces the current offer.</summary>
@@ -172,7 +176,7 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
             }
         }
 
-        return count;
+        return count == PermitDemand.SendsMax ? SendCountAtMost : count;
     }
 
     /// <summary>Starts the cooldown when the record's rate is lowered: one unit for each send of the last second that
@@ -180,11 +184,15 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
     public void StartCooldown(int before, int after)
     {
         var isKnown = IsSettled || Reported.AtLeast(_largestUnconfirmed).Rate <= after;
-        var knowsEachSend = isKnown && _sentAt.Length < PermitDemand.SendsMax;
-        if (!knowsEachSend)
+        if (!isKnown)
         {
-            var lastAt = isKnown ? _sentAt[0] : _earlierPermitEndsAt;
-            Route.Rest(before - after, lastAt + PermitTiming.RestMs);
+            Route.Rest(before - after, _earlierPermitEndsAt + PermitTiming.RestMs);
+            return;
+        }
+
+        if (_sentAt.Length == PermitDemand.SendsMax)
+        {
+            Route.Rest(ExtraSends(Math.Min(SendCountAtMost, before), before, after), _sentAt[0] + PermitTiming.RestMs);
             return;
         }
 
@@ -195,13 +203,18 @@ internal sealed class PermitShare(RoutePermits route, PermitHolder holder)
 
         if (after > PermitDemand.SendsMax && _sentAt.Length > 0)
         {
-            // A holder with such a large share only paces its sends and does not count them. Its recent sends at the
-            // earlier, faster pace leave room for this many extra sends in the same second.
-            var intervals = _sentAt.Length - 1;
-            var extra = ((intervals * (before - after)) + before - 1) / before;
-            Route.Rest(extra, _sentAt[0] + PermitTiming.RestMs);
+            // A holder with such a large share only paces its sends. Its first send took no time.
+            Route.Rest(ExtraSends(_sentAt.Length - 1, before, after), _sentAt[0] + PermitTiming.RestMs);
         }
     }
+
+    /// <summary>Returns by how many sends a holder can exceed its lowered share in one second. Its sends at the
+    /// earlier, faster pace may have taken so little time that the slower pace fills the rest of that second.</summary>
+    private static int ExtraSends(int sendCount, int before, int after) =>
+        (int)((((long)sendCount * (before - after)) + before - 1) / before);
+
+    /// <summary>A busy holder that does not count its sends may have used its whole share.</summary>
+    private int SendCountAtMost => _sendCount == 0 ? int.MaxValue : _sendCount;
 
     /// <summary>When attempts that began under earlier, larger shares have certainly ended.</summary>
     private MonoMs EarlierAttemptsEndAt =>

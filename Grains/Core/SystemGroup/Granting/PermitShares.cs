@@ -5,12 +5,29 @@ namespace TimeMachine.Core.SystemGroup;
 internal static class PermitShares
 {
     /// <summary>Sets each target. The order of <paramref name="wishes"/> must be the same in every call.</summary>
-    public static void Divide(int limit, Span<ShareWish> wishes)
+    public static void DivideSlots(int limit, Span<ShareWish> wishes)
     {
-        var left = limit - GiveEqually(limit, wishes);
-        left -= GiveRemainder(left, wishes, isByRank: CountUnmet(wishes) > limit);
-        left -= KeepHeld(left, wishes, onlyBusy: true);
+        var left = limit - GiveWanted(limit, wishes);
         KeepHeld(left, wishes, onlyBusy: false);
+    }
+
+    /// <inheritdoc cref="DivideSlots"/>
+    /// <remarks>If any spare unit must move, all are released. A part of each release cools down, so a holder that gave
+    /// up only what another one wants would make it wait for a second.</remarks>
+    public static void DivideRate(int limit, int resting, Span<ShareWish> wishes)
+    {
+        var left = limit - GiveWanted(limit, wishes);
+        left -= KeepHeld(left, wishes, onlyBusy: true);
+        if (CountSpare(wishes) <= left - resting)
+        {
+            KeepHeld(left, wishes, onlyBusy: false);
+        }
+    }
+
+    private static int GiveWanted(int limit, Span<ShareWish> wishes)
+    {
+        var given = GiveEqually(limit, wishes);
+        return given + GiveRemainder(limit - given, wishes, isByRank: CountUnmet(wishes) > limit);
     }
 
     /// <summary>Raises all targets evenly until all demands are met, or less than one unit each is left.</summary>
@@ -107,6 +124,17 @@ internal static class PermitShares
         }
 
         return kept;
+    }
+
+    private static long CountSpare(Span<ShareWish> wishes)
+    {
+        var spare = 0L;
+        foreach (var wish in wishes)
+        {
+            spare += Math.Max(0, wish.Held - wish.Target);
+        }
+
+        return spare;
     }
 
     private static int CountUnmet(Span<ShareWish> wishes)

@@ -34,7 +34,8 @@ internal sealed class RoutePermits(RouteKey key)
         return Shares[place];
     }
 
-    /// <summary>Returns a limit without the slots that absent holders may still use for their requests.</summary>
+    /// <summary>Returns a limit without the slots that absent holders may still use for their requests or leases.
+    /// </summary>
     /// <remarks>If those slots were divided too, a holder could keep spare slots while another waits for them.
     /// </remarks>
     public PermitAmount WithoutAbsentSlots(PermitAmount limit, MonoMs now)
@@ -85,16 +86,16 @@ internal sealed class RoutePermits(RouteKey key)
         return next;
     }
 
-    /// <summary>Returns how many slots of the limit are in no record.</summary>
-    public int UnrecordedSlots(int limit)
+    /// <summary>Returns the part of a limit that is in no holder's record.</summary>
+    public PermitAmount Unrecorded(PermitAmount limit)
     {
         var left = limit;
         foreach (var share in Shares)
         {
-            left -= share.Record.Slots;
+            left -= share.Record;
         }
 
-        return Math.Max(0, left);
+        return left.AtLeast(default);
     }
 
     /// <summary>Offers no slots while the holders could exceed the limit. That happens when a node inherits leases:

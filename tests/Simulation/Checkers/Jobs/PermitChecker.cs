@@ -49,7 +49,10 @@ public sealed class PermitChecker(ViolationLog violations)
 
         resting.RemoveAll(part => violations.NowUs - part.SentUs >= RestUs);
         var limit = LimitOf(change.Route, machine.Routes.TryGet(change.Route, out var route) ? route.RatePerSecond : 0);
-        var used = machine.Permits.Of(change.Route).Sum(permit => permit.Rate) + resting.Sum(part => part.Rate);
+
+        // The granter's own record of the resting rate has no holder. This checker derives that rate from the sends.
+        var held = machine.Permits.Of(change.Route).Where(static permit => permit.Node != NodeId.None);
+        var used = held.Sum(permit => permit.Rate) + resting.Sum(part => part.Rate);
         if (record.Rate > before.Rate && used > limit)
         {
             violations.Add("permit-rest", $"{change.Route}: {used} a second are held or rest, limit {limit}");
