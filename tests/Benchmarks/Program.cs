@@ -25,6 +25,8 @@ switch (args)
         return await new ScrubBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["light", .. var rest] when TimerOptions.Parse(rest, LightBenchmark.Defaults) is { } timers:
         return await new LightBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["restart", .. var rest] when TimerOptions.Parse(rest, RestartBenchmark.Defaults) is { Rounds: 1 } timers:
+        return await new RestartBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["schedulers", .. var rest]
         when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
         return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;

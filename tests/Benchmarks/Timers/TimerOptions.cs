@@ -21,6 +21,9 @@ internal sealed record TimerOptions
                  for growth:     --small-jobs N  of the small store (300000)
                  for timeouts:   --operations N  then the CPU of N creates, cancels, moves, debounces and webhooks
                  for timeouts and growth:  --rounds N  on the same nodes; medians are shown (1)
+               dotnet run -c Release --project tests/Benchmarks -- restart [OPTION VALUE]...
+                 restart    the lateness of routes with a concurrency, while three nodes restart in turn. Needs Linux
+                 --seconds N  after each start (4)   --warm-up N (10)   --silo FILE   --older-silo FILE   --first-port N
                dotnet run -c Release --project tests/Benchmarks -- light|schedulers [OPTION VALUE]...
                  light       CPU and wake-ups at ten jobs a second, and idle. An --older-silo runs beside it
                  schedulers  our nodes, Quartz.NET and Hangfire, with --jobs (100000) waiting. Both need Linux
@@ -66,6 +69,9 @@ internal sealed record TimerOptions
 
     /// <summary>Whether the memory and the metrics of the nodes are sampled, which costs them CPU.</summary>
     public bool IsWatched { get; init; } = true;
+
+    /// <summary>Whether the measurement itself ends processes.</summary>
+    public bool RestartsNodes { get; init; }
 
     /// <summary>Whether the callers share a .NET client, which gathers their requests.</summary>
     public bool UsesClient { get; init; }

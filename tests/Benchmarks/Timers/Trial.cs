@@ -93,7 +93,10 @@ internal sealed record Trial(ChaosCluster Cluster, WatchedCluster Nodes, Workloa
         try
         {
             await measure(this);
-            Nodes.RequireRunning();
+            if (!Options.RestartsNodes)
+            {
+                Nodes.RequireRunning();
+            }
         }
         catch (Exception error) when (error is RunFailedException or TimeoutException or TimeMachineException)
         {

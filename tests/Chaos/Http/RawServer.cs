@@ -24,6 +24,9 @@ internal sealed class RawServer : IDisposable
 
     public Uri Url => new($"http://{_listener.LocalEndpoint}/");
 
+    /// <summary>Runs before each response; null to respond at once.</summary>
+    public Func<Task>? Work { get; init; }
+
     public void Dispose()
     {
         _ending.Cancel();
@@ -51,6 +54,7 @@ internal sealed class RawServer : IDisposable
             while (await reader.TryReadAsync())
             {
                 _record(reader);
+                await (Work?.Invoke() ?? Task.CompletedTask);
                 await stream.WriteAsync(Accepted, CancellationToken.None);
             }
         }
