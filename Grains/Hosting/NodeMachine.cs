@@ -172,7 +172,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         _logInputs.Enqueue(loop =>
         {
             SlowSyncs.Add(loop.Core.Engine.UnsyncedMs(syncedAt));
-            loop.OnSynced(batch);
+            loop.OnSynced(batch, syncedAt);
         });
         if (!_maySyncWait)
         {

@@ -19,6 +19,9 @@ switch (args)
         return await new TimeoutsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["slow-disk", .. var rest] when TimerOptions.Parse(rest, SlowDiskBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new SlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["one-slow-disk", .. var rest]
+        when TimerOptions.Parse(rest, OneSlowDiskBenchmark.Defaults) is { Rounds: 1 } timers:
+        return await new OneSlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["growth", .. var rest] when TimerOptions.Parse(rest, GrowthBenchmark.Defaults) is { } timers:
         return await new GrowthBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["scrub", .. var rest] when TimerOptions.Parse(rest, ScrubBenchmark.Defaults) is { Rounds: 1 } timers:

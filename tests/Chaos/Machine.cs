@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace TimeMachine.Chaos;
 
 /// <summary>What a node's process sees of its machine: time may pass in steps, its wall clock may be wrong, and
-/// its disks may hang.</summary>
+/// its disks may be slow or hang.</summary>
 internal sealed class Machine : IDisposable
 {
     private const int WallErrorAt = 0;
@@ -12,7 +12,9 @@ internal sealed class Machine : IDisposable
     private const int DataHangsAt = 16;
     private const int ReadDelayAt = 24;
     private const int AgeAt = 32;
-    private const int StateBytes = 40;
+    private const int LogSyncDelayAt = 40;
+    private const int DataSyncDelayAt = 48;
+    private const int StateBytes = 56;
     private const long NsPerMs = 1_000_000;
     private readonly FileStream _state;
 
@@ -70,6 +72,12 @@ internal sealed class Machine : IDisposable
 
     /// <summary>Adds a time to each read of a job store's file.</summary>
     public void DelayReads(TimeSpan delay) => Write(ReadDelayAt, (long)delay.TotalMicroseconds);
+
+    /// <summary>Adds a time to each sync of the log.</summary>
+    public void DelayLogSyncs(TimeSpan delay) => Write(LogSyncDelayAt, (long)delay.TotalMicroseconds);
+
+    /// <summary>Adds a time to each sync of job stores and identity.</summary>
+    public void DelayDataSyncs(TimeSpan delay) => Write(DataSyncDelayAt, (long)delay.TotalMicroseconds);
 
     /// <inheritdoc/>
     public void Dispose() => _state.Dispose();

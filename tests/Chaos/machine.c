@@ -1,12 +1,14 @@
 // Loaded into the process of a node (LD_PRELOAD), this library changes what the process sees of its machine: the time
-// of its clocks, and disks that read slowly or whose syncs do not return.
+// of its clocks, and disks that are slow or whose syncs do not return.
 //
-// The file MACHINE_STATE holds five 64-bit integers, which may change while the process runs:
+// The file MACHINE_STATE holds seven 64-bit integers, which may change while the process runs:
 //   the error of the wall clock in nanoseconds;
 //   1 while syncs below the directory MACHINE_LOG hang, else 0;
 //   1 while syncs below the directory MACHINE_DATA hang, else 0;
 //   the microseconds that are added to each read of a job store's file;
-//   the age in nanoseconds, which is added to the wall clock and to the monotonic clocks. It must never fall.
+//   the age in nanoseconds, which is added to the wall clock and to the monotonic clocks. It must never fall;
+//   the microseconds that are added to each sync below MACHINE_LOG;
+//   the microseconds that are added to each sync below MACHINE_DATA.
 // A wait that began before a step of a clock keeps its real length.
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -23,7 +25,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { WALL_ERROR, LOG_HANGS, DATA_HANGS, READ_DELAY, AGE, COUNT };
+enum { WALL_ERROR, LOG_HANGS, DATA_HANGS, READ_DELAY, AGE, LOG_SYNC_DELAY, DATA_SYNC_DELAY, COUNT };
 
 #define NS_PER_SECOND INT64_C(1000000000)
 
@@ -151,6 +153,10 @@ static void wait_for_disk(int file)
     const struct timespec pause = { .tv_nsec = 10 * 1000 * 1000 };
     while ((state[LOG_HANGS] && is_below(file, "MACHINE_LOG")) || (state[DATA_HANGS] && is_below(file, "MACHINE_DATA")))
         nanosleep(&pause, NULL);
+    if (state[LOG_SYNC_DELAY] && is_below(file, "MACHINE_LOG"))
+        usleep(state[LOG_SYNC_DELAY]);
+    if (state[DATA_SYNC_DELAY] && is_below(file, "MACHINE_DATA"))
+        usleep(state[DATA_SYNC_DELAY]);
 }
 
 int fsync(int file)

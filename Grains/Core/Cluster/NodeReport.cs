@@ -51,6 +51,9 @@ public sealed record NodeReport
     /// <summary>Whether a disk of the node is so slow that it delays jobs.</summary>
     public bool IsDiskSlow { get; init; }
 
+    /// <summary>Which disks are slow; none below <see cref="FeatureLevel.DiskWaits"/>.</summary>
+    public DiskKinds SlowDisks { get; init; }
+
     /// <summary>The version of the node's time-zone data; empty if it is not reported.</summary>
     public string TimeZoneVersion { get; init; } = "";
 
@@ -127,6 +130,11 @@ public sealed record NodeReport
             writer.VarI64(InDoubtCount);
         }
 
+        if (Level >= FeatureLevel.DiskWaits)
+        {
+            writer.U8((byte)SlowDisks);
+        }
+
         return writer.Written.ToArray();
     }
 
@@ -187,6 +195,12 @@ public sealed record NodeReport
             report = report with { Damaged = ReadGroups(ref reader) };
         }
 
+        report = WithLevel6(report, ref reader);
+        return reader.Failed ? null : report;
+    }
+
+    private static NodeReport WithLevel6(NodeReport report, ref ByteReader reader)
+    {
         if (report.Level >= FeatureLevel.BackupReports && reader.Remaining > 0)
         {
             report = report with { BackupProblem = System.Text.Encoding.UTF8.GetString(reader.Bytes()) };
@@ -197,7 +211,12 @@ public sealed record NodeReport
             report = report with { InDoubtCount = reader.VarI64() };
         }
 
-        return reader.Failed ? null : report;
+        if (report.Level >= FeatureLevel.DiskWaits && reader.Remaining > 0)
+        {
+            report = report with { SlowDisks = (DiskKinds)reader.U8() };
+        }
+
+        return report;
     }
 
     private static List<GroupId> ReadGroups(ref ByteReader reader) =>

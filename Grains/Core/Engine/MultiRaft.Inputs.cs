@@ -106,14 +106,11 @@ public sealed partial class MultiRaft
     }
 
     /// <summary>Called when a log batch and all earlier ones are durable.</summary>
-    public void OnSynced(long batch, MonoMs now)
+    /// <remarks><paramref name="endedAt"/> is the end of the sync, if that was earlier than this call.</remarks>
+    public void OnSynced(long batch, MonoMs now, MonoMs? endedAt = null)
     {
         _lastSynced = batch;
-        while (_unsynced.TryPeek(out var oldest) && oldest.Batch <= batch)
-        {
-            _unsynced.Dequeue();
-        }
-
+        Syncs.OnSynced(batch, endedAt ?? now);
         _log.OnSynced(batch, now);
         _mayReadAgain = _waitingReads.Count > 0;
         while (_notes.TryPeek(out var note) && note.Batch <= batch)

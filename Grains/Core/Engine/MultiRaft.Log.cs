@@ -18,7 +18,6 @@ public sealed partial class MultiRaft
     private readonly Queue<PersistNote> _notes = new();
     private readonly List<PersistNote> _unsealed = [];
     private readonly List<LogBatch> _sealed = [];
-    private readonly Queue<(long Batch, MonoMs SealedAt)> _unsynced = new();
     private PendingRecords? _blocked;
     private PendingRecords _pending = new();
     private bool _hasOpenRecords;
@@ -30,15 +29,17 @@ public sealed partial class MultiRaft
     /// <summary>Called with the number of each batch as it is sealed. For the simulator's checkers.</summary>
     public Action<long>? SealObserver { get; set; }
 
+    internal OpenSyncs Syncs { get; } = new();
+
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
 
     /// <summary>Whether the next completed sync need not wake the node's thread: it covers only an idle marker, and no
     /// message waits for it.</summary>
     public bool MaySyncWait =>
-        _unsynced.Count == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasDeferred);
+        Syncs.BatchCount == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasDeferred);
 
     /// <summary>How long the oldest unsynced batch has been waiting, in ms; 0 if all batches are synced.</summary>
-    public long UnsyncedMs(MonoMs now) => _unsynced.TryPeek(out var oldest) ? now - oldest.SealedAt : 0;
+    public long UnsyncedMs(MonoMs now) => Syncs.OldestMs(now) ?? 0;
 
     /// <summary>The batch that holds, or will hold, the newest record.</summary>
     private long NewestBatch => _hasOpenRecords ? _lastSealed + 1 : _lastSealed;
@@ -193,7 +194,7 @@ public sealed partial class MultiRaft
         _lastSealed = batch.Number;
         _lastSealedAt = now;
         _sealed.Add(batch);
-        _unsynced.Enqueue((batch.Number, now));
+        Syncs.OnSealed(batch.Number, now);
         SealObserver?.Invoke(batch.Number);
     }
 

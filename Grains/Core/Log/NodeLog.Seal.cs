@@ -40,9 +40,12 @@ public sealed partial class NodeLog
         return SealOpen(now);
     }
 
+    /// <summary>Makes an idle marker due, so that an idle log is synced once more.</summary>
+    public void RequestMarker() => _isMarkerWanted = true;
+
     /// <summary>
     /// Seals an empty batch once the log is idle. It records that the previous batch is synced, so that recovery can
-    /// distinguish damage in that batch from a torn write. A marker is never followed by another.
+    /// distinguish damage in that batch from a torn write. A marker makes no further one due.
     /// </summary>
     /// <returns>Whether there is a marker. Write and sync it like any batch.</returns>
     public bool TrySealIdleMarker(MonoMs now, out LogBatch? batch)

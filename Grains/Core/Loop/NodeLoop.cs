@@ -111,9 +111,10 @@ public sealed partial class NodeLoop : IDisposable
     public ErrorCode TakeMessage(ReadOnlyMemory<byte> bytes) => Count(Core.Receive(bytes, Now, _output));
 
     /// <summary>Called when all batches of the log up to this one are durable.</summary>
-    public void OnSynced(long batch)
+    /// <remarks><paramref name="endedAt"/> is the end of the sync, if that was earlier than this call.</remarks>
+    public void OnSynced(long batch, MonoMs? endedAt = null)
     {
-        Core.Engine.OnSynced(batch, Now);
+        Core.Engine.OnSynced(batch, Now, endedAt);
         DeleteEnded(batch);
         NoteLog(batch);
     }

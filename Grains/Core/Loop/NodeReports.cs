@@ -32,6 +32,7 @@ public static class NodeReports
             LatenessMs = core.Trigger.FindLate().DelayMs,
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,
+            SlowDisks = core.Fitness.SlowDisks,
             InDoubtCount = engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)
                 .Sum(raft => (core.Find(raft.Group)?.Machine as JobStateMachine)?.InDoubtCount ?? 0),
             Disputed = core.ListDisputed(),

@@ -9,6 +9,9 @@ namespace TimeMachine.Core.Peers;
 /// <remarks>Format: docs/formats/peer-batch.md.</remarks>
 internal sealed record ContactList(ulong Session, bool TakesLeaders, List<NodeId> Heard)
 {
+    /// <summary>Null below <see cref="FeatureLevel.DiskWaits"/>.</summary>
+    public DiskWaits? Disks { get; init; }
+
     public static ContactList? Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
@@ -16,6 +19,11 @@ internal sealed record ContactList(ulong Session, bool TakesLeaders, List<NodeId
         for (var count = reader.VarInt(ushort.MaxValue); count > 0 && !reader.Failed; count--)
         {
             list.Heard.Add(new NodeId(reader.VarInt(ushort.MaxValue)));
+        }
+
+        if (reader.Remaining > 0)
+        {
+            list = list with { Disks = DiskWaits.Read(ref reader) };
         }
 
         return reader.AtEnd ? list : null;
@@ -30,5 +38,7 @@ internal sealed record ContactList(ulong Session, bool TakesLeaders, List<NodeId
         {
             writer.VarInt(node.Value);
         }
+
+        Disks?.Write(writer);
     }
 }

@@ -25,6 +25,9 @@ public sealed class PeerView(NodeId self, int listIntervalMs)
     /// <summary>Returns whether a peer has recently offered to lead more groups.</summary>
     public bool TakesLeaders(NodeId node, MonoMs now) => FindContact(node, now) is { List.TakesLeaders: true };
 
+    /// <summary>Returns the waits for a peer's disks; null if it has not reported them recently.</summary>
+    internal DiskWaits? DiskWaitsOf(NodeId node, MonoMs now) => FindContact(node, now)?.List.Disks;
+
     internal void OnBatch(NodeId from, bool isStorageFull, MonoMs now)
     {
         var peer = FindOrAdd(from);

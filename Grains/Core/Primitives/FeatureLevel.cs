@@ -202,6 +202,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// shows it.</summary>
     public static readonly FeatureLevel BackupReports = new(6);
 
+    /// <summary>Nodes compare the speed of their disks, and report which one is slow. Below this level only a very slow
+    /// disk moves leaders.</summary>
+    public static readonly FeatureLevel DiskWaits = new(6);
+
     /// <summary>The attempts of a pull route can run without a time limit. Below this level that is refused.</summary>
     public static readonly FeatureLevel UnlimitedAttempts = new(6);
 

@@ -31,11 +31,11 @@ internal sealed class Arrivals : IDisposable
     public Latencies OtherLateness { get; } = new();
 
     /// <summary>Waits for the awaited jobs, and adds their lateness to the result.</summary>
-    public async Task ReportAsync(Trial trial)
+    public async Task ReportAsync(Trial trial, string prefix = "")
     {
         await new RunClock().WaitAsync(() => trial.Nodes.HasEnded || CountMissing() == 0, DrainMsMax);
-        trial.Result.Add("lateness p50, ms", Lateness.MsAt(50));
-        trial.Result.Add("lateness p99, ms", Lateness.MsAt(99));
+        trial.Result.Add($"{prefix}lateness p50, ms", Lateness.MsAt(50));
+        trial.Result.Add($"{prefix}lateness p99, ms", Lateness.MsAt(99));
         trial.Result.ExpectNone(CountMissing(), "jobs have not arrived");
         trial.Result.ExpectNone(_earlyCount, "jobs were early");
     }

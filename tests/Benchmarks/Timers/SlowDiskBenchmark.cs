@@ -7,7 +7,6 @@ namespace TimeMachine.Benchmarks.Timers;
 /// <summary>Measures cancels, and their effect on another database, while each read of a job store is slow.</summary>
 internal sealed class SlowDiskBenchmark(TimerOptions options, TextWriter output)
 {
-    private const int WebhooksPerSecond = 200;
     private const long LeadMs = 3_000;
 
     public static TimerOptions Defaults { get; } =
@@ -58,7 +57,7 @@ internal sealed class SlowDiskBenchmark(TimerOptions options, TextWriter output)
         };
         await trial.PutRouteAsync(others, arrivals.Url);
         var fill = new JobFill(trial.Nodes, others) { OnStored = arrivals.Awaited.Add };
-        await fill.StoreAsync(0, WebhooksPerSecond * seconds);
+        await fill.StoreAsync(0, options.WebhooksPerSecond * seconds);
 
         // Half of the warm-up has only webhooks, and the other half also has cancels.
         await new RunClock().WaitAsync(others.FirstDueMs + (long)(options.WarmUp / 2).TotalMilliseconds);

@@ -24,6 +24,10 @@ internal sealed record TimerOptions
                dotnet run -c Release --project tests/Benchmarks -- restart [OPTION VALUE]...
                  restart    the lateness of routes with a concurrency, while three nodes restart in turn. Needs Linux
                  --seconds N  after each start (4)   --warm-up N (10)   --silo FILE   --older-silo FILE   --first-port N
+               dotnet run -c Release --project tests/Benchmarks -- one-slow-disk [OPTION VALUE]...
+                 lateness on three nodes while the log disk of one is slow, and then its data disk (needs a C compiler)
+                 --read-us N   added to a sync or read (200000)   --webhooks N  a second (200)
+                 --seconds N (20)   --warm-up N (9)   --silo FILE   --older-silo FILE   --first-port N
                dotnet run -c Release --project tests/Benchmarks -- light|schedulers [OPTION VALUE]...
                  light       CPU and wake-ups at ten jobs a second, and idle. An --older-silo runs beside it
                  schedulers  our nodes, Quartz.NET and Hangfire, with --jobs (100000) waiting. Both need Linux
@@ -56,6 +60,8 @@ internal sealed record TimerOptions
     public int ReadUs { get; init; } = 1_000;
 
     public int CancelsPerSecond { get; init; } = 200;
+
+    public int WebhooksPerSecond { get; init; } = 200;
 
     public int FirstPort { get; init; } = 18_000;
 
@@ -126,7 +132,8 @@ internal sealed record TimerOptions
             "--rounds" when number is >= 1 and <= 100 => this with { Rounds = number },
             "--operations" when number is >= 100 and <= 1_000_000 => this with { Operations = number },
             "--out" when value.Length > 0 => this with { OutputDirectory = value },
-            "--read-us" when number is >= 0 and <= 100_000 => this with { ReadUs = number },
+            "--read-us" when number is >= 0 and <= 999_999 => this with { ReadUs = number },
+            "--webhooks" when number is >= 1 and <= 10_000 => this with { WebhooksPerSecond = number },
             "--cancels" when number is >= 1 and <= 100_000 => this with { CancelsPerSecond = number },
             "--first-port" when number is >= 1_024 and <= 65_000 => this with { FirstPort = number },
             "--seed" when number >= 0 => this with { Seed = number },

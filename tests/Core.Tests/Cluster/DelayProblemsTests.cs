@@ -24,4 +24,20 @@ public sealed class DelayProblemsTests
         Assert.Equal(HealthStatus.Yellow, health.Status);
         Assert.Equal(codes.Split(' '), health.Problems.Select(problem => problem.Code));
     }
+
+    [Theory]
+    [InlineData(5, DiskKinds.Log, "")]
+    [InlineData(6, DiskKinds.Log, " (log disk)")]
+    [InlineData(6, DiskKinds.Data, " (data disk)")]
+    [InlineData(6, DiskKinds.Log | DiskKinds.Data, " (log and data disk)")]
+    public void The_health_says_which_disk_is_slow(ushort level, DiskKinds disks, string suffix)
+    {
+        var cluster = new ReportedCluster(3);
+        var slow = cluster.Reports.All[2] with { Level = new(level), IsDiskSlow = true, SlowDisks = disks };
+
+        var reports = new ClusterReports([.. cluster.Reports.All.Take(2), NodeReport.Decode(slow.Encode())!]);
+
+        var problem = Assert.Single(ClusterHealth.Of(cluster.Plan, reports).Problems);
+        Assert.Equal($"The disks of these nodes are slow: {cluster.Plan.Nodes[2].Name}{suffix}.", problem.Message);
+    }
 }

@@ -27,6 +27,22 @@ public sealed class HangingDiskTests
     }
 
     [Fact]
+    public void A_leader_stays_while_all_disks_hang_and_gives_way_once_the_others_are_back()
+    {
+        _world.RunUntil(() => _world.Nodes.TrueForAll(static node => node.Core.Engine.Level >= FeatureLevel.DiskWaits));
+        var old = _world.Leader!;
+        _world.Nodes.ForEach(static node => node.IsDiskHanging = true);
+
+        _world.Ask(old, NodeWorld.Put(2));
+        _world.Run(5_000);
+        Assert.Equal(old, _world.Leader);
+
+        _world.Nodes.ForEach(node => node.IsDiskHanging = node == old);
+        _world.Run(2_000);
+        Assert.NotEqual(old, _world.Leader!);
+    }
+
+    [Fact]
     public void The_only_voter_of_a_group_leads_on()
     {
         var node = _world.Nodes[0];

@@ -197,7 +197,8 @@ public sealed partial class LevelGateTests
         DatabaseUse: Jobs Bytes
         UsageCheck: Database Round IsAnswer Applied Pending
         PullDemand: Route Session Grant SlotCount SendsReceipts
-        ContactList: Session TakesLeaders Heard
+        ContactList: Session TakesLeaders Heard Disks=6
+        DiskWaits: LogMs DataMs IsLogStalled
         PullSupply: Route Waiting Session Grant LeftCount Handed
         PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From LapseCount IsSuspect
         PeerBatchHeader: From To Channel Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
@@ -236,7 +237,7 @@ public sealed partial class LevelGateTests
         typeof(QueryKind), typeof(VNodeQuery), typeof(QueryResult), typeof(OnDeadTerms), typeof(UsageCheck),
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
         typeof(PullSupply), typeof(PulledJob), typeof(TimetableSwitch), typeof(CronDialect), typeof(CalendarInterval),
-        typeof(CalendarUnit), typeof(ContactList), typeof(WorkNote), typeof(AttemptDetails),
+        typeof(CalendarUnit), typeof(ContactList), typeof(DiskWaits), typeof(WorkNote), typeof(AttemptDetails),
         typeof(FillPart), typeof(FillSource), typeof(LossState), typeof(KeyRange),
     ];
 }

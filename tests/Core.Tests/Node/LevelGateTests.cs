@@ -29,6 +29,7 @@ public sealed partial class LevelGateTests
             Sequence = 1,
             Demands = [new() { SendCount = 1 }],
         }.LevelNeeded,
+        ["ContactList.Disks"] = FeatureLevel.DiskWaits,
         ["RaftMessageKind.RowsWanted"] = FeatureLevel.Repairs,
         ["JobCommandKind.BackfillRun"] = new BackfillSchedule { Later = [default] }.LevelNeeded,
         ["BackfillSchedule.Later"] = new BackfillSchedule { Later = [default] }.LevelNeeded,

@@ -20,8 +20,11 @@ public sealed partial class SimLogDisk
     /// <summary>The mean additional time of each sync, in microseconds.</summary>
     public long SlowSyncUs { get; set; }
 
+    /// <summary>The exact additional time of each sync, in microseconds.</summary>
+    public long AddedSyncUs { get; set; }
+
     /// <summary>Whether syncs are slow, or still wait behind slow ones after the fault has ended.</summary>
-    public bool IsSlow => SlowSyncUs > 0 || (_syncs.Count > 0 && _lastSlowSyncEndUs > _world.NowUs);
+    public bool IsSlow => SlowSyncUs + AddedSyncUs > 0 || (_syncs.Count > 0 && _lastSlowSyncEndUs > _world.NowUs);
 
     /// <summary>No sync that is requested from now on ends before this time, in microseconds.</summary>
     public long StalledUntilUs { get; set; }

@@ -113,7 +113,7 @@ public sealed partial class SimLogDisk : IEventTarget
 
         var draws = _world.Draws.Disk;
         var tookUs = _options.SyncUs + draws.LongTail(_options.SyncJitterUs) + draws.LongTail(SlowSyncUs);
-        var endUs = Math.Max(Math.Max(_lastSyncEndUs, StalledUntilUs), _world.NowUs) + tookUs;
+        var endUs = Math.Max(Math.Max(_lastSyncEndUs, StalledUntilUs), _world.NowUs) + tookUs + AddedSyncUs;
         _lastSyncEndUs = endUs;
         _lastSlowSyncEndUs = SlowSyncUs > 0 ? endUs : _lastSlowSyncEndUs;
         _syncs.Enqueue(new PendingSync(token, ++_syncsAsked, _pieces.Count + _piecesDone, _host.Life));

@@ -42,7 +42,7 @@ internal static class ClockMutants
             "if (slot.WantsRound && !slot.Core.IsRoundOpen)\n            {",
             "Each answer to a heartbeat causes the next one at once.") { Rule = "message-flood" },
         new("hung-disk-leads-on", "Fitness.cs",
-            "&& _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs",
+            "&& !Disks.HangsAlone(now)",
             "", "Heartbeats need no disk, so the group answers no write.") { Rule = "hung-leader" },
         new("election-without-a-pause", "RaftCore.Election.cs",
             "+ _random.Between(_options.ElectionMinMs, _options.ElectionMaxMs);",

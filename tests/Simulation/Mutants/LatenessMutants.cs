@@ -25,10 +25,6 @@ internal static class LatenessMutants
         {
             Rule = "late-after-fault",
         },
-        new("leader-stays-on-a-slow-disk", "Fitness.cs", " || _slow.IsLasting || ", " || ")
-        {
-            Rule = "late-after-fault",
-        },
         new("cut-link-not-reported", "NodeReports.cs", "CutFrom = core.Fitness.CutFrom,", "")
         {
             Rule = "fault-unreported",

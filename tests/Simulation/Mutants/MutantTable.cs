@@ -32,6 +32,7 @@ public static class MutantTable
         .. FlowMutants.All,
         .. HoursMutants.All,
         .. LatenessMutants.All,
+        .. SlowDiskMutants.All,
         .. FrontMutants.All,
         .. TogetherMutants.All,
     ];

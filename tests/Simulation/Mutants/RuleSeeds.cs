@@ -28,6 +28,7 @@ internal static class RuleSeeds
             ["together", ..] => kind is TogetherSetup,
             ["front", ..] or ["level", "call"] => kind is FrontSetup,
             ["late", ..] or ["attempt", "wasted"] or ["fault", "unreported"] => kind is LatenessSetup,
+            ["slow", "disk", ..] => kind is SlowDisks.SlowDiskSetup,
             ["loss" or "plan", ..] or ["version", "reused"] => kind is DisasterSetup,
             ["restart", "early"] or ["old", "replica", "leads"] => kind is DisasterSetup,
             ["hours", ..] => kind is NodeSetup && HoursSetup.IsFor(seed),
@@ -41,7 +42,7 @@ internal static class RuleSeeds
             ["unsafe", "step"] => kind is LatenessSetup || HasRoutine(kind, seed),
             ["routine", "stuck"] => kind is FrontSetup or LatenessSetup or DisasterSetup || HasRoutine(kind, seed),
             ["job" or "schedule" or "operation" or "search" or "counts" or "write", ..] => kind is NodeSetup,
-            _ => kind is not TogetherSetup,
+            _ => kind is not (TogetherSetup or SlowDisks.SlowDiskSetup),
         };
     }
 

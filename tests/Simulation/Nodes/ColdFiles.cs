@@ -207,6 +207,8 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows, boo
             return new ScrubStep(end < PageCount ? new ScrubPlace(1, end) : null, (end - from.Offset) * PageBytes);
         }
 
+        public void Probe() => real?.Probe();
+
         public bool TryErase(PurgeFilter floors)
         {
             cold.MeetErasure();

@@ -5,6 +5,7 @@ namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>The rule <c>hung-leader</c>: a node whose log disk hangs gives up the groups that others could lead.
 /// </summary>
+/// <remarks>A voter whose own log disk is stalled or slow could not lead either.</remarks>
 internal sealed class HungLeaders(SimRun run)
 {
     /// <summary>A node may fail this many checks in a row, because it steps down late after a freeze.</summary>
@@ -13,11 +14,17 @@ internal sealed class HungLeaders(SimRun run)
     private const int ElectionsMax = 3;
     private readonly Dictionary<SimNode, int> _checksInRow = [];
 
+    /// <summary>Until when the log disk at each address was stalled or slow.</summary>
+    private readonly Dictionary<int, long> _faultyUntilUs = [];
+
+    private long HungMs => ElectionsMax * run.Swarm.ElectionMaxMs;
+
     /// <summary>Called at regular intervals for each node.</summary>
     public void Check(SimNode node)
     {
-        var isHung = node.Core is { } core && core.Engine.UnsyncedMs(node.Now) > ElectionsMax * run.Swarm.ElectionMaxMs
-            && core.Engine.Groups.Any(static raft => raft is { Role: RaftRole.Leader, Configuration.VoterCount: > 1 });
+        NoteFault(node);
+        var isHung = node.Core is { } core && core.Engine.UnsyncedMs(node.Now) > HungMs
+            && core.Engine.Groups.Any(raft => raft.Role == RaftRole.Leader && HasOtherWorkingDisk(raft));
         _checksInRow[node] = isHung ? _checksInRow.GetValueOrDefault(node) + 1 : 0;
         if (_checksInRow[node] > ChecksMax)
         {
@@ -25,4 +32,15 @@ internal sealed class HungLeaders(SimRun run)
                 + $"for {node.Core!.Engine.UnsyncedMs(node.Now)} ms");
         }
     }
+
+    private void NoteFault(SimNode node)
+    {
+        var disk = node.Host.LogDisk;
+        var untilUs = disk.IsSlow ? run.World.NowUs : disk.StalledUntilUs;
+        _faultyUntilUs[node.Host.Address] = Math.Max(untilUs, _faultyUntilUs.GetValueOrDefault(node.Host.Address));
+    }
+
+    private bool HasOtherWorkingDisk(RaftCore leader) => leader.Configuration.Members.ToArray().Any(member =>
+        member.Kind == MemberKind.Voter && member.Replica != leader.Self
+        && run.World.NowUs - _faultyUntilUs.GetValueOrDefault(member.Node.Value) > 1_000 * HungMs);
 }

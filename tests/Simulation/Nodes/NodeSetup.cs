@@ -42,6 +42,7 @@ public sealed class NodeSetup(
         "" when seed % Lateness.LatenessSetup.Every == 0 => new Lateness.LatenessSetup(),
         "" when Front.FrontSetup.IsFor(seed) => new Front.FrontSetup(),
         "" when Together.TogetherSetup.IsFor(seed) => new Together.TogetherSetup(),
+        "" when seed % SlowDisks.SlowDiskSetup.Every == 0 => new SlowDisks.SlowDiskSetup(),
         _ => this,
     };
 

@@ -47,6 +47,7 @@ internal sealed class SimBackground(SimRun run, SimNode node) : IBackground
         var queue = Of(lane);
         var beginUs = Math.Max(Math.Max(queue.EndUs, node.Host.CheckpointDisk.StalledUntilUs), world.NowUs);
         queue.EndUs = beginUs + options.WriteUs + world.Draws.Disk.LongTail(options.WriteJitterUs);
+        queue.EndUs += node.Reads.AddedUs;
         if (IsSlow(lane, world))
         {
             queue.EndUs += world.Draws.Disk.LongTail(SlowWorkUs);

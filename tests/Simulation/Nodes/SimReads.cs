@@ -19,13 +19,21 @@ internal sealed class SimReads(World world, Func<bool> isServing)
     private long _readCount;
     private long _blockingCount;
 
-    public bool IsCold => world.Seed % 7 >= 4;
+    /// <summary>It must not change once the node has started.</summary>
+    public bool IsCold { get; set; } = world.Seed % 7 >= 4;
+
+    /// <summary>The time that a slow data disk adds to each read, and to each piece of background work.</summary>
+    public long AddedUs { get; set; }
+
+    /// <summary>No read that is requested from now on begins before this time.</summary>
+    public long StalledUntilUs { get; set; }
 
     /// <summary>The limit of the log entries in memory.</summary>
     public long EntryBytesMax => IsCold ? 2_048L << (int)(world.Seed % 6) : long.MaxValue;
 
     /// <summary>Draws the duration of a read.</summary>
-    public long NextUs() => IsCold ? _draws.Between(100, _draws.Chance(1, 50) ? 30_000 : 2_000) : 20;
+    public long NextUs() => Math.Max(0, StalledUntilUs - world.NowUs) + AddedUs
+        + (IsCold ? _draws.Between(100, _draws.Chance(1, 50) ? 30_000 : 2_000) : 20);
 
     /// <summary>The system group keeps its state in memory, and fetches nothing.</summary>
     public IRowStore Cool(GroupId group, IRowStore rows) =>

@@ -24,6 +24,7 @@ public sealed record RunnerOptions
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
           --front                      send every run's requests through the product's grains; else one run in 19 does
           --together                   use all features at once in every run; else one run in three does
+          --slow-disks                 slow down all disks, and then one, in every run; else one run in 50 does
           --months                     let half a year pass in every run, with bits that flip in cold files
           --workers                    give every run pull routes and workers; else one run in four has them
           --small-logs                 use small logs, and enough jobs to fill them
@@ -90,12 +91,15 @@ public sealed record RunnerOptions
     /// <summary>Whether every run uses all features at once.</summary>
     public bool IsTogether { get; init; }
 
+    /// <summary>Whether every run slows down its disks.</summary>
+    public bool HasSlowDisks { get; init; }
+
     /// <summary>Whether every run spans months.</summary>
     public bool SpansMonths { get; init; }
 
     /// <summary>Whether no option selects a special kind of run.</summary>
     public bool IsOrdinary => !(IsKernelOnly || HasFiles || IsMixed || HasSmallLogs || IsRoutine || HasDisasters
-        || JudgesLateness || UsesFront || IsTogether || SpansMonths || HasWorkers);
+        || JudgesLateness || UsesFront || IsTogether || SpansMonths || HasSlowDisks || HasWorkers);
 
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
@@ -116,7 +120,8 @@ public sealed record RunnerOptions
             var name = args[i];
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
-                or "--workers" or "--disasters" or "--sizes" or "--lateness" or "--front" or "--together" or "--months")
+                or "--workers" or "--disasters" or "--sizes" or "--lateness" or "--front" or "--together" or "--months"
+                or "--slow-disks")
             {
                 options = name switch
                 {
@@ -130,6 +135,7 @@ public sealed record RunnerOptions
                     "--lateness" => options with { JudgesLateness = true },
                     "--front" => options with { UsesFront = true },
                     "--together" => options with { IsTogether = true },
+                    "--slow-disks" => options with { HasSlowDisks = true },
                     "--months" => options with { SpansMonths = true },
                     "--routines" => options with { IsRoutine = true },
                     _ => options with { RunsMutants = true },

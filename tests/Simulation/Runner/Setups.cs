@@ -17,6 +17,7 @@ public static class Setups
             { JudgesLateness: true } => new Lateness.LatenessSetup(),
             { UsesFront: true } => new Front.FrontSetup(),
             { IsTogether: true } => new Together.TogetherSetup(),
+            { HasSlowDisks: true } => new SlowDisks.SlowDiskSetup(),
             { SpansMonths: true } => new Months.MonthsSetup(),
             _ => new Nodes.NodeSetup(
                 options.HasFiles, options.IsMixed, options.HasSmallLogs, options.IsRoutine, options.HasWorkers),

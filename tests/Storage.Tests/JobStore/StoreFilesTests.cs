@@ -7,7 +7,7 @@ using TimeMachine.Storage.JobStore;
 
 namespace TimeMachine.Storage.Tests.JobStore;
 
-/// <summary>The scrub and the erasure of one store.</summary>
+/// <summary>The scrub, the probe and the erasure of one store.</summary>
 public sealed class StoreFilesTests : IDisposable
 {
     private const string Directory = "/store/1-7/rows-1";
@@ -38,6 +38,18 @@ public sealed class StoreFilesTests : IDisposable
 
     private bool HasRemovedRow => _disk.Files(Directory)
         .Any(path => _disk.Content(path).IndexOf(ValueOf(1).AsSpan(0, 16)) >= 0);
+
+    [Fact]
+    public void A_probe_passes_the_caches_and_reads_nothing_once_the_store_is_closed()
+    {
+        _tree.Files.Probe();
+
+        _disk.Files(Directory).ToList().ForEach(_disk.DeleteFile);
+
+        Assert.ThrowsAny<IOException>(_tree.Files.Probe);
+        _tree.Dispose();
+        _tree.Files.Probe();
+    }
 
     [Fact]
     public void A_scrub_finds_a_flipped_bit_in_any_page_and_repairs_a_derived_file()

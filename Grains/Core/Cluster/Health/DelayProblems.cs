@@ -20,9 +20,14 @@ internal static class DelayProblems
             yield return new("links_down", $"These running nodes cannot reach each other: {string.Join("; ", links)}.");
         }
 
-        if (NamesOf(static report => report.IsDiskSlow) is { Length: > 0 } slow)
+        var slow = (
+            from node in nodes
+            let report = reports.Of(node.Node)
+            where report is { IsDiskSlow: true }
+            select node.Name + SuffixOf(report.SlowDisks)).ToList();
+        if (slow.Count > 0)
         {
-            yield return new("disk_slow", $"The disks of these nodes are slow: {slow}.");
+            yield return new("disk_slow", $"The disks of these nodes are slow: {string.Join(", ", slow)}.");
         }
 
         if (NamesOf(static report => report.LatenessMs > LatenessMsMax) is { Length: > 0 } late)
@@ -34,4 +39,13 @@ internal static class DelayProblems
             .Where(node => reports.Of(node.Node) is { } report && isNamed(report))
             .Select(static node => node.Name));
     }
+
+    /// <summary>An older node does not report which of its disks is slow.</summary>
+    private static string SuffixOf(DiskKinds disks) => disks switch
+    {
+        DiskKinds.Log => " (log disk)",
+        DiskKinds.Data => " (data disk)",
+        DiskKinds.Log | DiskKinds.Data => " (log and data disk)",
+        _ => "",
+    };
 }

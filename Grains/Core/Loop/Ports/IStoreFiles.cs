@@ -24,6 +24,10 @@ public interface IStoreFiles
     /// <exception cref="System.IO.IOException">A read failed, which says nothing about the bytes.</exception>
     public ScrubStep Scrub(ScrubPlace from, int bytesMax);
 
+    /// <summary>Reads one page from the disk, past all caches, so that the caller can measure the time.</summary>
+    /// <exception cref="System.IO.IOException">The read failed.</exception>
+    public void Probe();
+
     /// <summary>Rewrites the files without the rows that checkpoints have replaced or deleted.</summary>
     /// <param name="floors">Selects further rows to drop. A durable checkpoint must include these floors.</param>
     /// <returns>False if old files remain, for example because a snapshot still reads them.</returns>

@@ -22,6 +22,7 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
 
     private MonoMs _nextFitnessCheck;
     private bool _wasFit = true;
+    private bool _wasOutpaced;
 
     /// <summary>Called with the group and its term when a handover begins.</summary>
     public Action<GroupId, Term>? Observer { get; set; }
@@ -51,13 +52,19 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
     }
 
     /// <summary>Hands over each group that has a candidate with at least the required standing.</summary>
-    public void BeginAll(Standing required, MonoMs now)
+    /// <remarks><paramref name="mayTake"/> selects the nodes of the candidates; null for all.</remarks>
+    public void BeginAll(Standing required, MonoMs now, Predicate<NodeId>? mayTake = null)
     {
         var leaderCounts = CountLeaders();
         foreach (var core in node.Engine.Groups)
         {
-            if (MayGiveAway(core, now) && core.TransferTarget == ReplicaId.None
-                && NextLeader.Choose(core.Group, CandidatesOf(core, leaderCounts, now), required) is { } nextLeader)
+            if (!MayGiveAway(core, now) || core.TransferTarget != ReplicaId.None)
+            {
+                continue;
+            }
+
+            var candidates = CandidatesOf(core, leaderCounts, mayTake, now);
+            if (NextLeader.Choose(core.Group, candidates, required) is { } nextLeader)
             {
                 Transfer(core, nextLeader, now);
             }
@@ -67,8 +74,9 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
     public override void OnEngineAdvanced(EngineOutput output, MonoMs now)
     {
         NoteReturnedGroups(output, now);
-        if (now >= _nextFitnessCheck)
+        if (now >= _nextFitnessCheck || _wasOutpaced != fitness.Disks.IsOutpaced)
         {
+            _wasOutpaced = fitness.Disks.IsOutpaced;
             _nextFitnessCheck = now + FitnessCheckMs;
             node.Clock.ForgetPeersIfAlone();
             LeadOnlyWhenFit(now);
@@ -131,6 +139,10 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
         {
             BeginAll(required: Standing.Fit, now);
         }
+        else if (fitness.Disks.IsOutpaced)
+        {
+            BeginAll(required: Standing.Fit, now, peer => fitness.Disks.IsQuicker(peer, now));
+        }
     }
 
     private bool MayGiveAway(RaftCore core, MonoMs now) =>
@@ -142,12 +154,14 @@ internal sealed class Handovers(NodeContext node, Fitness fitness) : Duty
         Observer?.Invoke(core.Group, core.Term);
     }
 
-    private List<Candidate> CandidatesOf(RaftCore core, Dictionary<NodeId, int> leaderCounts, MonoMs now)
+    private List<Candidate> CandidatesOf(
+        RaftCore core, Dictionary<NodeId, int> leaderCounts, Predicate<NodeId>? mayTake, MonoMs now)
     {
         var candidates = new List<Candidate>();
         foreach (var member in core.Configuration.Members)
         {
-            if (core.IsHeard(member.Replica, now) && core.TryGetProgress(member.Replica, out var match, out _))
+            if (mayTake?.Invoke(member.Node) != false
+                && core.IsHeard(member.Replica, now) && core.TryGetProgress(member.Replica, out var match, out _))
             {
                 var standing = StandingOf(core, member, now);
                 var leaderCount = leaderCounts.GetValueOrDefault(member.Node);

@@ -12,13 +12,17 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
 
     private const int WriteCheckMs = 500;
 
-    /// <summary>The open reads, oldest first.</summary>
-    private readonly LinkedList<Stall> _reads = new();
+    /// <summary>The open reads for due jobs, calls and committed entries, oldest first.</summary>
+    private readonly LinkedList<Stall> _urgentReads = new();
+
+    /// <summary>The other open reads, oldest first.</summary>
+    private readonly LinkedList<Stall> _bulkReads = new();
 
     private readonly Dictionary<GroupId, (long Progress, MonoMs Since)> _writes = [];
     private Stall? _oldestWriteStall;
     private MonoMs _nextWriteCheck;
     private MonoMs? _shortSince;
+    private MonoMs? _fullSince;
 
     /// <summary>The group whose read or write hangs. If there are several, it is only one of them.</summary>
     public GroupId? Hanging => Checkpoints.Hanging;
@@ -34,8 +38,17 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
     /// <inheritdoc cref="CheckpointPolicy.IsBlocked"/>
     public bool Blocks(GroupId group) => Checkpoints.IsBlocked(group);
 
+    /// <summary>Returns how long jobs or calls have been waiting for a read, or for a checkpoint to free memory, in ms.
+    /// </summary>
+    public long JobWaitMs(MonoMs now)
+    {
+        var memoryMs = _fullSince is { } since ? Math.Min(now - since, now - Checkpoints.LastEndedAt) : 0;
+        return Math.Max(memoryMs, _urgentReads.First?.Value is { } oldest ? now - oldest.Since : 0);
+    }
+
     public void Advance(MonoMs now)
     {
+        _fullSince = Checkpoints.IsFull ? _fullSince ?? now : null;
         var isShort = Checkpoints.IsShort || Checkpoints.IsFull;
         _shortSince = isShort ? _shortSince ?? now : null;
         if (now >= _nextWriteCheck)
@@ -44,16 +57,18 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
             CheckWrites(now);
         }
 
-        Checkpoints.Hanging = FindHangingWrite(now, isShort) ?? FindHangingRead(now);
+        Checkpoints.Hanging =
+            FindHangingWrite(now, isShort) ?? FindHangingRead(_urgentReads, now) ?? FindHangingRead(_bulkReads, now);
     }
 
     /// <returns>The argument for <see cref="OnReadEnded"/>.</returns>
-    public LinkedListNode<Stall> OnReadBegun(GroupId group, MonoMs now) => _reads.AddLast(new Stall(group, now));
+    public LinkedListNode<Stall> OnReadBegun(GroupId group, FetchPriority priority, MonoMs now) =>
+        (priority == FetchPriority.Bulk ? _bulkReads : _urgentReads).AddLast(new Stall(group, now));
 
-    public void OnReadEnded(LinkedListNode<Stall> read) => _reads.Remove(read);
+    public static void OnReadEnded(LinkedListNode<Stall> read) => read.List!.Remove(read);
 
-    private GroupId? FindHangingRead(MonoMs now) =>
-        _reads.First?.Value is { } oldest && now - oldest.Since > StallMs ? oldest.Group : null;
+    private static GroupId? FindHangingRead(LinkedList<Stall> reads, MonoMs now) =>
+        reads.First?.Value is { } oldest && now - oldest.Since > StallMs ? oldest.Group : null;
 
     private GroupId? FindHangingWrite(MonoMs now, bool isShort)
     {

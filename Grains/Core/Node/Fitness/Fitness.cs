@@ -1,3 +1,4 @@
+using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Peers;
 
@@ -8,14 +9,21 @@ namespace TimeMachine.Core.Node;
 /// <remarks>See docs/adr/0044-leaders-move-to-nodes-that-can-send.md.</remarks>
 internal sealed class Fitness : Duty
 {
-    private const int LingerMs = 5_000;
+    /// <summary>A lasting fault counts for this time after its last sign.</summary>
+    public const int LingerMs = 5_000;
+
+    /// <summary>The interval of the contact lists while a disk is suspected. Jobs may be waiting for the comparison.
+    /// </summary>
+    private const int HurriedMs = 100;
+
     private readonly NodeContext _node;
     private readonly ByteWriter _writer = new();
     private readonly List<NodeId> _peers = [];
     private readonly Symptom _cut;
-    private readonly Symptom _slow;
+    private readonly Symptom _stalled;
     private readonly Symptom _unconfirmed;
     private List<NodeId> _cutFrom = [];
+    private MonoMs _lastRound;
     private MonoMs _nextRound;
 
     public Fitness(NodeContext node)
@@ -23,22 +31,26 @@ internal sealed class Fitness : Duty
         _node = node;
         var lastingMs = node.Peers.ListAgeMsMax;
         DataDisk = new DataDiskWatch(node.Replicas);
+        Disks = new SlowDisks(node, DataDisk, _peers);
         _cut = new Symptom(lastingMs, gapMs: 0, LingerMs);
-        _slow = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, LingerMs);
+        _stalled = new Symptom(2 * lastingMs, gapMs: 2 * IntervalMs, LingerMs);
         _unconfirmed = new Symptom(lastingMs, gapMs: 0, lingerMs: 0);
     }
 
     public DataDiskWatch DataDisk { get; }
 
+    public SlowDisks Disks { get; }
+
     /// <summary>The running nodes to which this node has no working link.</summary>
     public IReadOnlyList<NodeId> CutFrom => _cut.IsLasting ? _cutFrom : [];
 
-    /// <summary>Whether syncs of the log keep taking longer than the shortest election timeout, or the data
-    /// disk is stalled.</summary>
-    public bool IsDiskSlow => _slow.IsLasting;
+    /// <summary>The disks that have been slow or stalled for some seconds.</summary>
+    public DiskKinds SlowDisks => Disks.Reported | (_stalled.IsLasting ? DiskKinds.Data : DiskKinds.None);
 
-    /// <summary>Whether a fit node would deliver this node's jobs sooner.</summary>
-    public bool IsImpaired => _cut.IsLasting || _slow.IsLasting || _unconfirmed.IsLasting;
+    public bool IsDiskSlow => SlowDisks != DiskKinds.None;
+
+    /// <summary>Whether any fit node would deliver this node's jobs sooner.</summary>
+    public bool IsImpaired => _cut.IsLasting || _stalled.IsLasting || _unconfirmed.IsLasting;
 
     private int IntervalMs => _node.Options.Engine.Raft.ElectionMinMs;
 
@@ -48,12 +60,14 @@ internal sealed class Fitness : Duty
     /// confirmed routes, and so none takes leaders.</remarks>
     public bool MayLead(MonoMs now) =>
         _node.Clock.Due.MayLead(now)
-        && _node.Engine.UnsyncedMs(now) <= 3 * _node.Options.Engine.Raft.ElectionMaxMs
+        && !Disks.HangsAlone(now)
         && !(DataDisk.StopsSystemGroup(now) && !_node.Gate.IsConfirmed(now));
 
     /// <summary>Whether this node would keep a group that it gets. If all nodes are impaired, each does.</summary>
     public bool KeepsLeaders(MonoMs now) =>
-        IsAvailable(now) && !(IsImpaired && _peers.Exists(peer => _node.Peers.TakesLeaders(peer, now)));
+        IsAvailable(now)
+        && !Disks.IsOutpaced
+        && !(IsImpaired && _peers.Exists(peer => _node.Peers.TakesLeaders(peer, now)));
 
     /// <remarks>The duty has no timer. It uses the turns of the heartbeats, so an idle node wakes no more often.
     /// </remarks>
@@ -61,9 +75,12 @@ internal sealed class Fitness : Duty
     {
         DataDisk.Advance(now);
         _node.Engine.Shares.Hanging = DataDisk.Hanging;
-        _slow.Observe(_node.Engine.UnsyncedMs(now) > IntervalMs || DataDisk.IsStalled(now), now);
-        if (now >= _nextRound && _node.Engine.Level >= FeatureLevel.Contacts)
+        _stalled.Observe(DataDisk.IsStalled(now), now);
+        Disks.Advance(now);
+        var isHurried = Disks.AreSuspected && now - _lastRound >= HurriedMs;
+        if ((now >= _nextRound || isHurried) && _node.Engine.Level >= FeatureLevel.Contacts)
         {
+            _lastRound = now;
             _nextRound = Cadence.Next(now, _node.Clock.Due.Own(now), IntervalMs);
             RunRound(now, output);
         }
@@ -82,6 +99,11 @@ internal sealed class Fitness : Duty
         }
 
         _node.Peers.OnContactList(message.From, list, now);
+        if (list.Disks is { } waits)
+        {
+            Disks.OnPeerWaits(waits, now);
+        }
+
         return ErrorCode.None;
     }
 
@@ -94,11 +116,12 @@ internal sealed class Fitness : Duty
 
         var heard = _peers.FindAll(peer => _node.Peers.IsHeard(peer, now));
         var takesLeaders = TakesLeaders(now);
+        DiskWaits? waits = _node.Engine.Level >= FeatureLevel.DiskWaits ? Disks.WaitsOf(now) : null;
         foreach (var peer in _peers)
         {
             var session = _node.Gate.Session ^ _node.Peers.LossCountOf(peer);
             _writer.Clear();
-            new ContactList(session, takesLeaders, heard).Write(_writer);
+            new ContactList(session, takesLeaders, heard) { Disks = waits }.Write(_writer);
             _node.Messenger.Post(peer, NodeMessageKind.Contacts, _writer.WrittenMemory, output);
         }
     }
@@ -107,8 +130,8 @@ internal sealed class Fitness : Duty
     /// </summary>
     private bool TakesLeaders(MonoMs now)
     {
-        var isSuspected = _cut.IsSuspected || _slow.IsSuspected || _unconfirmed.IsSuspected;
-        return !isSuspected && IsAvailable(now);
+        var isSuspected = _cut.IsSuspected || _stalled.IsSuspected || _unconfirmed.IsSuspected;
+        return !isSuspected && !Disks.IsOutpaced && !Disks.AreVerySlow(now) && IsAvailable(now);
     }
 
     private bool IsAvailable(MonoMs now) =>

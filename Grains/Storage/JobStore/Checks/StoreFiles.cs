@@ -1,9 +1,10 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Loop;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Storage.JobStore;
 
-/// <summary>Scrubs and erases the files of an open tree.</summary>
+/// <summary>Scrubs, probes and erases the files of an open tree.</summary>
 internal sealed class StoreFiles(TreeFiles treeFiles, DiskLevels levels, RowTree rows) : IStoreFiles
 {
     public long Bytes => rows.SegmentBytes;
@@ -29,6 +30,22 @@ internal sealed class StoreFiles(TreeFiles treeFiles, DiskLevels levels, RowTree
         }
     }
 
+    public void Probe()
+    {
+        var retained = levels.Retain();
+        try
+        {
+            if (retained is [var first, ..])
+            {
+                ReadFirstPage(treeFiles.PathOf(first.Rows.SegmentId, Segment.DataCategory));
+            }
+        }
+        finally
+        {
+            Array.ForEach(retained, static segment => segment.Release());
+        }
+    }
+
     public bool TryErase(PurgeFilter floors)
     {
         var isErased = false;
@@ -42,6 +59,13 @@ internal sealed class StoreFiles(TreeFiles treeFiles, DiskLevels levels, RowTree
             // The store is being closed.
             return false;
         }
+    }
+
+    private void ReadFirstPage(string path)
+    {
+        using var file = treeFiles.Disk.Open(path, FileOpening.Read);
+        file.Evict(0, PageFile.PageBytes);
+        file.Read(0, stackalloc byte[PageFile.PageBytes]);
     }
 
     private bool EraseInTurn(PurgeFilter floors) => rows.TryErase(floors) && !treeFiles.HasReplacedSegments();

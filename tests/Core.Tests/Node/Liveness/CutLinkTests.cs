@@ -75,4 +75,17 @@ public sealed class CutLinkTests
         Assert.Null(ContactList.Decode(list.Written[..^1]));
         Assert.False(PullDemand.Decode(demand.Written[..^1])!.Value.SendsReceipts);
     }
+
+    [Fact]
+    public void The_waits_for_disks_follow_the_other_fields_of_a_contact_list()
+    {
+        var waits = new DiskWaits(LogMs: 200, DataMs: null, IsLogStalled: true);
+        var list = new ByteWriter();
+
+        new ContactList(7, TakesLeaders: true, [new(2), new(3)]) { Disks = waits }.Write(list);
+
+        Assert.Equal("07000000000000000102020390030101", Convert.ToHexString(list.Written));
+        Assert.Equal(waits, ContactList.Decode(list.Written)!.Disks);
+        Assert.Null(ContactList.Decode(list.Written[..^1]));
+    }
 }

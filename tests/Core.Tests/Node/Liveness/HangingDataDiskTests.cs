@@ -1,3 +1,6 @@
+using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Node;
+
 namespace TimeMachine.Core.Tests.Node;
 
 /// <summary>A node's checkpoints or reads do not end, while its log disk works.</summary>
@@ -67,18 +70,54 @@ public sealed class HangingDataDiskTests
         var disk = _pull.First.Core.Fitness.DataDisk;
         if (hangs)
         {
-            disk.OnReadBegun(PullWorld.Group, World.Now);
+            disk.OnReadBegun(PullWorld.Group, FetchPriority.Bulk, World.Now);
         }
 
         for (var second = 0; second < 9; second++)
         {
-            var read = disk.OnReadBegun(PullWorld.Group, World.Now);
+            var read = disk.OnReadBegun(PullWorld.Group, FetchPriority.Bulk, World.Now);
             World.Run(1_000);
-            disk.OnReadEnded(read);
+            DataDiskWatch.OnReadEnded(read);
         }
 
         Assert.Equal(hangs, _pull.Leader != _pull.First);
         Assert.Equal(hangs, _pull.First.Core.Fitness.IsDiskSlow);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Jobs_that_wait_for_a_read_or_for_a_checkpoint_move_the_leader_within_three_seconds(bool isRead)
+    {
+        var node = _pull.First;
+        if (isRead)
+        {
+            node.Core.Fitness.DataDisk.OnReadBegun(PullWorld.Group, FetchPriority.Due, World.Now);
+        }
+        else
+        {
+            BeginCheckpoint(node, Budget);
+        }
+
+        RunWithQuickProbes(2_500);
+        Assert.NotEqual(node, _pull.Leader);
+
+        RunWithQuickProbes(2_000);
+        Assert.Equal(DiskKinds.Data, node.Core.Fitness.SlowDisks);
+    }
+
+    [Fact]
+    public void Long_fetches_from_a_quick_disk_move_no_leader()
+    {
+        for (var fetch = 0; fetch < 10; fetch++)
+        {
+            var read = _pull.First.Core.Fitness.DataDisk.OnReadBegun(PullWorld.Group, FetchPriority.Due, World.Now);
+            RunWithQuickProbes(800);
+            DataDiskWatch.OnReadEnded(read);
+        }
+
+        Assert.Equal(_pull.First, _pull.Leader);
+        Assert.False(_pull.First.Core.Fitness.IsDiskSlow);
     }
 
     [Theory]
@@ -113,6 +152,15 @@ public sealed class HangingDataDiskTests
         Assert.True(World.Answer(World.Create(node, vnode: 0, "late")).IsOk);
         Assert.NotEqual(node, _pull.Leader);
         Assert.True(node.Core.Fitness.IsDiskSlow);
+    }
+
+    private void RunWithQuickProbes(int forMs)
+    {
+        for (var end = World.Now + forMs; World.Now < end; World.Run(50))
+        {
+            World.Nodes.FindAll(node => node.Core.Fitness.Disks.TryBeginProbe(World.Now))
+                .ForEach(node => node.Core.Fitness.Disks.OnProbeEnded(World.Now));
+        }
     }
 
     private void BeginCheckpoint(TestNode node, long bytes)

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.Triggering;
 
@@ -18,7 +19,7 @@ public sealed class HangingReadTests
         Assert.True(_world.Answer(_world.Create(Node, vnode: 0, "hanging", delayMs: 6_000)).IsOk);
         Assert.True(_world.Answer(_world.Create(Node, Neighbour, "neighbour", delayMs: 15_000)).IsOk);
         Node.Rows[Hanging].Cache = new ColdCache();
-        Node.Core.Fitness.DataDisk.OnReadBegun(Hanging, _world.Now);
+        Node.Core.Fitness.DataDisk.OnReadBegun(Hanging, FetchPriority.Bulk, _world.Now);
     }
 
     private TestNode Node => _world.Nodes[0];
