@@ -1,3 +1,4 @@
+using Orleans.Serialization.Invocation;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Access;
@@ -35,7 +36,13 @@ internal static class GrainScopes
         if (needed is [{ Scope: ApiScope.Write or ApiScope.Admin } change] && call.Result is Reply reply
             && !caller.Allows(change with { Scope = ApiScope.Read }))
         {
-            call.Result = WithoutStoredData(reply);
+            call.Result = WithoutStoredData(WithoutWarningOfStoredJob(reply, request));
+        }
+
+        if (call.Result is DatabaseReply { Warning: not null } put
+            && !caller.Allows(KeyScope.Of(ApiScope.Read, put.Name)))
+        {
+            call.Result = put with { Warning = null };
         }
     }
 
@@ -66,6 +73,13 @@ internal static class GrainScopes
         };
     }
 
+    private static Reply WithoutWarningOfStoredJob(Reply reply, IInvokable request)
+    {
+        var isOfStored = request.GetInterfaceType() == typeof(ISchedulesGrain) || request.GetMethodName()
+            is nameof(IJobsGrain.MoveAsync) or nameof(IJobsGrain.RedriveAsync) or nameof(IJobsGrain.ReplayAsync);
+        return isOfStored && reply is JobReply job ? job with { Warning = null } : reply;
+    }
+
     /// <summary>Leaves the result of a change, and removes what others may have stored.</summary>
     private static Reply WithoutStoredData(Reply reply)
     {
@@ -77,12 +91,12 @@ internal static class GrainScopes
             {
                 Lane = lane with { WaitingCount = 0, HolderCount = 0, Blocker = null, WaitingSinceMs = null },
             },
-            RouteReply route => route with { UnfinishedCount = 0 },
+            RouteReply route => StoredWarnings.Hide(route) with { UnfinishedCount = 0 },
             BackfillReply { Error: { } range } => reply with
             {
                 Error = range with { Details = range.Details.Remove("suggestion") },
             },
-            BackfillReply backfill => backfill with { FilledCount = 0 },
+            BackfillReply backfill => backfill with { FilledCount = 0, Warning = null },
             BulkReply { Operation: { } operation } bulk => bulk with
             {
                 Operation = new BulkOperation

@@ -21,4 +21,8 @@ public sealed record DatabaseReply : Reply
     /// <summary>The database; set only by a read.</summary>
     [Id(3)]
     public Database? Database { get; init; }
+
+    /// <summary>Why a change that was made is probably a mistake; otherwise null.</summary>
+    [Id(4)]
+    public string? Warning { get; init; }
 }

@@ -35,8 +35,8 @@ public sealed record DelayEstimate
     [Id(5)]
     public long? BacklogEndMs { get; init; }
 
-    /// <summary>The causes of delay that the estimate ignores: <c>lanes</c>, <c>retries</c>, <c>recipient</c> or
-    /// <c>workers</c>, and <c>concurrency</c> if the route has that limit.</summary>
+    /// <summary>The causes that the estimate ignores, such as <c>lanes</c>, <c>retries</c> and <c>expiry</c>. A setting
+    /// such as <c>concurrency</c> is listed if it is set.</summary>
     [Id(6)]
     public ImmutableArray<string> LeftOut { get; init; } = [];
 }

@@ -30,4 +30,8 @@ public sealed record RouteReply : Reply
     /// hours that were removed; null if there is none.</summary>
     [Id(5)]
     public string? Warning { get; init; }
+
+    /// <summary>The part of the warning that describes stored settings; null if there is none.</summary>
+    [Id(6)]
+    public string? StoredWarning { get; init; }
 }

@@ -13,4 +13,8 @@ public sealed record BackfillReply : Reply
     /// <summary>The number of times that had already had their jobs.</summary>
     [Id(1)]
     public int FilledCount { get; init; }
+
+    /// <summary>Why the created jobs are not sent now; otherwise null.</summary>
+    [Id(2)]
+    public string? Warning { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Timetables;
+using TimeMachine.Grains.Interfaces.Validation;
 
 namespace TimeMachine.Grains.Advice;
 
@@ -8,6 +9,7 @@ namespace TimeMachine.Grains.Advice;
 internal static class HoursWarnings
 {
     private const int NoonMinute = WeeklyRange.MinutesPerDay / 2;
+    private const int DaysPerWeek = 7;
 
     /// <summary>Returns a warning for each likely mistake; null if there is none.</summary>
     public static string? Of(WeeklyHours? hours, ITimeZones zones, UnixMs now) => hours is null
@@ -15,27 +17,31 @@ internal static class HoursWarnings
         : TimingWarnings.Join(
             [.. hours.Ranges.Select(OfRange).Distinct(), TimingWarnings.OfFixedZone(hours.Zone, zones, now)]);
 
-    /// <summary>Returns the warning about a PUT that has left out the hours of a route.</summary>
-    public static string? OfRemoval(WeeklyHours? old, WeeklyHours? next) => old is not null && next is null
-        ? "This request has removed the route's hours, so its jobs are now sent at any time. A PUT replaces the whole "
-            + "route. To change other fields and keep the hours, use PATCH or 'tm route update'."
-        : null;
-
-    /// <summary>Names the closed dates that new hours lack, unless they are over in every zone.</summary>
-    public static string? OfRemovedDates(WeeklyHours? old, WeeklyHours? next, UnixMs now)
+    /// <summary>Lists the old ranges, with their days, of which no minute is still open.</summary>
+    public static IEnumerable<string> FindClosedRanges(WeeklyHours old, WeeklyHours next)
     {
-        if (old is null || next is null)
+        var open = next.Ranges.SelectMany(range => DaysOf(range).SelectMany(day => MinutesOf(range, day))).ToHashSet();
+        foreach (var range in old.Ranges)
         {
-            return null;
+            var days = DaysOf(range).Where(day => !open.Overlaps(MinutesOf(range, day)))
+                .Select(static day => HoursRules.DayNames[day]).ToList();
+            if (days.Count > 0)
+            {
+                yield return $"{string.Join(',', days)} {TextOf(range.FromMinute)}-{TextOf(range.ToMinute)}";
+            }
         }
+    }
 
-        var yesterday = new LocalMs(now.Value).Day - 1;
-        var removed = old.ClosedDays.Except(next.ClosedDays).Where(day => day >= yesterday)
-            .Select(static day => LocalMs.StartOf(day).ToString().Split('T')[0]).ToList();
-        return removed.Count == 0
-            ? null
-            : $"These dates are no longer closed: {string.Join(", ", removed)}. closed_dates replaces the whole list. "
-                + "To add a date, send the others too, or use 'tm route update --add-closed'.";
+    private static IEnumerable<int> DaysOf(WeeklyRange range) =>
+        Enumerable.Range(0, DaysPerWeek).Where(day => (range.Days & (1 << day)) != 0);
+
+    /// <summary>Returns the minutes of the week in a range that begins on a day.</summary>
+    private static IEnumerable<int> MinutesOf(WeeklyRange range, int day)
+    {
+        const int DayMinutes = WeeklyRange.MinutesPerDay;
+        var count = range.ToMinute - range.FromMinute + (range.ToMinute < range.FromMinute ? DayMinutes : 0);
+        return Enumerable.Range((day * DayMinutes) + range.FromMinute, count)
+            .Select(static minute => minute % (DaysPerWeek * DayMinutes));
     }
 
     private static string? OfRange(WeeklyRange range)

@@ -7,9 +7,6 @@ namespace TimeMachine.Grains.Advice;
 /// <summary>Finds the ways in which a valid schedule does not fit its routes.</summary>
 internal static class ScheduleWarnings
 {
-    /// <summary>More than the number of closed periods in a week.</summary>
-    private const int ClosedPeriodsMax = 250;
-
     /// <summary>Returns whether <see cref="Of"/> needs the routes for a schedule.</summary>
     public static bool NeedsRoutes(ScheduleView view) =>
         view.Row.Definition is { Alert: not null } or { Content.ExpireAfterMs: > 0 };
@@ -17,7 +14,8 @@ internal static class ScheduleWarnings
     /// <summary>Returns a few sentences for each problem; null if there is none, or the routes are unknown.</summary>
     public static string? Of(ScheduleView view, RouteTable? routes, ITimeZones zones, UnixMs now) => routes is null
         ? null
-        : TimingWarnings.Join(OfAlert(view.Row.Definition, routes), OfExpiry(view, routes, zones, now));
+        : TimingWarnings.Join(
+            OfAlert(view.Row.Definition, routes), new StoppedRoutes(routes, now).OfExpiry(view, zones));
 
     /// <summary>Returns the warning about a run that was created beside an unfinished job.</summary>
     public static string? OfRun(ScheduleRow row, string name) =>
@@ -36,47 +34,4 @@ internal static class ScheduleWarnings
             "The route in alert.route does not exist. Its alerts become dead until you create it.",
         _ => null,
     };
-
-    private static string? OfExpiry(ScheduleView view, RouteTable routes, ITimeZones zones, UnixMs now)
-    {
-        var definition = view.Row.Definition;
-        if (definition.Content.ExpireAfterMs == 0
-            || view.Row.CountLeft == 0
-            || !routes.TryGet(definition.Content.Route, out var route)
-            || routes.OpeningTimesOf(route) is not { IsZoneKnown: true } hours
-            || Timeline.Of(definition.Timetable, zones, view.Row.CreatedAt) is not { } timeline)
-        {
-            return null;
-        }
-
-        return DoAllExpire(timeline, hours, view, now)
-            ? "All jobs of this schedule will expire before their route opens. Change its times, expire_after_ms, or "
-                + "the route's hours."
-            : null;
-    }
-
-    /// <summary>Looks at one time in each closed period, and then skips the times that expire like it.</summary>
-    private static bool DoAllExpire(Timeline timeline, OpeningTimes hours, ScheduleView view, UnixMs after)
-    {
-        var delayMs = view.Row.Definition.DelayMsOf(view.Key);
-        var expireAfterMs = view.Row.Definition.Content.ExpireAfterMs;
-        for (var count = 0; count < ClosedPeriodsMax; count++)
-        {
-            if (timeline.Next(new TimetableCursor(after)) is not { } next)
-            {
-                return count > 0;
-            }
-
-            var due = next.Time + delayMs;
-            var period = hours.At(due);
-            if (period.IsOpen || period.End < due + expireAfterMs)
-            {
-                return false;
-            }
-
-            after = period.End - expireAfterMs - delayMs;
-        }
-
-        return true;
-    }
 }

@@ -129,7 +129,7 @@ internal sealed class Forecaster(string database, RouteTable table, int vnodeCou
             Due = CountsOf(query, storedRuns, comingRuns),
             IsPaused = route.IsPaused,
             RatePerSecond = route.RatePerSecond > 0 ? route.RatePerSecond : null,
-            Estimate = model.Estimate,
+            Estimate = model.Estimate with { LeftOut = ForecastOmissions.Of(route, table.Databases.Of(database)) },
         };
     }
 

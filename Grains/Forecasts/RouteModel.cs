@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Grains.Interfaces;
@@ -15,7 +14,7 @@ internal sealed class RouteModel(Route route, OpeningTimes? hours, UnixMs from)
 
     private readonly OpenTime _open = new(hours, from);
     private readonly double _gapMs = route.RatePerSecond > 0 ? 1_000.0 / route.RatePerSecond : 0;
-    private DelayEstimate _estimate = new() { LatenessMaxMs = 0, WaitMaxMs = 0, LeftOut = LeftOutOf(route) };
+    private DelayEstimate _estimate = new() { LatenessMaxMs = 0, WaitMaxMs = 0 };
     private double _freeAt;
     private bool _isEndless = route.IsPaused;
 
@@ -41,12 +40,6 @@ internal sealed class RouteModel(Route route, OpeningTimes? hours, UnixMs from)
         }
 
         Send(run, (long)firstLeaves, (long)lastLeaves);
-    }
-
-    private static ImmutableArray<string> LeftOutOf(Route route)
-    {
-        ImmutableArray<string> causes = ["lanes", "retries", route.IsPull ? "workers" : "recipient"];
-        return route.Concurrency > 0 ? causes.Add("concurrency") : causes;
     }
 
     private void CountOutside(long count, UnixMs first, long spreadMs, long openMs)

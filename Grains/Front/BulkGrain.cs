@@ -4,6 +4,7 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Grains.Advice;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
@@ -52,10 +53,12 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                 return new BulkReply { Error = tooNew };
             }
 
+            var warnings = new BulkWarnings(search, new StoppedRoutes(vnodes.KnownRoutes, spec.CreatedAt));
             if (operation.IsDryRun)
             {
-                var counted = OperationOf(await CountAsync(search, spec, FullCountTime), []);
-                return new BulkReply { Operation = counted with { Id = null, State = BulkStatus.DryRun } };
+                spec = await CountAsync(search, spec, FullCountTime);
+                var counted = OperationOf(spec, []) with { Id = null, State = BulkStatus.DryRun };
+                return new BulkReply { Operation = counted with { Warning = await warnings.OfStartAsync(spec) } };
             }
 
             // Another operation may start during the count, so the operations are read before and after it.
@@ -66,9 +69,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             }
 
             spec = await CountAsync(search, spec, countTime);
+            var warning = await warnings.OfStartAsync(spec);
             var results = await search.AskAllAsync(ListQuery);
             var seen = results[0].Operations.Select(static row => row.Start).DefaultIfEmpty().Max();
-            return await RepeatOrRefuseAsync(search, spec, KnownOf(results)) ?? await StartAsync(search, spec, seen);
+            return await RepeatOrRefuseAsync(search, spec, KnownOf(results))
+                ?? WithWarning(await StartAsync(search, spec, seen), warning);
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
@@ -240,6 +245,10 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             FinishedAtMs = hasEnded ? rows.Max(static row => row.FinishedAt.Value) : null,
         };
     }
+
+    private static BulkReply WithWarning(BulkReply reply, string? warning) => reply.Operation is { } started
+        ? reply with { Operation = started with { Warning = TimingWarnings.Join(started.Warning, warning) } }
+        : reply;
 
     private static string IdOf(OperationSpec spec) => spec.Id.ToString("x32", CultureInfo.InvariantCulture);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Routing;
+using TimeMachine.Grains.Advice;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
@@ -15,6 +16,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     public CollectionLanes Lanes => new(name, vnodes, time);
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private StoppedRoutes Stopped => new(vnodes.KnownRoutes, new UnixMs(NowMs));
 
     /// <inheritdoc cref="IJobsGrain.CreateAsync"/>
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options) =>
@@ -225,21 +228,53 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
 #pragma warning disable VSTHRD003 // The caller has just started the task.
         var reply = ReplyOf(request, await answer, written);
 #pragma warning restore VSTHRD003
-        return reply.IsOk && request is JobRequest { Kind: JobRequestKind.RunNow }
-            ? await WithWarningOfRunAsync(reply)
+        return reply.IsOk && request is JobRequest action && MayBeUseless(action.Kind)
+            ? reply with { Warning = await WarningOfAsync(action) }
             : reply;
     }
 
-    private async Task<JobReply> WithWarningOfRunAsync(JobReply reply)
+    /// <summary>The warning takes a read of the job. Moves and redrives can be frequent, so they get one only if a
+    /// route can be an obstacle.</summary>
+    private bool MayBeUseless(JobRequestKind kind) => kind switch
     {
-        if (await GetAsync(reply.Id) is not { Job: { } job })
+        JobRequestKind.RunNow => true,
+        JobRequestKind.Move or JobRequestKind.Redrive or JobRequestKind.Replay =>
+            Stopped.ListStoppable(name.Database) is not (Found: [], IsComplete: true),
+        _ => false,
+    };
+
+    /// <summary>Returns why a job that has just got a new time will not begin then.</summary>
+    private async Task<string?> WarningOfAsync(JobRequest action)
+    {
+        if (await GetAsync(action.Key.Id) is not { Job: { State: JobStatus.Scheduled or JobStatus.Retrying } job })
         {
-            return reply;
+            return null;
         }
 
-        var isPaused = vnodes.KnownRoutes is { } routes
-            && routes.TryGet(RouteKey.Of(name.Database, job.Route), out var route) && route.IsPaused;
-        return reply with { Warning = JobWarnings.OfRun(job, isPaused, NowMs) };
+        var route = RouteKey.Of(name.Database, job.Route);
+        var isMove = action.Kind == JobRequestKind.Move;
+        if (isMove && job.Successor is not null)
+        {
+            // The successor has been moved, and the read does not show its expiry.
+            return null;
+        }
+
+        var isForNow = !isMove || (action.TriggerTime is { } at ? at.Value <= NowMs : action.DelayMs <= 0);
+        return Stopped.OfExpiry(route, new UnixMs(job.TriggerTimeMs), job.ExpireAfterMs ?? 0)
+            ?? (isForNow ? Stopped.OfJobDueNow(route) : null)
+            ?? (action.Kind == JobRequestKind.RunNow ? JobWarnings.OfLane(job, NowMs) : null);
+    }
+
+    private string? WarningOf(JobSpec written, in JobAnswer answer)
+    {
+        var ofWrite = JobWarnings.OfWrite(written, answer.Warning);
+        if (written.ExpireAfterMs is not { } expireAfterMs)
+        {
+            return ofWrite;
+        }
+
+        var route = RouteKey.Of(name.Database, written.Route);
+        return TimingWarnings.Join(ofWrite, Stopped.OfExpiry(route, answer.TriggerTime, expireAfterMs));
     }
 
     /// <returns>Null if the job is valid.</returns>
@@ -312,7 +347,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     private JobReply ReplyOf(KeyedCall call, in JobAnswer answer, JobSpec? written)
     {
         var reply = Replies.JobReplyOf(call.Key.Id, answer);
-        if (answer.IsOk && written is not null && JobWarnings.OfWrite(written, answer.Warning) is { } warning)
+        if (answer.IsOk && written is not null && WarningOf(written, answer) is { } warning)
         {
             return reply with { Warning = warning };
         }

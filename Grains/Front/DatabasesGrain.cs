@@ -4,6 +4,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Advice;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
@@ -82,6 +83,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
         var writer = new ByteWriter();
         DatabaseCodec.Write(writer, record);
         var hash = XxHash64.HashToUInt64(writer.Written);
+        var dropped = DroppedSettings.IsBlind(options) ? await FindDroppedAsync(DatabaseMapper.SpecOf(record)) : null;
         var answer = await systemGroup.AskAsync(new PutDatabase
         {
             RequestId = RequestIds.RequestIdOf(options, hash, options?.VersionTry ?? 0, "database", "put", record.Name),
@@ -94,6 +96,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
             Name = record.Name,
             Version = answer.Version.Value,
             IsNew = answer.IsNew,
+            Warning = answer.IsOk ? dropped : null,
         };
     }
 
@@ -124,6 +127,17 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
             IfMatch = RequestIds.IfMatchOf(options),
         });
         return new DatabaseReply { Error = Replies.ErrorOf(answer), Name = name };
+    }
+
+    private async Task<string?> FindDroppedAsync(DatabaseSpec next)
+    {
+        if (await systemGroup.RoutesAsync() is not { } routes)
+        {
+            return null;
+        }
+
+        var old = DatabaseMapper.SpecOf(routes.Databases.Of(next.Name));
+        return TimingWarnings.Join(DroppedSettings.OfPut(old, next), DroppedSettings.OfParts(old, next));
     }
 
     private Database DatabaseOf(DatabaseTable databases, Core.Catalog.Database record) =>

@@ -38,6 +38,8 @@ internal sealed class RoutesGrain(
 
     private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
 
+    private StoppedRoutes Stopped => new(vnodes.KnownRoutes, Now);
+
     public async Task<RouteReply> CreateAsync(RouteSpec route, RequestOptions? options = null)
     {
         var absent = (options ?? new RequestOptions()) with { IfAbsent = true, IfVersion = null };
@@ -135,8 +137,13 @@ internal sealed class RoutesGrain(
     public Task<RouteReply> PauseAsync(string id, RequestOptions? options = null) =>
         ActAsync(id, options, static (key, ifMatch) => new PauseRoute { Key = key, IfMatch = ifMatch });
 
-    public Task<RouteReply> ResumeAsync(string id, RequestOptions? options = null) =>
-        ActAsync(id, options, static (key, ifMatch) => new ResumeRoute { Key = key, IfMatch = ifMatch });
+    public async Task<RouteReply> ResumeAsync(string id, RequestOptions? options = null)
+    {
+        var reply = await ActAsync(
+            id, options, static (key, ifMatch) => new ResumeRoute { Key = key, IfMatch = ifMatch });
+        var warning = reply.IsOk ? Stopped.OfResumedRoute(RouteKey.Of(Database, id)) : null;
+        return reply with { Warning = warning, StoredWarning = warning };
+    }
 
     public async Task<RouteTestReply> TestAsync(string id, ReadOnlyMemory<byte> meta)
     {
@@ -253,34 +260,48 @@ internal sealed class RoutesGrain(
             return new RouteReply { Error = Replies.NeedsLevel(feature.Text, feature.Level), Id = spec.Id };
         }
 
-        var ofHours = await WarningOfHoursAsync(command, options);
+        var old = await FindReplacedAsync(command, options);
         var reply = await AskAsync(spec.Id, command);
         if (reply.Error?.Code == ErrorCodes.InvalidRequest)
         {
             return reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error };
         }
 
+        var ofChange = reply.IsOk && old is not null ? WarningOfChange(old, spec, command, options) : null;
         return !reply.IsOk ? reply : reply with
         {
-            Warning = TimingWarnings.Join(target.Warning, WarningOf(spec), await WarningOfAsync(values), ofHours),
+            StoredWarning = ofChange,
+            Warning = TimingWarnings.Join(
+                target.Warning,
+                WarningOf(spec),
+                await WarningOfAsync(values),
+                ofChange,
+                fields.HasFlag(CoreFields.Hours) ? HoursWarnings.Of(values.Hours, zones, Now) : null),
         };
     }
 
-    /// <summary>Compares new hours with the present ones, so it must run before the change.</summary>
-    private async Task<string?> WarningOfHoursAsync(EditRoute command, RequestOptions? options)
+    /// <summary>Reads the route before an edit, if a warning may depend on it.</summary>
+    private async Task<CoreRoute?> FindReplacedAsync(EditRoute command, RequestOptions? options)
     {
-        var next = command.Route.Hours;
-        if (command is PatchRoute && (next is null || (command.Fields & CoreFields.Hours) == 0))
-        {
-            return null;
-        }
+        const CoreFields Compared = CoreFields.Hours | CoreFields.Headers | CoreFields.IsPaused;
+        var isNeeded = (command.Fields & Compared) != 0 && options is not { IfAbsent: true };
+        var routes = isNeeded ? await systemGroup.RoutesAsync() : null;
+        return routes is not null && routes.TryGet(command.Route.Key, out var old) && !old.IsStandIn ? old : null;
+    }
 
-        var routes = options is { IfAbsent: true } ? null : await systemGroup.RoutesAsync();
-        var old = routes is not null && routes.TryGet(command.Route.Key, out var present) ? present.Hours : null;
+    private string? WarningOfChange(CoreRoute old, RouteSpec spec, EditRoute command, RequestOptions? options)
+    {
+        var values = command.Route;
+        var fields = (Interfaces.RouteFields)command.Fields;
+        var isPut = command is PutRoute;
+        var isBlindPut = isPut && DroppedSettings.IsBlind(options);
+        var isResumed = old.IsPaused && !values.IsPaused && command.Fields.HasFlag(CoreFields.IsPaused);
+        var hours = command.Fields.HasFlag(CoreFields.Hours) ? values.Hours : old.Hours;
         return TimingWarnings.Join(
-            HoursWarnings.OfRemoval(old, next),
-            HoursWarnings.OfRemovedDates(old, next, Now),
-            HoursWarnings.Of(next, zones, Now));
+            DroppedSettings.OfParts(old.Hours, hours, isPut, Now),
+            command.Fields.HasFlag(CoreFields.Headers) ? DroppedSettings.OfParts(old.Headers, values.Headers) : null,
+            isBlindPut ? DroppedSettings.OfPut(RouteMapper.RouteOf(old), spec, fields) : null,
+            isResumed ? Stopped.OfResumedRoute(old.Key) : null);
     }
 
     /// <summary>A missing route is not an error, so that routes can be created in any order.</summary>

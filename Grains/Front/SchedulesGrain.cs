@@ -44,6 +44,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
     private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
 
+    private StoppedRoutes Stopped => new(vnodes.KnownRoutes, Now);
+
     /// <summary>Returns the refusal if some node could not read a request for a schedule.</summary>
     public static ErrorReply? CheckLevel(IVNodes vnodes) =>
         vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable)
@@ -88,8 +90,13 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     public Task<ScheduleReply> PauseAsync(string id, RequestOptions? options = null) =>
         ActAsync(new PauseSchedule(), id, options);
 
-    public Task<ScheduleReply> ResumeAsync(string id, RequestOptions? options = null) =>
-        ActAsync(new ResumeSchedule(), id, options);
+    public async Task<ScheduleReply> ResumeAsync(string id, RequestOptions? options = null)
+    {
+        var reply = await ActAsync(new ResumeSchedule(), id, options);
+        return reply.Schedule is { Spec.Route: var route }
+            ? WithWarning(reply, Stopped.OfResumedSchedule(RouteKey.Of(Name.Database, route)))
+            : reply;
+    }
 
     public Task<JobReply> RunAsync(string id, RequestOptions? options = null) =>
         RunAsync(new RunSchedule(), id, options);
@@ -155,8 +162,17 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             _ => times.From <= row.Filled.Forgotten?.To ? Replies.ErrorOf(ErrorCode.RangeForgotten) : null,
         };
         var backfills = new Backfills(vnodes, time, NewRequestId, answer => ErrorOf(answer));
-        return error is null ? await backfills.FillAsync(commands!, row.Filled) : new BackfillReply { Error = error };
+        var reply = error is null ? await backfills.FillAsync(commands!, row.Filled) : new() { Error = error };
+        var content = row.Definition.Content;
+        return reply.IsOk && reply.CreatedCount > 0
+            ? reply with { Warning = Stopped.OfJobsDueNow(content.Route, content.ExpireAfterMs) }
+            : reply;
     }
+
+    /// <summary>Adds a warning that only a caller who may read the schedule gets.</summary>
+    private static ScheduleReply WithWarning(ScheduleReply reply, string? warning) => reply.Schedule is { } schedule
+        ? reply with { Schedule = schedule with { Warning = TimingWarnings.Join(warning, schedule.Warning) } }
+        : reply;
 
     private static ErrorReply TooLong(UnixMs last) => TimingMapper.Suggesting(
         InvalidField.Because("to", "must be earlier: one backfill covers at most 1,000 times", "1000"),
@@ -197,7 +213,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
         var name = OccurrenceId.NameOfRun(answer.Version);
         var job = answer with { State = JobState.Scheduled, Body = null };
-        var warning = !run.IfIdle && answer.Body is ScheduleView view ? ScheduleWarnings.OfRun(view.Row, name) : null;
+        var warning = answer.Body is not ScheduleView { Row: var row } ? null : TimingWarnings.Join(
+            run.IfIdle ? null : ScheduleWarnings.OfRun(row, name),
+            Stopped.OfJobDueNow(row.Definition.Content.Route, row.Definition.Content.ExpireAfterMs));
         return Replies.JobReplyOf(OccurrenceId.Of(id, name), job) with { Warning = warning };
     }
 
@@ -261,8 +279,28 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         }
 
         var command = new PutSchedule { Definition = definition, OnlyCreates = onlyCreates };
-        return await CheckAsync(definition, definition.Alert)
-            ?? await ShowAsync(await ChangeAsync(command, spec.Id, options), spec.Route);
+        if (await CheckAsync(definition, definition.Alert) is { } refused)
+        {
+            return refused;
+        }
+
+        var isBlind = !onlyCreates && DroppedSettings.IsBlind(options);
+        var dropped = isBlind ? await FindDroppedAsync(spec.Id, command) : null;
+        return WithWarning(await ShowAsync(await ChangeAsync(command, spec.Id, options), spec.Route), dropped);
+    }
+
+    /// <summary>Compares a PUT with the stored schedule. If that cannot be read, the PUT goes on without a warning.
+    /// </summary>
+    private async Task<string?> FindDroppedAsync(string id, PutSchedule put)
+    {
+        if ((await vnodes.AskAsync(new GetSchedule { Key = KeyOf(id) })).Body is not ScheduleView { Row: var row })
+        {
+            return null;
+        }
+
+        var old = ScheduleMapper.SpecOf(id, row.Definition);
+        var next = ScheduleMapper.SpecOf(id, put.Definition);
+        return TimingWarnings.Join(DroppedSettings.OfPut(old, next), DroppedSettings.OfParts(old, next, Now));
     }
 
     /// <summary>Reads the schedule, and replaces that version. Replicas could not check the combined fields.</summary>
@@ -277,7 +315,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         }
 
         var patch = new SchedulePatch(given, fields);
-        var spec = patch.ApplyTo(ScheduleMapper.SpecOf(given.Id, row.Definition));
+        var old = ScheduleMapper.SpecOf(given.Id, row.Definition);
+        var spec = patch.ApplyTo(old);
         if ((ScheduleRules.Check(spec) ?? TimingMapper.Check(spec.Timing, zones, Now)) is { } error)
         {
             // Such an error quotes the stored expression, which the caller may not be allowed to read.
@@ -303,7 +342,10 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
                 options, patch.Fingerprint(), 0, "PatchSchedule", Name.Database, Name.Collection, given.Id),
         });
         var route = fields.HasFlag(ScheduleFields.Route) ? given.Route : null;
-        return answer.Code == ErrorCode.VersionMismatch && wanted is null ? null : await ShowAsync(answer, route);
+        var dropped = DroppedSettings.OfParts(old, ScheduleMapper.SpecOf(given.Id, definition), Now);
+        return answer.Code == ErrorCode.VersionMismatch && wanted is null
+            ? null
+            : WithWarning(await ShowAsync(answer, route), dropped);
     }
 
     private async Task<ScheduleReply?> CheckAsync(ScheduleDefinition wanted, AlertTerms? givenAlert)

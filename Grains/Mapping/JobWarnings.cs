@@ -1,4 +1,3 @@
-using System.Globalization;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Grains.Interfaces;
@@ -47,17 +46,11 @@ internal static class JobWarnings
         return isKeyInside ? $"{text} {KeyInside}".TrimStart() : text;
     }
 
-    /// <summary>Returns why a job does not begin after a request to run it now; null if it can begin.</summary>
-    public static string? OfRun(Job job, bool isRoutePaused, long nowMs) => job switch
+    /// <summary>Returns why its lane keeps a job from beginning now; null if it does not.</summary>
+    public static string? OfLane(Job job, long nowMs) => job switch
     {
-        { State: not (JobStatus.Scheduled or JobStatus.Retrying) } => null,
-        _ when isRoutePaused => "The job's route is paused, so the job waits until the route is resumed.",
-        { OpensAtMs: { } opensAtMs } => $"The job's route is closed, so the job waits until {TextOf(opensAtMs)}.",
         { WaitsInLane: true } => "The job waits for a place in its lane.",
         { Lane.GapMs: > 0 } when job.DueMs > nowMs => "The job waits for the end of its lane's gap.",
         _ => null,
     };
-
-    private static string TextOf(long timeMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
 }

@@ -55,7 +55,8 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
         }
 
         var reply = await grains.Databases().PutAsync(database, call.Options);
-        return new(new DatabaseChangeResponse("ok", reply.Name, reply.Version), reply.Error, reply.IsNew);
+        var warning = call.MayRead(db) ? reply.Warning : null;
+        return new(new DatabaseChangeResponse("ok", reply.Name, reply.Version, warning), reply.Error, reply.IsNew);
     }
 
     /// <summary>Delete an empty database</summary>
@@ -80,4 +81,5 @@ internal sealed record DatabaseDeletionResponse(string Status, string Db);
 /// <param name="Status" example="ok">Always <c>ok</c>.</param>
 /// <param name="Db" example="demo">The name of the database.</param>
 /// <param name="Version" example="65536">The current version of the limits.</param>
-internal sealed record DatabaseChangeResponse(string Status, string Db, long Version) : IVersioned;
+/// <param name="Warning">The change was made, but is probably a mistake for this reason.</param>
+internal sealed record DatabaseChangeResponse(string Status, string Db, long Version, string? Warning) : IVersioned;

@@ -1,4 +1,5 @@
 using System.Collections;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Lanes;
@@ -163,7 +164,7 @@ internal sealed class JobEndpoints(
         var begun = changes.BeginEach(new(db, collection), valid);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
-            replies[i] ??= begun[next++];
+            replies[i] ??= ShowAsync(begun[next], valid[next++].Kind, db, http);
         }
 
         return new GatheringResult(body.Calls, replies, pipeline, meter, clock);
@@ -291,8 +292,13 @@ internal sealed class JobEndpoints(
     private Task<JobReply> ChangeAsync(HttpContext http, string db, string collection, JobCall change)
     {
         ReportLeads(http);
-        return changes.ChangeAsync(new(db, collection), change);
+        return ShowAsync(changes.ChangeAsync(new(db, collection), change), change.Kind, db, http);
     }
+
+    private static Task<JobReply> ShowAsync(Task<JobReply> reply, JobCallKind kind, string db, HttpContext http) =>
+        StoredWarnings.AreOf(kind) && !http.Features.GetRequiredFeature<ApiCall>().MayRead(db)
+            ? StoredWarnings.HideAsync(reply)
+            : reply;
 
     /// <summary>Names the vnodes that this node leads, if the request asks for them.</summary>
     private void ReportLeads(HttpContext http)

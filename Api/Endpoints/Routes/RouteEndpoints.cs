@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
+using TimeMachine.Api.Access;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints.Routes;
@@ -86,7 +87,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     private async Task<ApiResult<RouteChangeResponse>> PutAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.Check(route, isNew: false))
-            ?? Changed(await grains.Routes(db).PutAsync(route, call.Options));
+            ?? Changed(Shown(await grains.Routes(db).PutAsync(route, call.Options), db, call));
 
     /// <summary>Change some fields of a route</summary>
     /// <remarks>Only the fields in the body change; <c>null</c> resets a field to its default. If two requests change
@@ -99,7 +100,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     private async Task<ApiResult<RouteChangeResponse>> PatchAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.CheckPatch(route, body.Given))
-            ?? Changed(await grains.Routes(db).PatchAsync(route, body.Given, call.Options));
+            ?? Changed(Shown(await grains.Routes(db).PatchAsync(route, body.Given, call.Options), db, call));
 
     /// <summary>Delete a route</summary>
     /// <remarks>A route with unfinished jobs is deleted only if <c>force</c> is true. Each of these jobs becomes
@@ -137,7 +138,10 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     /// <remarks>Jobs that came due during the pause are sent now.</remarks>
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted)]
     private async Task<ApiResult<RouteChangeResponse>> ResumeAsync(string db, string id, ApiCall call) =>
-        Changed(await grains.Routes(db).ResumeAsync(id, call.Options), mayCreate: false);
+        Changed(Shown(await grains.Routes(db).ResumeAsync(id, call.Options), db, call), mayCreate: false);
+
+    private static RouteReply Shown(RouteReply reply, string db, ApiCall call) =>
+        call.MayRead(db) ? reply : StoredWarnings.Hide(reply);
 
     private static ApiResult<RouteChangeResponse> Changed(RouteReply reply, bool mayCreate = true) => new(
         new RouteChangeResponse("ok", reply.Id, reply.Version, reply.Warning),

@@ -205,7 +205,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     {
         var all = grains.Schedules(db, collection);
         var reply = await (ifIdle == true ? all.RunIfIdleAsync(id, call.Options) : all.RunAsync(id, call.Options));
-        return new(new JobChangeResponse(reply), reply.Error);
+        return new(new JobChangeResponse(call.MayRead(db) ? reply : reply with { Warning = null }), reply.Error);
     }
 
     /// <summary>Create the jobs of past times</summary>
@@ -231,7 +231,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         var error = reply.Error is { } refusal && !call.MayRead(db)
             ? refusal with { Details = refusal.Details.Remove("suggestion") }
             : reply.Error;
-        return new(new("ok", reply.CreatedCount, reply.FilledCount), error);
+        return new(new("ok", reply.CreatedCount, reply.FilledCount, reply.Warning), error);
     }
 
     /// <summary>A repeated request may succeed although the schedule has been deleted or replaced since. So a key

@@ -70,7 +70,8 @@ internal sealed record ScheduleDeletionResponse(string Status, string Id);
 /// <param name="Status" example="ok">Always <c>ok</c>.</param>
 /// <param name="CreatedCount">The number of jobs that were created.</param>
 /// <param name="FilledCount">The number of times that had already had their jobs.</param>
-internal sealed record BackfillResultResponse(string Status, int CreatedCount, int FilledCount);
+/// <param name="Warning">Why the jobs are not sent now. Usually absent.</param>
+internal sealed record BackfillResultResponse(string Status, int CreatedCount, int FilledCount, string? Warning);
 
 /// <summary>The next times of a timing.</summary>
 /// <param name="Times">Fewer than <c>limit</c> if the timing ends.</param>

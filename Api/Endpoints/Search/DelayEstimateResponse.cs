@@ -24,8 +24,8 @@ internal readonly struct DelayEstimateResponse(DelayEstimate estimate)
     /// for the rate or hours.</summary>
     public long? BacklogEndsAt => estimate.BacklogEndMs;
 
-    /// <summary>The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of
-    /// <c>lanes</c>, <c>retries</c>, the speed of the <c>recipient</c> or <c>workers</c>, and the route's
-    /// <c>concurrency</c> if it has one.</summary>
+    /// <summary>The causes that the estimate ignores, so jobs may wait longer: <c>lanes</c>, <c>retries</c>, the speed
+    /// of the <c>recipient</c> or <c>workers</c>, <c>expiry</c>, <c>overlap</c>, <c>new_jobs</c> and <c>bursts</c>.
+    /// It also has <c>concurrency</c>, <c>claims_max</c> and <c>prefer_new</c> if they are set.</summary>
     public IEnumerable<string>? LeftOut => estimate.LeftOut.IsDefaultOrEmpty ? null : estimate.LeftOut;
 }

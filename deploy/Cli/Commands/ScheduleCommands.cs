@@ -183,7 +183,7 @@ internal sealed class ScheduleCommands(Session session)
             "backfill",
             "Create the jobs of up to 1,000 past times. Times that have had a job are left out",
             [.. Target, .. range],
-            () => session.ShowAsync(
+            () => _warnings.ShowAsync(
                 Post("backfill") with { Json = Field.BodyOf(session, range), ExtraTime = TimeSpan.FromMinutes(2) }));
     }
 

@@ -102,6 +102,32 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         Assert.Equal(("@yearly", "1"), ((string?)repeat.Json["cron"], $"{repeat.Json["meta"]}"));
     }
 
+    [Theory]
+    [InlineData("POST", "/job/warned/orders/a/move", """{"delay_ms":0}""", "paused")]
+    [InlineData("PATCH", "/route/warned/hook", """{"headers":[{"name":"B","value":"2"}]}""", Private)]
+    [InlineData("PUT", "/database/warned", "{}", "jobs_max")]
+    public async Task Only_a_key_that_may_read_gets_a_warning_about_stored_data(
+        string method, string path, string body, string stored)
+    {
+        var route = $$"""
+            {"webhook_url":"{{cluster.Webhook}}","paused":true,"headers":[{"name":"{{Private}}","value":"1"}]}
+            """;
+        var texts = new List<string>();
+        foreach (var headers in (IEnumerable<(string, string)[]>)[[], [Keys.Header(Changer)]])
+        {
+            await OkAsync("PUT", "/database/warned", """{"jobs_max":1000}""");
+            await OkAsync("PUT", "/route/warned/hook", route);
+            await OkAsync("PUT", "/job/warned/orders/a", """{"delay_ms":900000,"route":"hook","meta":1}""");
+
+            var answer = await cluster.SendAsync(method, path, body, headers);
+
+            Assert.Equal(200, answer.Status);
+            texts.Add(answer.Text);
+        }
+
+        Assert.Equal([true, false], texts.Select(text => text.Contains(stored, StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_key_that_may_also_read_the_database_gets_the_whole_response()
     {

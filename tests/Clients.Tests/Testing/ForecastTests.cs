@@ -80,7 +80,9 @@ public sealed class ForecastTests : IAsyncLifetime
         var forecast = await _rest.GetAsync(Forecast + "?window_ms=150000&step_ms=60000");
 
         const string Counts = """ "overdue":2,"stored":[1,0,0],"coming":[5,6,3] """;
-        const string Estimate = """{"outside_hours":0,"left_out":["lanes","retries","recipient"]}""";
+        const string Estimate = """
+            {"outside_hours":0,"left_out":["lanes","retries","recipient","expiry","overlap","new_jobs","bursts"]}
+            """;
         var route = $$"""{"id":"hook",{{Counts.Trim()}},"paused":true,"estimate":{{Estimate}}""";
         Assert.Contains($$"""{{Counts.Trim()}},"exact":true,"routes":[{{route}}""" + "}]", forecast.ToJsonString());
         Assert.Equal(0, SumOf((await _rest.GetAsync(Forecast + "?route=idle"))["coming"]));

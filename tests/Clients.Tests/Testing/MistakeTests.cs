@@ -114,6 +114,7 @@ public sealed class MistakeTests : IAsyncLifetime
         string overlap, string? warning)
     {
         var body = $$"""{"cron":"@yearly","route":"office","meta":1,"overlap":"{{overlap}}"}""";
+        await _rest.SendAsync("PATCH", Route, """{"hours":null}""");
         await _rest.SendAsync("PUT", Schedule, body);
 
         var first = await _rest.SendAsync("POST", Schedule + "/run?if_idle=true");
@@ -134,7 +135,22 @@ public sealed class MistakeTests : IAsyncLifetime
 
         var estimate = (await _rest.GetAsync("/count/default/forecast"))["routes"]![0]!["estimate"]!;
 
-        Assert.Equal("""["lanes","retries","workers","concurrency"]""", estimate["left_out"]?.ToJsonString());
+        Assert.Equal(
+            """["lanes","retries","workers","concurrency","expiry","overlap","new_jobs","bursts"]""",
+            estimate["left_out"]?.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("PATCH", Route, """{"prefer_new":true}""", "prefer_new")]
+    [InlineData("PUT", "/database/default", """{"claims_max":2}""", "claims_max")]
+    public async Task A_forecast_names_a_setting_that_it_ignores(string method, string path, string body, string cause)
+    {
+        await _rest.SendAsync(method, path, body);
+        await _rest.SendAsync("PUT", Schedule, """{"cron":"@hourly","route":"office","meta":1}""");
+
+        var estimate = (await _rest.GetAsync("/count/default/forecast"))["routes"]![0]!["estimate"]!;
+
+        Assert.Contains(cause, estimate["left_out"]!.AsArray().Select(static item => (string?)item));
     }
 
     [Theory]

@@ -108,9 +108,13 @@ public sealed record FinishedJob(string Id, JobState State);
 /// <param name="CreatedCount">The number of jobs that were created.</param>
 /// <param name="FilledCount">The number of times that had already had their jobs; -1 if the API key lacks the scope
 /// <c>read</c>.</param>
-public sealed record BackfillResult(int CreatedCount, int FilledCount);
+public sealed record BackfillResult(int CreatedCount, int FilledCount)
+{
+    /// <summary>Why the jobs are not sent now, such as a paused route; otherwise null.</summary>
+    public string? Warning { get; init; }
+}
 
-internal sealed record BackfillChange(int CreatedCount, int FilledCount = -1);
+internal sealed record BackfillChange(int CreatedCount, int FilledCount = -1, string? Warning = null);
 
 /// <summary>The part of a pause's or resume's response that every key gets, and the route if it gets more.</summary>
 internal sealed record ScheduleChange(string Id, ScheduleState State, long Version, string? Route = null)

@@ -86,9 +86,9 @@ public sealed class SchedulesClient
     {
         var json = JsonSerializer.Serialize(new BackfillRange(from, to), ClientJson.Default.BackfillRange);
         var request = ActionOf(id, "backfill", null) with { Json = json, ExtraTime = BackfillTime };
-        var (createdCount, filledCount) = await _client
+        var (createdCount, filledCount, warning) = await _client
             .ReadAsync(request, ClientJson.Default.BackfillChange, cancellationToken).ConfigureAwait(false);
-        return new BackfillResult(createdCount, filledCount);
+        return new BackfillResult(createdCount, filledCount) { Warning = warning };
     }
 
     /// <summary>Computes the next 1 to 1,000 times of a timing after a given time, or after now. Stores nothing.

@@ -93,6 +93,8 @@ class BackfillResult(TypedDict):
     """The number of jobs that were created."""
     filled_count: NotRequired['int']
     """The number of times that had already had their jobs."""
+    warning: NotRequired['str | None']
+    """Why the jobs are not sent now. Usually absent."""
 
 
 class BackupPage(TypedDict):
@@ -293,6 +295,8 @@ class DatabaseChange(TypedDict):
     """The name of the database."""
     version: 'int'
     """The current version of the limits."""
+    warning: NotRequired['str | None']
+    """The change was made, but is probably a mistake for this reason."""
 
 
 class DatabaseDeletion(TypedDict):
@@ -377,8 +381,9 @@ class DelayEstimate(TypedDict):
     """When the last job that waits over a second is sent. Absent in the same cases, and if no job waits for the
     rate or hours."""
     left_out: NotRequired['list[str] | None']
-    """The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of `lanes`,
-    `retries`, the speed of the `recipient` or `workers`, and the route's `concurrency` if it has one."""
+    """The causes that the estimate ignores, so jobs may wait longer: `lanes`, `retries`, the speed of the
+    `recipient` or `workers`, `expiry`, `overlap`, `new_jobs` and `bursts`. It also has `concurrency`, `claims_max`
+    and `prefer_new` if they are set."""
 
 
 class Disk(TypedDict):
@@ -3870,7 +3875,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
-    "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count"],
+    "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count", "warning"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
     "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "gives_up", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
@@ -3891,7 +3896,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /activity/{db}/links": ["logs", "trace"],
     "GET /database": ["cursor", "databases"],
     "GET /database/{db}": ["allow_networks", "claims_max", "db", "dead_retention_ms", "effective", "finished_retention_ms", "job_bytes_max", "jobs_max", "keep_delivered", "request_bytes_max", "routes_max", "usage", "version"],
-    "PUT /database/{db}": ["db", "version"],
+    "PUT /database/{db}": ["db", "version", "warning"],
     "DELETE /database/{db}": ["db"],
     "POST /key": ["created_at", "expires_at", "key", "name", "scopes", "source"],
     "GET /key": ["keys"],

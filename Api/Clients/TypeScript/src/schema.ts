@@ -1580,6 +1580,8 @@ export interface components {
              * @description The number of times that had already had their jobs.
              */
             filled_count?: number;
+            /** @description Why the jobs are not sent now. Usually absent. */
+            warning?: string | null;
         };
         /** @description A page of a backup. */
         BackupPage: {
@@ -1937,6 +1939,8 @@ export interface components {
              * @example 65536
              */
             version: number;
+            /** @description The change was made, but is probably a mistake for this reason. */
+            warning?: string | null;
         };
         /** @description The database was deleted. */
         DatabaseDeletion: {
@@ -2084,7 +2088,7 @@ export interface components {
              * @description When the last job that waits over a second is sent. Absent in the same cases, and if no job waits for the rate or hours.
              */
             backlog_ends_at?: number | null;
-            /** @description The causes of delay that the estimate ignores, so jobs may wait longer: the order and gaps of `lanes`, `retries`, the speed of the `recipient` or `workers`, and the route's `concurrency` if it has one. */
+            /** @description The causes that the estimate ignores, so jobs may wait longer: `lanes`, `retries`, the speed of the `recipient` or `workers`, `expiry`, `overlap`, `new_jobs` and `bursts`. It also has `concurrency`, `claims_max` and `prefer_new` if they are set. */
             left_out?: string[] | null;
         };
         /** @description The disk of one of a node's directories. */

@@ -78,6 +78,10 @@ internal sealed class ForecastText(JsonElement forecast)
             "lanes" => "the limits of lanes",
             "recipient" or "workers" => $"the speed of the {cause}",
             "concurrency" => "the route's concurrency",
+            "claims_max" => "the database's claims_max",
+            "prefer_new" => "the order of prefer_new",
+            "overlap" => "the overlap of schedules",
+            "new_jobs" => "jobs that are created later",
             _ => cause,
         }));
     }
