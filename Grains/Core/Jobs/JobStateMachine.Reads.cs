@@ -178,6 +178,7 @@ public sealed partial class JobStateMachine
             into.Add(new DueJob(key, row.Version, row.Due, row.Route, mode, row.ExpiresAt, row.AttemptCount)
             {
                 Bytes = row.Content.Meta.Length,
+                IsInLane = row.IsInLane,
             });
         }
     }

@@ -99,6 +99,18 @@ internal sealed class ClaimRecord
     /// <summary>Known once the claim is committed.</summary>
     public bool IsInLane { get; set; }
 
+    /// <inheritdoc cref="PendingJob.IsOfFailingLane"/>
+    public bool IsOfFailingLane { get; init; }
+
+    /// <summary>Whether it went beyond its route's window; see <see cref="Scouts"/>.</summary>
+    public bool IsScout { get; init; }
+
+    /// <summary>Whether its request hangs, and has left its route's window; see <see cref="LaneRequests"/>.</summary>
+    public bool IsPassed { get; set; }
+
+    /// <summary>Its entry among the requests that can be passed; otherwise null.</summary>
+    public LinkedListNode<ClaimRecord>? LaneRequest { get; set; }
+
     /// <summary>Whether it has held its slot for <see cref="TriggerOptions.QuickMs"/> or longer.</summary>
     public bool IsLong { get; set; }
 
@@ -158,6 +170,8 @@ internal sealed class ClaimRecord
     public MonoMs TimerAt { get; set; }
 
     public UnixMs SentAt { get; set; }
+
+    public MonoMs WrittenAt { get; set; }
 
     public bool IsWritten => SentAt != default;
 

@@ -69,6 +69,12 @@ public sealed record TriggerOptions
     /// <summary>A route is held when this many different jobs or lanes fail in a row.</summary>
     public int FailuresToHold { get; init; } = 10;
 
+    /// <summary>This many more lanes may fail in a row within <see cref="QuickMs"/> after an accepted job.</summary>
+    public int ExcusedLanesMax { get; init; } = 128;
+
+    /// <summary>The longest hold for a delay that lanes have requested, in ms.</summary>
+    public int HoldForLanesMaxMs { get; init; } = 15_000;
+
     /// <summary>The length of a route's first hold, in ms. It doubles with each failed probe.</summary>
     public int HoldMinMs { get; init; } = 100;
 
@@ -77,6 +83,9 @@ public sealed record TriggerOptions
 
     /// <summary>The least interval at which a held route probes with untried jobs, in ms.</summary>
     public int UntriedProbeMs { get; init; } = 200;
+
+    /// <summary>The least time after which the request of a lane may count as hanging, in ms.</summary>
+    public int StallMs { get; init; } = 50;
 
     /// <summary>If a recipient accepts only one job at a time, more are tried after this many jobs.</summary>
     public int PacedJobs { get; init; } = 16;
@@ -188,4 +197,7 @@ public sealed record TriggerOptions
 
     /// <summary>The longest Retry-After that is obeyed, in ms.</summary>
     public int RetryAfterMaxMs { get; init; } = 86_400_000;
+
+    /// <summary>Returns when a request counts as hanging if others take <paramref name="usualMs"/>, in ms.</summary>
+    internal long StallMsBeside(long usualMs) => Math.Max(StallMs, 2 * usualMs);
 }

@@ -16,7 +16,7 @@ internal static class LatenessMutants
         {
             Rule = "late-beside-failures",
         },
-        new("refused-lane-holds-its-route", "Outcomes.cs", " && claim.IsInLane && ", " && claim.Attempt < 0 && ")
+        new("refused-lane-holds-its-route", "Outcomes.cs", " && claim.IsInLane;", " && claim.Attempt < 0;")
         {
             Rule = "late-beside-failures",
         },

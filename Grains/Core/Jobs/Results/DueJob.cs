@@ -12,6 +12,9 @@ public readonly record struct DueJob(
 {
     /// <summary>The size of the job's meta.</summary>
     public int Bytes { get; init; }
+
+    /// <summary>Whether the job belongs to a lane.</summary>
+    public bool IsInLane { get; init; }
 }
 
 /// <summary>A position in a vnode's due order. An empty key comes before all jobs of its millisecond.</summary>

@@ -46,6 +46,9 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
     /// <summary>Armed, Claimed: the size of the job's meta.</summary>
     public int Bytes { get; init; }
 
+    /// <summary>Armed, Claimed: whether the job belongs to a lane.</summary>
+    public bool IsInLane { get; init; }
+
     /// <summary>The claim's number. For a refused claim, it is the number of the command.</summary>
     public CommandNumber Claim { get; init; }
 
@@ -85,5 +88,6 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
         AttemptCount = row.AttemptCount,
         TriggerTime = row.TriggerTime,
         Bytes = row.Content.Meta.Length,
+        IsInLane = row.IsInLane,
     };
 }

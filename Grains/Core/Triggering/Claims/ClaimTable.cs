@@ -26,6 +26,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         CountLease(claim, change: 1);
         queues.Memory.Take(claim.Queue!, claim.Bytes);
         claim.Queue!.Uncommitted.Add(1, context.Now);
+        claim.Queue.LaneRequests.OnBegun(claim);
     }
 
     /// <summary>Makes a proposed claim ready to be sent.</summary>
@@ -51,6 +52,7 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         }
 
         claim.Slots = ClaimSlots.Node;
+        claim.Queue!.LaneRequests.OnClosed(claim);
         context.Gate.Unreserve(claim.Queue!.Key, context.Now, claim.IsWritten);
         queues.Unblock(claim.Queue);
     }
@@ -74,10 +76,15 @@ internal sealed class ClaimTable(TriggerContext context, RouteQueues queues)
         claim.Content = JobContent.None;
         if (claim.IsLong)
         {
-            queue.Standing.OnLongClaimEnded(claim.HasResponse, context.Now);
+            queue.Standing.OnLongClaimEnded(claim.HasResponse || claim.IsPassed, context.Now);
         }
 
-        claim.Window!.End(claim.Probe, claim.IsOvertaking);
+        queue.LaneRequests.OnEnded(claim);
+        if (!claim.IsPassed)
+        {
+            claim.Window!.End(claim.Probe, claim.IsOvertaking);
+        }
+
         queues.Unblock(queue);
     }
 

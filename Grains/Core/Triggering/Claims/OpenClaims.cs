@@ -47,7 +47,9 @@ internal sealed class OpenClaims
         var dueJob = new DueJob(job.Key, job.Version, job.Due, route.Key, job.Mode, job.ExpiresAt, job.AttemptCount)
         {
             Bytes = job.Bytes,
+            IsInLane = job.IsInLane,
         };
+        var isScout = job.Queue.Choice.Begin(job, isOvertaking, _context.Now);
         var claim = new ClaimRecord
         {
             Group = group,
@@ -64,6 +66,8 @@ internal sealed class OpenClaims
             Window = job.Queue.Window,
             Probe = job.Queue.Window.Begin(isOvertaking, _context.Now),
             IsOvertaking = isOvertaking,
+            IsOfFailingLane = job.IsOfFailingLane,
+            IsScout = isScout,
             Stage = ClaimStage.Proposed,
             Supersedes = job.Supersedes,
             SendDeadline = _context.Now + Options.SendWithinMs,

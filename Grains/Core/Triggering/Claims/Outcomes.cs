@@ -148,6 +148,11 @@ internal sealed class Outcomes(
             return true;
         }
 
+        if (claim.IsInLane && !result.WroteNothing)
+        {
+            queue.FailingLanes.Add(claim.Key, context.Now);
+        }
+
         var isRefusal = result.Verdict == AttemptVerdict.HoldRoute || result.WroteNothing;
         return isRefusal ? NoteRefusal(claim, result) : NoteFailure(claim);
     }
@@ -158,17 +163,49 @@ internal sealed class Outcomes(
         window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, context.Now);
 
         // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
-        var waitingCount = Math.Min(queue.Jobs.Count, queue.ClaimCount - 1);
-        if (claim.IsOvertaking && queue.Jobs.HasUntried)
+        var waitingCount = Math.Clamp(queue.WindowCount - 1, 0, queue.Jobs.Count);
+        if ((claim.IsOvertaking && queue.Jobs.HasUntried) || (claim.IsOfFailingLane && queue.Jobs.Count > 0))
         {
-            // Failing jobs use half of the window and never widen it, so it grows whenever untried jobs wait.
+            // Failing jobs and lanes get only half of the window, so jobs wait although it is not full.
             waitingCount = window.Size;
         }
 
-        window.OnAccepted(claim.Probe, queue.ClaimCount + waitingCount, context.Now);
+        window.OnAccepted(claim.Probe, queue.WindowCount + waitingCount, context.Now);
         window.NoteAccepted(claim.SentAt, claim.Group.Clock.Now);
         window.Lanes.OnAccepted(claim.Key, context.Now);
         window.Overtaking.OnAccepted(isOldest: !claim.IsOvertaking && (claim.Probe != 0 || !window.IsHeld));
+        if (claim.IsInLane)
+        {
+            queue.FailingLanes.Remove(claim.Key, context.Now);
+        }
+
+        if (!window.IsRamping)
+        {
+            PassHangingLanes(claim);
+        }
+    }
+
+    /// <summary>Takes the requests that an accepted one has passed out of the window.</summary>
+    private void PassHangingLanes(ClaimRecord accepted)
+    {
+        var queue = accepted.Queue!;
+        var passedCount = 0;
+        while (queue.LaneRequests.TakePassedBy(accepted, context.Now) is { } passed)
+        {
+            passedCount++;
+            passed.Window!.End(passed.Probe, passed.IsOvertaking);
+            queue.FailingLanes.Add(passed.Key, context.Now);
+            if (accepted.IsScout)
+            {
+                // The window was full of them, so the oldest waiting jobs may hang too.
+                accepted.Window!.Overtaking.OnFailed();
+            }
+        }
+
+        if (accepted.IsScout || (passedCount > 0 && queue.Jobs.HasUntried))
+        {
+            accepted.Window!.OnLanesAtFault(passedCount);
+        }
     }
 
     /// <summary>Notes a status that is about one job, a timeout or a broken connection.</summary>
@@ -182,7 +219,8 @@ internal sealed class Outcomes(
         }
 
         // A job that fails again while others are accepted says nothing about the recipient.
-        if (!HasFailedBesideOthers(claim) || !window.IsAccepting(context.Now))
+        var isOwnFault = HasFailedBesideOthers(claim) && window.IsAccepting(context.Now);
+        if (!isOwnFault && !TryExcuseLane(claim))
         {
             window.OnFailed(claim.Key, claim.Probe, askedMs: 0, context.Now);
         }
@@ -196,10 +234,10 @@ internal sealed class Outcomes(
         var window = claim.Window!;
         var isRepeated = !result.WroteNothing && HasFailedBesideOthers(claim);
         var askedMs = AskedMs(result);
-        var isOfLane = !result.WroteNothing && claim.IsInLane && window.Lanes.TryDelay(claim.Key, askedMs, context.Now);
+        var isOfLane = !result.WroteNothing && claim.IsInLane;
         if (isOfLane)
         {
-            window.OnLaneRefused(LaneRow.KeyOf(claim.Key), claim.Probe, askedMs, context.Now);
+            NoteLaneRefusal(claim, askedMs);
         }
         else
         {
@@ -213,6 +251,20 @@ internal sealed class Outcomes(
 
         return isRepeated && askedMs == 0;
     }
+
+    private void NoteLaneRefusal(ClaimRecord claim, long askedMs)
+    {
+        claim.Window!.Lanes.Delay(claim.Key, askedMs, context.Now);
+        if (!TryExcuseLane(claim))
+        {
+            claim.Window.OnLaneRefused(LaneRow.KeyOf(claim.Key), claim.Probe, askedMs, context.Now);
+        }
+    }
+
+    /// <summary>Returns whether a failure counts only for its lane. An at-most-once job is lost if the recipient is
+    /// down after all, so it needs proof.</summary>
+    private bool TryExcuseLane(ClaimRecord claim) => claim.IsPassed
+        || (claim is { IsInLane: true, Mode: not DeliveryMode.AtMostOnce } && claim.Window!.TryExcuseLane(context.Now));
 
     /// <summary>Returns whether the recipient has accepted another job since this job's previous attempt, and the route
     /// is not held.</summary>

@@ -73,6 +73,8 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
 
         claim.Stage = ClaimStage.Sending;
         claim.SentAt = time;
+        claim.WrittenAt = context.Now;
+        claim.Queue!.LaneRequests.OnWritten(claim);
         context.Counters.SendsBegun++;
         table.SetTimer(claim, context.Now + claim.Route!.TimeoutMs + (Options.AttemptGraceMs / 2));
         return SendAnswer.Write;

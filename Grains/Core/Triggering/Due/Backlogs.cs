@@ -77,6 +77,11 @@ internal sealed class Backlogs(TriggerContext context, TurnBuffer buffer, RouteQ
             return false;
         }
 
+        if (queue.Choice.WaitsForFailingLanes(context.LedCount))
+        {
+            return queue.Jobs.Count < Options.RouteQueueKeep && !waiting.IsFull;
+        }
+
         // Only first attempts count as new. Retries could keep the backlog waiting for ever.
         var hasNew = queue.PrefersNew && queue.Jobs.HasUntried;
         var isOlder = queue.Jobs.Count == 0 || (!hasNew && oldest < waiting[queue.Jobs.Min.Id].Due);

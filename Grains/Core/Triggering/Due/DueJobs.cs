@@ -63,6 +63,7 @@ internal sealed class DueJobs
             effect.Key, effect.Version, effect.Due, effect.Route, effect.Mode, effect.ExpiresAt, effect.AttemptCount)
         {
             Bytes = effect.Bytes,
+            IsInLane = effect.IsInLane,
         };
         group.Scans.OnWaiting(effect.Key);
         if (group.TryFindProposed(effect.Key, effect.Version, out var claim))

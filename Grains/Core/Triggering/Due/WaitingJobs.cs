@@ -250,6 +250,7 @@ internal sealed class WaitingJobs(TriggerContext context, LedGroups groups, Rout
         ref var job = ref _pending[id];
         job.IsQueued = true;
         job.QueuedAt = context.Now;
+        job.IsOfFailingLane = job.Queue.Choice.IsLaneFailing(job, context.Now);
         job.Rank = job.Queue.RankOf(job);
         job.Queue.Jobs.Add(QueuedJob.Of(job, id));
         QueuedCount++;

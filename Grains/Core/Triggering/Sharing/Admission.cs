@@ -120,7 +120,7 @@ internal sealed class Admission(
     {
         for (var turns = 0; turns < Options.RouteQuantum; turns++)
         {
-            var overtaker = queue.FindOvertaker(context.Now);
+            var overtaker = queue.Choice.FindOvertaker(context.LedCount, context.Now);
             if (overtaker is null && due.Backlogs.MustRead(queue))
             {
                 ReadBacklogs(queue);
@@ -133,7 +133,8 @@ internal sealed class Admission(
                 return false;
             }
 
-            if (!TryAdmit(queue, overtaker ?? queue.FindFirst(context.Now), isOvertaking: overtaker is not null))
+            var id = overtaker ?? queue.Choice.FindFirst(context.Now);
+            if (!TryAdmit(queue, id, isOvertaking: overtaker is not null))
             {
                 return false;
             }
@@ -159,14 +160,18 @@ internal sealed class Admission(
             return ContinueIf(TryEnd(id, JobCommandKind.Expire), queue);
         }
 
-        if (queue.Window.Lanes.WaitMsOf(job.Key, context.Now) is > 0 and var laneMs)
+        if (queue.Choice.LaneWaitMsOf(job, context.Now) is > 0 and var laneMs)
         {
-            // A change of the route ends the delay, so it is checked again soon.
-            due.Waiting.Postpone(id, Math.Min(laneMs, Options.BlockedRetryMs));
+            due.Waiting.Postpone(id, laneMs);
             return true;
         }
 
         var reason = FindObstacle(queue, job.Group.Clock.Now, isOvertaking, out var route);
+        if (reason == LateReason.None && job.IsOfFailingLane && !queue.Choice.HasRoomForFailingLane(context.LedCount))
+        {
+            reason = LateReason.RouteLimit;
+        }
+
         var needsLease = reason == LateReason.None && route.IsPull && job.Supersedes == CommandNumber.None;
         if (needsLease && !queues.VNodeLeases.TryEnter(job.Group.Id, queue))
         {
@@ -250,7 +255,7 @@ internal sealed class Admission(
             return LateReason.NoWorker;
         }
 
-        if (!route.IsPull && !isOvertaking && !queue.Window.HasRoom(queue.ClaimCount, context.Now))
+        if (!route.IsPull && !isOvertaking && !queue.Window.HasRoom(queue.WindowCount, context.Now))
         {
             return queue.Window.IsHeld ? LateReason.Held : LateReason.RouteLimit;
         }
@@ -289,9 +294,14 @@ internal sealed class Admission(
             LateReason.Paused when queue.OpensAt is { } opensAt && opensAt > context.Now =>
                 Math.Min(opensAt - context.Now, Options.BlockedRetryMs),
             LateReason.Herd => RecentCommands.CountedMs,
-            LateReason.Held => Math.Min(queue.UntilNextProbeMs(context.Now), Options.BlockedRetryMs),
+            LateReason.Held => Math.Min(queue.Choice.UntilNextProbeMs(context.Now), Options.BlockedRetryMs),
             _ => Options.BlockedRetryMs,
         };
+        if (reason is LateReason.Held or LateReason.RouteLimit)
+        {
+            retryMs = Math.Min(retryMs, queue.Choice.UntilNextScoutMs(context.Now));
+        }
+
         var spillMs = reason == LateReason.Paused ? PausedSpillMs : 1;
         queues.Block(queue, hasMore ? spillMs : retryMs);
     }
@@ -310,7 +320,7 @@ internal sealed class Admission(
 
     private void ReadBacklogs(RouteQueue queue)
     {
-        var reason = FindObstacle(queue, context.DueNow, queue.LacksOvertaker(context.Now), out var route);
+        var reason = FindObstacle(queue, context.DueNow, queue.Choice.LacksOvertaker(context.Now), out var route);
         if (reason is not (LateReason.None or LateReason.RouteUnknown) || IsAwaitingPermit(route))
         {
             Block(queue, reason);

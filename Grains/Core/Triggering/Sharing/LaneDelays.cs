@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Triggering;
 /// place at once.</remarks>
 internal sealed class LaneDelays(TriggerOptions options)
 {
-    /// <summary>If more lanes wait, a further refusal counts for the whole route.</summary>
+    /// <summary>If more lanes wait, a further refusal delays only its own job.</summary>
     private const int LanesMax = 4_096;
 
     private const int PruneEveryMs = 1_000;
@@ -21,14 +21,13 @@ internal sealed class LaneDelays(TriggerOptions options)
         _lanes.Count > 0 && _lanes.TryGetValue(LaneRow.KeyOf(job), out var lane) ? Math.Max(0, lane.Until - now) : 0;
 
     /// <summary>Delays the lane of a refused job.</summary>
-    /// <returns>False if too many lanes wait already.</returns>
-    public bool TryDelay(JobKey job, long askedMs, MonoMs now)
+    public void Delay(JobKey job, long askedMs, MonoMs now)
     {
         Prune(now);
         var key = LaneRow.KeyOf(job);
         if (!_lanes.TryGetValue(key, out var lane) && _lanes.Count >= LanesMax)
         {
-            return false;
+            return;
         }
 
         // The refusals of requests that were open together count as one.
@@ -37,7 +36,6 @@ internal sealed class LaneDelays(TriggerOptions options)
             : Math.Clamp(2 * lane.DelayMs, options.HoldMinMs, options.HoldMaxMs);
         var until = now + Math.Max(askedMs, delayMs);
         _lanes[key] = (MonoMs.Max(until, lane.Until), delayMs);
-        return true;
     }
 
     /// <summary>Forgets the refusals of an accepted job's lane, unless the lane still waits.</summary>

@@ -15,20 +15,21 @@ internal sealed class Overtaking(TriggerOptions options)
 
     private int _failedCount;
     private int _costlyCount;
+    private int _probeCount;
 
     public bool IsOn => _failedCount >= FailuresMin;
 
     /// <summary>Whether the last admitted job was the oldest one.</summary>
     public bool HasTurn { get; private set; } = true;
 
-    /// <summary>Changes with each probe that does not overtake; see <see cref="RouteQueue.FindFirst"/>.</summary>
+    /// <summary>Changes with each probe that does not overtake; see <see cref="JobChoice.FindFirst"/>.</summary>
     public bool PrefersFewAttempts { get; private set; }
 
     /// <summary>The number of overtaking jobs that hold a claim.</summary>
     public int OpenCount { get; private set; }
 
     /// <summary>Whether one of them is a probe.</summary>
-    public bool IsProbing { get; private set; }
+    public bool IsProbing => _probeCount > 0;
 
     /// <summary>The earliest time of the next probe.</summary>
     public MonoMs ProbeAt { get; private set; }
@@ -43,7 +44,7 @@ internal sealed class Overtaking(TriggerOptions options)
 
         if (isProbe && isOvertaking)
         {
-            IsProbing = true;
+            _probeCount++;
             ProbeAt = now + options.UntriedProbeMs;
         }
         else if (isProbe)
@@ -56,7 +57,7 @@ internal sealed class Overtaking(TriggerOptions options)
     public void OnEnded(bool isProbe)
     {
         OpenCount--;
-        IsProbing &= !isProbe;
+        _probeCount -= isProbe ? 1 : 0;
     }
 
     /// <summary>Called for an accepted job. <paramref name="isOldest"/> means that it has not overtaken, and is not

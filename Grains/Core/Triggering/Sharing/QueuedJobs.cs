@@ -3,9 +3,24 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>A job in its route's queue. The lowest rank goes first.</summary>
 internal readonly record struct QueuedJob(long Rank, long Order, int Id, int AttemptCount) : IComparable<QueuedJob>
 {
-    /// <summary>The attempt of an inherited claim is not known to have failed, so it does not count.</summary>
-    public static QueuedJob Of(in PendingJob job, int id) =>
-        new(job.Rank, job.Order, id, job.Supersedes == CommandNumber.None ? job.AttemptCount : job.AttemptCount - 1);
+    public MonoMs QueuedAt { get; private init; }
+
+    public bool IsInLane { get; private init; }
+
+    public bool IsOfFailingLane { get; private init; }
+
+    /// <summary>The attempt of an inherited claim is not known to have failed, so it does not count. Each job of a
+    /// failing lane counts as a retry.</summary>
+    public static QueuedJob Of(in PendingJob job, int id)
+    {
+        var attemptCount = job.Supersedes == CommandNumber.None ? job.AttemptCount : job.AttemptCount - 1;
+        return new(job.Rank, job.Order, id, job.IsOfFailingLane ? Math.Max(1, attemptCount) : attemptCount)
+        {
+            QueuedAt = job.QueuedAt,
+            IsInLane = job.IsInLane,
+            IsOfFailingLane = job.IsOfFailingLane,
+        };
+    }
 
     public int CompareTo(QueuedJob other)
     {

@@ -44,6 +44,9 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public bool IsPull { get; private set; }
 
+    /// <summary>The route's limit of open requests in the cluster; 0 for none.</summary>
+    public int Concurrency { get; private set; }
+
     /// <summary>Null if the route has no opening hours.</summary>
     public Catalog.OpeningTimes? Hours { get; private set; }
 
@@ -109,6 +112,16 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
     /// <summary>The HTTP status of the last failed attempt; 0 if there was no response.</summary>
     public ushort LastStatus { get; set; }
 
+    public JobChoice Choice => field ??= new(this, options);
+
+    public LaneRequests LaneRequests { get; } = new(options);
+
+    public FailingLanes FailingLanes { get; } = new(options);
+
+    /// <summary>The claims that count towards the window. At the limit of connections, these are all claims.</summary>
+    public int WindowCount =>
+        ClaimCount < options.ConnectionsPerRouteMax ? ClaimCount - LaneRequests.PassedCount : ClaimCount;
+
     public GroupBacklog? FindBacklog(LedGroup group) => Backlogs.Find(backlog => backlog.Group == group);
 
     /// <summary>Returns whether a backlog has unread jobs, and its vnode may claim them.</summary>
@@ -132,43 +145,7 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
         Hours = routes.OpeningTimesOf(route);
         PrefersNew = route.PrefersNew;
         IsPull = route.IsPull;
-    }
-
-    /// <summary>Returns the untried job that goes before the older jobs now; null if none does.</summary>
-    public int? FindOvertaker(MonoMs now)
-    {
-        if (!Window.Overtaking.IsOn || !Jobs.HasUntried || !(IsPull || Window.HasRoomToOvertake(ClaimCount, now)))
-        {
-            return null;
-        }
-
-        var hasTurn = Window.Overtaking.HasTurn || Jobs.Count == 1 || !(IsPull || Window.HasRoom(ClaimCount, now));
-        return hasTurn ? (PrefersNew ? Jobs.FirstUntried : Jobs.LastUntried).Id : null;
-    }
-
-    /// <summary>Returns whether an untried job could overtake now, but none is in memory.</summary>
-    public bool LacksOvertaker(MonoMs now) =>
-        Window.Overtaking.IsOn && !Jobs.HasUntried && Window.HasRoomToOvertake(ClaimCount, now);
-
-    /// <summary>Returns the job that goes next unless another overtakes it. The queue must not be empty.</summary>
-    /// <remarks>A job that has failed once by chance would otherwise wait until each failing job has had a probe. So
-    /// every second probe with a retry takes the job with the fewest attempts.</remarks>
-    public int FindFirst(MonoMs now)
-    {
-        var first = Jobs.Min;
-        var isChoice = Window.IsHeld && Window.Overtaking is { IsOn: true, PrefersFewAttempts: true };
-        return isChoice && first.AttemptCount > 0 && Window.HasRoom(ClaimCount, now)
-            ? Jobs.FindLeastTried().Id
-            : first.Id;
-    }
-
-    /// <summary>Returns how long a held route waits for the time of a probe, in ms. If it waits only for open probes to
-    /// end, the result is <see cref="long.MaxValue"/>.</summary>
-    public long UntilNextProbeMs(MonoMs now)
-    {
-        var oldestMs = Window.HeldForMs(now);
-        var untriedMs = Window.Overtaking.IsOn && Jobs.HasUntried ? Window.HeldForUntriedMs(now) : 0;
-        return Math.Min(oldestMs > 0 ? oldestMs : long.MaxValue, untriedMs > 0 ? untriedMs : long.MaxValue);
+        Concurrency = route.Concurrency;
     }
 
     /// <summary>Sorts by due time. If new jobs are preferred, first attempts come first, newest first.</summary>

@@ -67,7 +67,7 @@ internal sealed class RouteQueues(TriggerContext context)
             Supplied.Add(queue.Key);
         }
 
-        if (queue.RetryAt is null || (queue.Window.Overtaking.IsOn && queue.Jobs.HasUntried))
+        if (queue.RetryAt is null || queue.Choice.MayOvertake)
         {
             Activate(queue);
         }

@@ -37,6 +37,7 @@ internal sealed class RouteStanding(TriggerOptions options)
         IsSlow = true;
     }
 
+    /// <summary><paramref name="hasResponse"/> includes the response to a request that has passed this one.</summary>
     public void OnLongClaimEnded(bool hasResponse, MonoMs now)
     {
         _longCount--;

@@ -8,7 +8,8 @@ namespace TimeMachine.Core.Triggering;
 /// the recipient accepts nothing, the route is held: after a delay, it sends one probe at a time until one is
 /// accepted.</summary>
 /// <remarks>Failing jobs look like a failing recipient. So <see cref="Overtaking"/> lets untried jobs pass them, with
-/// separate room and probes, and <see cref="Lanes"/> limits a refusal to its lane. Both work in every state.</remarks>
+/// separate room and probes, and <see cref="Lanes"/> limits a refusal to its lane. Both work in every state.
+/// <see cref="Scouts"/> find out whether only some lanes are at fault.</remarks>
 internal sealed class SendWindow(TriggerOptions options)
 {
     /// <summary>Takes the place of a hold's number for the probe of an overtaking job.</summary>
@@ -42,6 +43,15 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Whether the last accepted request was slow because the recipient was overloaded.</summary>
     private bool _isCrowded;
 
+    /// <summary>The shortest duration of a recently accepted request, in ms.</summary>
+    private long _fastestMs;
+
+    /// <summary>The failures of lanes that have not counted since the last accepted job.</summary>
+    private int _excusedCount;
+
+    /// <summary>How many jobs must still be accepted before the route has recovered from a requested delay.</summary>
+    private int _rampCount;
+
     /// <summary>When the newest accepted request was sent; the epoch if none was accepted.</summary>
     public UnixMs AcceptedSentAt { get; private set; }
 
@@ -52,6 +62,12 @@ internal sealed class SendWindow(TriggerOptions options)
     public Overtaking Overtaking { get; } = new(options);
 
     public LaneDelays Lanes { get; } = new(options);
+
+    public Scouts Scouts { get; } = new(options);
+
+    /// <summary>Whether the recipient has just requested a delay for the whole route. Lanes then get no more requests
+    /// than the window allows.</summary>
+    public bool IsRamping => _rampCount > 0;
 
     /// <summary>How many attempts may be open while the route is not held.</summary>
     public int Size => _size;
@@ -96,6 +112,19 @@ internal sealed class SendWindow(TriggerOptions options)
     public bool HasRoomToOvertake(int openCount, MonoMs now) =>
         IsHeld ? !Overtaking.IsProbing && HeldForUntriedMs(now) == 0 : openCount < RoomAt(now);
 
+    /// <summary>Returns when a job may go as a scout; null if it may not. <paramref name="oldestAt"/> is
+    /// <see cref="LaneRequests.OldestAt"/>.</summary>
+    public MonoMs? ScoutTimeFor(in QueuedJob job, MonoMs? oldestAt)
+    {
+        if (IsRamping || State == Paced)
+        {
+            return null;
+        }
+
+        MonoMs? stalledAt = oldestAt is { } at ? MonoMs.Max(at, _acceptedAt) + options.StallMsBeside(_fastestMs) : null;
+        return Scouts.TimeFor(job, stalledAt, IsHeld) is { } time ? MonoMs.Max(time, _askedUntil) : null;
+    }
+
     /// <summary>Starts an attempt.</summary>
     /// <returns>The number of the hold that it probes; 0 if it is not a probe. Pass this to <see cref="End"/> when the
     /// attempt ends, whatever its outcome.</returns>
@@ -137,8 +166,8 @@ internal sealed class SendWindow(TriggerOptions options)
     /// shortest recent duration, the recipient is overloaded, and the window shrinks by one.</summary>
     public void NoteDuration(int durationMs, int timeoutMs, MonoMs now)
     {
-        var fastestMs = _fastestRequest.Add(durationMs, now);
-        _isCrowded = durationMs > timeoutMs / 4 && durationMs / 2 > fastestMs;
+        _fastestMs = _fastestRequest.Add(durationMs, now);
+        _isCrowded = durationMs > timeoutMs / 4 && durationMs / 2 > _fastestMs;
         if (_isCrowded)
         {
             _size = Math.Max(1, _size - 1);
@@ -152,6 +181,9 @@ internal sealed class SendWindow(TriggerOptions options)
         _failedJobs.Clear();
         _acceptedAt = now;
         _acceptedCount++;
+        _excusedCount = 0;
+        _rampCount = Math.Max(0, _rampCount - 1);
+        Scouts.OnAccepted();
         if (State == Open)
         {
             var isTooSmall = openCount >= _size && !_isCrowded;
@@ -169,6 +201,26 @@ internal sealed class SendWindow(TriggerOptions options)
         {
             Apply(PaceEnded);
         }
+    }
+
+    /// <summary>Called after <see cref="OnAccepted"/> if a scout was accepted, or requests that hang were passed while
+    /// untried jobs wait. The window gets at least its first size, and grows as if they had been accepted.</summary>
+    public void OnLanesAtFault(int passedCount)
+    {
+        if (State == Open && !_isCrowded)
+        {
+            _size = Math.Min(Math.Max(_size, options.ConnectionsAtStart) + passedCount, options.ConnectionsPerRouteMax);
+        }
+    }
+
+    /// <summary>Returns whether a lane's failure is left out of the count that holds the route. That is so for a
+    /// moment after an accepted job, because many lanes can fail together while the recipient accepts the others.
+    /// </summary>
+    public bool TryExcuseLane(MonoMs now)
+    {
+        var isExcused = State == Open && IsAccepting(now) && _excusedCount < options.ExcusedLanesMax;
+        _excusedCount += isExcused ? 1 : 0;
+        return isExcused;
     }
 
     /// <summary>Called when a job has failed or timed out. Enough different failed jobs in a row hold the route.
@@ -194,11 +246,11 @@ internal sealed class SendWindow(TriggerOptions options)
     }
 
     /// <summary>Called when the recipient has refused a job of a lane, as a quota for one customer does. The lane
-    /// counts like one failed job. If that holds the route, untried jobs still probe during the requested delay.
-    /// </summary>
+    /// counts like one failed job. If that holds the route, untried jobs still probe during the requested delay,
+    /// and retries wait only for a part of a long one.</summary>
     public void OnLaneRefused(JobKey lane, int probe, long askedMs, MonoMs now)
     {
-        OnFailed(lane, probe, askedMs, now);
+        OnFailed(lane, probe, Math.Min(askedMs, options.HoldForLanesMaxMs), now);
         Apply(PaceEnded);
         if (probe == OvertakingProbe)
         {
@@ -216,6 +268,8 @@ internal sealed class SendWindow(TriggerOptions options)
             Overtaking.SlowDown(now);
         }
 
+        Scouts.Stop();
+        _rampCount = askedMs > 0 ? options.ConnectionsAtStart : _rampCount;
         var happened = Refused;
         if (askedMs > 0 && (IsHeld || !isRepeated))
         {

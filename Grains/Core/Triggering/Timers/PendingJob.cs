@@ -30,6 +30,10 @@ internal struct PendingJob
 
     public DeliveryMode Mode;
     public bool InBacklog;
+    public bool IsInLane;
+
+    /// <summary>Whether its lane was failing when the job was queued.</summary>
+    public bool IsOfFailingLane;
 
     /// <summary>Whether the job is in its route's queue. Otherwise it waits in the wheel.</summary>
     public bool IsQueued;

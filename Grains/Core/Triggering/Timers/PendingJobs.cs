@@ -54,6 +54,7 @@ internal sealed class PendingJobs
             Order = _order++,
             AttemptCount = job.AttemptCount,
             Bytes = job.Bytes,
+            IsInLane = job.IsInLane,
             Mode = job.Mode,
             HashNext = _buckets[bucket],
             GroupNext = group.FirstPending,
