@@ -81,7 +81,8 @@ function successText(job: Job): string {
 }
 
 /** Returns why the job's route does not start it. The job itself does not record that. */
-function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: boolean): string | undefined {
+function useObstacle(job: Job, isLate: boolean): string | undefined {
+  const { db, route: id, next_attempt_at, attempts } = job;
   const isWaiting = next_attempt_at != null;
   const isDistant = isWaiting && next_attempt_at > now() + minute;
   const { value, error } = useLive(async (signal) => {
@@ -93,6 +94,10 @@ function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: 
   const { route, activity } = value;
   if (!route) return "Its route does not exist, so the job will become dead.";
   if (route.paused) return "Its route is paused. The job waits until the route is resumed.";
+  if (isLate && route.concurrency && (activity?.open ?? 0) >= route.concurrency) {
+    const limit = plural(route.concurrency, route.type === "pull" ? "running job" : "open request");
+    return `Its route is at its limit of ${limit}. The job waits until one ends, or you raise the route's concurrency.`;
+  }
   if (activity?.held) {
     const reason = attempts?.length ? "" : longReason(activity.last_error ?? {});
     return `${reason} Its route is held, and resumes by itself once the recipient accepts a request.`;
@@ -101,6 +106,9 @@ function useObstacle({ db, route: id, next_attempt_at, attempts }: Job, isLate: 
   if (lacksWorker(route, activity)) return "No worker is connected to its route.";
   if (route.type === "pull") {
     return "Its workers may be busy, a job of its exclusive group may be running, or its route may be at its limit.";
+  }
+  if (route.concurrency && job.lane && job.attempt_count > 0) {
+    return `Lanes whose last attempt has failed share half of the route's concurrency of ${route.concurrency}.`;
   }
   return route.concurrency || route.rate_per_s
     ? "Its route may be at its limit of open requests or of requests a second."
