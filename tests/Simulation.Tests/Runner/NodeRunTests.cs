@@ -3,6 +3,7 @@ using System.Globalization;
 using TimeMachine.Simulation.Front;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Lateness;
+using TimeMachine.Simulation.Lateness.Lanes;
 using TimeMachine.Simulation.Nodes;
 using TimeMachine.Simulation.Runner;
 using TimeMachine.Simulation.Together;
@@ -86,6 +87,18 @@ public sealed class NodeRunTests
         Assert.True(totals.Violations.Count == 0, string.Join('\n', lines));
         var judged = CounterCatalog.All.Single(counter => counter.Name == "judged: late-after-fault");
         Assert.True(totals.Counters[judged] > 1_000);
+    }
+
+    [Fact, Long]
+    public void Healthy_lanes_are_on_time_beside_each_kind_of_bad_lane()
+    {
+        var lines = new List<string>();
+
+        var totals = new SeedRunner(() => new LanesSetup(), 2, lines.Add).Run(1, LanesSetup.CaseCount, double.MaxValue);
+
+        Assert.True(totals.Violations.Count == 0, string.Join('\n', lines));
+        var judged = CounterCatalog.All.Single(counter => counter.Name == "judged: late-beside-lanes");
+        Assert.Equal(LanesSetup.CaseCount, totals.Counters[judged]);
     }
 
     [Fact, Long]

@@ -20,6 +20,16 @@ internal static class LatenessMutants
         {
             Rule = "late-beside-failures",
         },
+        new("hanging-lanes-fill-the-window", "RouteQueue.cs", "ClaimCount - LaneRequests.PassedCount", "ClaimCount")
+        {
+            Also = ("Outcomes.cs", "accepted.Window!.OnLanesAtFault(passedCount);", ""),
+            Rule = "late-beside-lanes",
+        },
+        new("no-scout-beside-hanging-lanes", "Scouts.cs", "if (_isStopped)", "if (_isStopped || !isHeld)",
+            "Lanes that begin to hang together fill the window before any request can pass them.")
+        {
+            Rule = "late-beside-lanes",
+        },
         new("drain-never-ends", "PlannedStop.cs", "loop.Core.IsLeaving = false;", "") { Rule = "routine-stuck" },
         new("leader-stays-beside-a-cut-link", "Fitness.cs", "IsImpaired => _cut.IsLasting || ", "IsImpaired => ")
         {

@@ -4,6 +4,7 @@ using TimeMachine.Simulation.Front;
 using TimeMachine.Simulation.Hours;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Lateness;
+using TimeMachine.Simulation.Lateness.Lanes;
 using TimeMachine.Simulation.Nodes;
 using TimeMachine.Simulation.Runner;
 using TimeMachine.Simulation.Together;
@@ -27,6 +28,7 @@ internal static class RuleSeeds
         {
             ["together", ..] => kind is TogetherSetup,
             ["front", ..] or ["level", "call"] => kind is FrontSetup,
+            ["late", "beside", "lanes"] => kind is LanesSetup,
             ["late", ..] or ["attempt", "wasted"] or ["fault", "unreported"] => kind is LatenessSetup,
             ["slow", "disk", ..] => kind is SlowDisks.SlowDiskSetup,
             ["loss" or "plan", ..] or ["version", "reused"] => kind is DisasterSetup,

@@ -85,13 +85,14 @@ public sealed partial class SimNode
 
     private TriggerOptions TriggerOptionsOf()
     {
+        var hasSmallShare = _run.World.Seed % SmallShareEvery == 2 && !_run.Swarm.HasUsualRouteShare;
         var options = new TriggerOptions
         {
             TurnJobsMax = TurnMeter.JobsMax / 4,
             TurnRowsMax = TurnMeter.RowsMax / 6,
             ScanRowsMax = TurnMeter.RowsMax / 6,
             LeasesPerVNodeMax = _run.Swarm.VNodeClaimsMax / 2,
-            RouteArmedMax = _run.World.Seed % SmallShareEvery == 2 ? SmallShare : LargeShare,
+            RouteArmedMax = hasSmallShare ? SmallShare : LargeShare,
         };
         if (_run.Swarm.SpansMonths)
         {

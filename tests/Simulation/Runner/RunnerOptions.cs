@@ -22,6 +22,7 @@ public sealed record RunnerOptions
           --routines                   let an operator perform a routine in every run; else one run in six has one
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
+          --lanes                      judge lateness beside bad lanes in every run; else one run in 47 does
           --front                      send every run's requests through the product's grains; else one run in 19 does
           --together                   use all features at once in every run; else one run in three does
           --slow-disks                 slow down all disks, and then one, in every run; else one run in 50 does
@@ -85,6 +86,9 @@ public sealed record RunnerOptions
     /// <summary>Whether every run checks when its jobs arrive.</summary>
     public bool JudgesLateness { get; init; }
 
+    /// <summary>Whether every run compares the lateness of healthy lanes with and without bad ones.</summary>
+    public bool HasBadLanes { get; init; }
+
     /// <summary>Whether every run sends its requests through the product's grains.</summary>
     public bool UsesFront { get; init; }
 
@@ -99,7 +103,7 @@ public sealed record RunnerOptions
 
     /// <summary>Whether no option selects a special kind of run.</summary>
     public bool IsOrdinary => !(IsKernelOnly || HasFiles || IsMixed || HasSmallLogs || IsRoutine || HasDisasters
-        || JudgesLateness || UsesFront || IsTogether || SpansMonths || HasSlowDisks || HasWorkers);
+        || JudgesLateness || HasBadLanes || UsesFront || IsTogether || SpansMonths || HasSlowDisks || HasWorkers);
 
     /// <summary>Whether every run has pull routes and workers.</summary>
     public bool HasWorkers { get; init; }
@@ -121,7 +125,7 @@ public sealed record RunnerOptions
             var value = i + 1 < args.Count ? args[i + 1] : "";
             if (name is "--mutants" or "--kernel" or "--files" or "--mixed" or "--small-logs" or "--routines"
                 or "--workers" or "--disasters" or "--sizes" or "--lateness" or "--front" or "--together" or "--months"
-                or "--slow-disks")
+                or "--slow-disks" or "--lanes")
             {
                 options = name switch
                 {
@@ -133,6 +137,7 @@ public sealed record RunnerOptions
                     "--workers" => options with { HasWorkers = true },
                     "--disasters" => options with { HasDisasters = true },
                     "--lateness" => options with { JudgesLateness = true },
+                    "--lanes" => options with { HasBadLanes = true },
                     "--front" => options with { UsesFront = true },
                     "--together" => options with { IsTogether = true },
                     "--slow-disks" => options with { HasSlowDisks = true },

@@ -15,6 +15,7 @@ public static class Setups
             { IsKernelOnly: true } => new ToySetup(),
             { HasDisasters: true } => new Nodes.DisasterSetup(),
             { JudgesLateness: true } => new Lateness.LatenessSetup(),
+            { HasBadLanes: true } => new Lateness.Lanes.LanesSetup(),
             { UsesFront: true } => new Front.FrontSetup(),
             { IsTogether: true } => new Together.TogetherSetup(),
             { HasSlowDisks: true } => new SlowDisks.SlowDiskSetup(),
