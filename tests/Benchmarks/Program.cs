@@ -1,11 +1,13 @@
 using TimeMachine.Benchmarks;
 using TimeMachine.Benchmarks.Load;
+using TimeMachine.Benchmarks.Load.Workloads;
 using TimeMachine.Benchmarks.Schedulers;
 using TimeMachine.Benchmarks.Storage;
 using TimeMachine.Benchmarks.Timers;
 
 const string Usage = "usage: dotnet run -c Release --project tests/Benchmarks -- engine [seconds a row, default 3]\n"
     + "       dotnet run -c Release --project tests/Benchmarks -- routes\n"
+    + "       dotnet run -c Release --project tests/Benchmarks -- failing-lanes [the options of load]\n"
     + FaultsBenchmark.Usage + LoadOptions.Usage + TimerOptions.Usage + BenchmarkOptions.Usage;
 switch (args)
 {
@@ -14,6 +16,9 @@ switch (args)
     case ["engine", var text] when int.TryParse(text, out var seconds) && seconds is >= 1 and <= 600:
         return EngineBenchmark.Run(TimeSpan.FromSeconds(seconds));
     case ["load", .. var rest] when LoadOptions.Parse(rest) is { } load:
+        return await LoadBenchmark.RunAsync(load, Console.Out);
+    case ["failing-lanes", .. var rest]
+        when LoadOptions.Parse([.. FailingLanesWorkload.Arguments, .. rest]) is { } load:
         return await LoadBenchmark.RunAsync(load, Console.Out);
     case ["timeouts", .. var rest] when TimerOptions.Parse(rest, TimeoutsBenchmark.Defaults) is { } timers:
         return await new TimeoutsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;

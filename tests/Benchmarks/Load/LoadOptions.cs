@@ -15,6 +15,7 @@ internal sealed record LoadOptions
                                 schedules-second schedules-minute schedules-herd schedules-stored
                                 workers workers-backlog workers-empty lanes-backlog lanes-herd lanes-keys
                                 webhooks-backlog client client-512 cold first-jobs steady idle-1024 size
+                                lanes-failing
                  other systems: bullmq bullmq-512 bullmq-backlog pg-boss pg-boss-512 pg-boss-backlog etcd
                  with goals:    bar, or some of its rows: bar-client bar-client-512 bar-rest bar-cold bar-workers
                                 bar-webhooks bar-steady bar-herd bar-schedules bar-idle bar-vnodes bar-kill bar-pg-boss

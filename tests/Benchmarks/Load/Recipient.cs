@@ -18,13 +18,22 @@ internal sealed class Recipient : IDisposable
     public Recipient(string address, int jobCount)
     {
         _arrived = new BitArray(jobCount);
-        _server = new RawServer(IPAddress.Parse(address), Record);
+        _server = new RawServer(IPAddress.Parse(address), Record)
+        {
+            Refuse = request => ResponseToOthers is not null && NumberOf(request) == 0 ? ResponseToOthers : null,
+        };
     }
 
     public Uri Url => _server.Url;
 
     /// <summary>Returns a job's index, given the <c>n</c> of its meta and its trigger time in ms since 1970.</summary>
     public Func<long, long, long> IndexOf { get; init; } = static (number, _) => number - 1;
+
+    /// <summary>The response to the jobs with the number 0; null to accept them.</summary>
+    public byte[]? ResponseToOthers { get; init; }
+
+    /// <summary>Whether a job has arrived that is not among the expected ones.</summary>
+    public bool HasOthers { get; private set; }
 
     /// <summary>The time from each job's trigger time to its first request.</summary>
     public Latencies Lateness { get; } = new();
@@ -57,13 +66,16 @@ internal sealed class Recipient : IDisposable
 
     public void Dispose() => _server.Dispose();
 
+    private static long NumberOf(HttpReader request) => HttpReader.NumberAfter(request.Body, "\"n\":"u8);
+
     private void Record(HttpReader request)
     {
         var now = TimeProvider.System.GetUtcNow();
         var dueMs = HttpReader.NumberAfter(request.Head, "\nTime-Machine-Trigger-Time: "u8);
-        var index = (int)IndexOf(HttpReader.NumberAfter(request.Body, "\"n\":"u8), dueMs);
+        var index = (int)IndexOf(NumberOf(request), dueMs);
         if (index < 0 || index >= _arrived.Length)
         {
+            HasOthers = true;
             return;
         }
 

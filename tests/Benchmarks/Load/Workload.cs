@@ -46,6 +46,7 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("kill", TriggerWorkloads.KillAsync) { NeedsOwnCluster = true },
         new("lanes-backlog", LaneWorkloads.BacklogAsync),
         new("lanes-herd", LaneWorkloads.HerdAsync) { NewCluster = static nodes => nodes, EndsCluster = true },
+        new(FailingLanesWorkload.Name, FailingLanesWorkload.RunAsync),
         new("lanes-keys", LaneWorkloads.KeysAsync)
         {
             NeedsWarmUp = false,

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace TimeMachine.Chaos.Http;
 
-/// <summary>Accepts every webhook, with less CPU than a web server.</summary>
+/// <summary>Accepts webhooks, with less CPU than a web server.</summary>
 internal sealed class RawServer : IDisposable
 {
     private static readonly byte[] Accepted = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray();
@@ -21,6 +21,9 @@ internal sealed class RawServer : IDisposable
         _listener.Start();
         _ = AcceptAsync(_ending.Token);
     }
+
+    /// <summary>Returns the response to a request, or null to accept it. With no bytes, the request hangs.</summary>
+    public Func<HttpReader, byte[]?>? Refuse { get; set; }
 
     public Uri Url => new($"http://{_listener.LocalEndpoint}/");
 
@@ -55,7 +58,7 @@ internal sealed class RawServer : IDisposable
             {
                 _record(reader);
                 await (Work?.Invoke() ?? Task.CompletedTask);
-                await stream.WriteAsync(Accepted, CancellationToken.None);
+                await stream.WriteAsync(Refuse?.Invoke(reader) ?? Accepted, CancellationToken.None);
             }
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException)
