@@ -86,6 +86,16 @@ internal sealed class AttemptWeek
         Append(happened.Version == 0 ? _holds : _changes, happened, EventsMax);
     }
 
+    /// <summary>Forgets the last attempts that have reached an age, because they name jobs and quote messages.
+    /// </summary>
+    /// <returns>Whether there were any.</returns>
+    public bool ForgetAttempts(long nowMs, long ageMs)
+    {
+        // An attempt from a clock that was ahead must not stay until that time.
+        bool IsOld(PastAttempt attempt) => Math.Abs(nowMs - attempt.AtMs) >= ageMs;
+        return _failures.RemoveAll(IsOld) + _successes.RemoveAll(IsOld) > 0;
+    }
+
     public NodeHistory Read(HistoryQuery query) => new()
     {
         Steps = [.. (query.StepMinutes == 1 ? Hour.Series : _hours).Read(query.LastStep, query.StepCount)],

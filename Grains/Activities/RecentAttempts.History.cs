@@ -1,4 +1,5 @@
 using Orleans.Serialization;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Interfaces;
 
@@ -18,6 +19,19 @@ internal sealed partial class RecentAttempts
             HasNews = true;
             RemoveIdle(AttemptHour.MinuteOf(NowMs));
             _weeks.FindOrAdd(route.Database, route.Id).Remember(new RouteEvent(NowMs, kind, version.Value));
+        }
+    }
+
+    /// <summary>Forgets ids, messages and the names of deleted routes once they have an age, also on an idle node.
+    /// </summary>
+    public void Expire(long ageMs, RouteTable routes)
+    {
+        var nowMs = NowMs;
+        lock (_gate)
+        {
+            HasNews |= _weeks.Expire(nowMs, Math.Min(ageMs, AttemptWeek.Hours * TimeSpan.MillisecondsPerHour), routes);
+            _expiries.RemoveIdle(AttemptHour.MinuteOf(nowMs));
+            RemoveIdle(AttemptHour.MinuteOf(nowMs));
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class RecentExpiries(int databasesMax)
         .Where(slot => lastMinute - slot.Minute is >= 0 and < AttemptHour.Minutes)
         .Sum(static slot => (long)slot.Count);
 
-    private void RemoveIdle(int minute)
+    public void RemoveIdle(int minute)
     {
         if (minute == _sweptMinute)
         {

@@ -1,3 +1,6 @@
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+
 namespace TimeMachine.Grains.Activities;
 
 /// <summary>All histories of a node. It limits those that have had no attempt for an hour, and
@@ -43,6 +46,23 @@ internal sealed class WeekTable(int idleMax)
         }
     }
 
+    /// <summary>Forgets the old attempts, and the idle histories of routes and databases that no longer exist.
+    /// </summary>
+    /// <returns>Whether anything was forgotten.</returns>
+    public bool Expire(long nowMs, long ageMs, RouteTable routes)
+    {
+        var hasChanged = false;
+        foreach (var (key, week) in _weeks)
+        {
+            var idleMs = Math.Abs(nowMs - (week.LastMinute * TimeSpan.MillisecondsPerMinute));
+            hasChanged |= idleMs >= ageMs && IsDeleted(week, routes)
+                ? _weeks.Remove(key)
+                : week.ForgetAttempts(nowMs, ageMs);
+        }
+
+        return hasChanged;
+    }
+
     /// <summary>Notes that a database's attempts up to a minute may be missing.</summary>
     public void NoteLoss(string database, int minute)
     {
@@ -54,5 +74,14 @@ internal sealed class WeekTable(int idleMax)
         {
             RefusedMinute = Math.Max(RefusedMinute, minute);
         }
+    }
+
+    /// <summary>A table without a revision has not arrived yet, so it proves nothing.</summary>
+    private static bool IsDeleted(AttemptWeek week, RouteTable routes)
+    {
+        var exists = week.Route is { } id
+            ? routes.TryGet(RouteKey.Of(week.Database, id), out _)
+            : routes.Databases.RoutesOf(week.Database) > 0;
+        return !exists && routes.Revision != default;
     }
 }

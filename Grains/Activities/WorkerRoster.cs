@@ -41,6 +41,15 @@ internal sealed class WorkerRoster(TimeProvider time)
         }
     }
 
+    /// <summary>Forgets the workers that left an hour ago, even if no other one calls.</summary>
+    public void Expire()
+    {
+        lock (_gate)
+        {
+            Sweep();
+        }
+    }
+
     /// <summary>Returns the names of a route's connected workers.</summary>
     public List<string> Of(RouteKey route)
     {

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Serialization;
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Node;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
@@ -21,12 +23,20 @@ internal sealed partial class HistoryLoop(
 
     private readonly Lock _gate = new();
 
-    /// <summary>A failed sync is an ordinary error here, because the next write replaces the whole file.</summary>
-    private readonly RealFileSystem _files = new(endProcess: static _ => { });
+    private readonly ScrubOptions _erasure = options.JobStore.ToScrubOptions();
 
+    /// <summary>When the file last had nothing that had expired.</summary>
+    private long _cleanAt = time.GetTimestamp();
     private int _fileBytes;
     private bool _isWritten;
     private bool _isClosed;
+
+    /// <summary>A failed sync is an ordinary error here, because the next write replaces the whole file.</summary>
+    public IFileSystem Files { get; init; } = new RealFileSystem(endProcess: static _ => { });
+
+    /// <summary>Everything that was removed longer ago than this has left the file, in ms.</summary>
+    public long ErasureAgeMs =>
+        _erasure.CopyMs + (long)time.GetElapsedTime(Volatile.Read(ref _cleanAt)).TotalMilliseconds;
 
     private string Directory => Path.GetFullPath(options.Node.DataDirectory);
 
@@ -37,7 +47,7 @@ internal sealed partial class HistoryLoop(
         var isWhole = known.Disk == 0;
         try
         {
-            if (HistoryFile.Read(_files, Directory) is { } bytes)
+            if (HistoryFile.Read(Files, Directory) is { } bytes)
             {
                 var stored = serializer.Deserialize<StoredHistory>(bytes)!;
                 recent.Restore(stored, serializer);
@@ -59,13 +69,26 @@ internal sealed partial class HistoryLoop(
     {
         while (true)
         {
-            // The first write removes the mark of the last stop, so that the next process would notice a crash.
-            if (!_isWritten || recent.HasNews)
-            {
-                Save(finalBatch: null);
-            }
-
+            Step(host.Routes);
             await Task.Delay(TimeSpan.FromMinutes(1 + (_fileBytes / BytesPerMinute)), time, stopping);
+        }
+    }
+
+    /// <summary>Forgets what has expired, and writes the file if the history has changed.</summary>
+    public void Step(RouteTable routes)
+    {
+        var begunAt = time.GetTimestamp();
+        recent.Expire(_erasure.CopyMs, routes);
+
+        // The first write removes the mark of the last stop, so that the next process would notice a crash.
+        if (!_isWritten || recent.HasNews)
+        {
+            Save(finalBatch: null);
+        }
+
+        if (_isWritten)
+        {
+            Volatile.Write(ref _cleanAt, begunAt);
         }
     }
 
@@ -85,7 +108,7 @@ internal sealed partial class HistoryLoop(
             _isWritten = false;
             try
             {
-                HistoryFile.Write(_files, Directory, bytes);
+                HistoryFile.Write(Files, Directory, bytes);
                 _isWritten = true;
             }
             catch (Exception error) when (IsOfFile(error))

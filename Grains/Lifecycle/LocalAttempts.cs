@@ -49,6 +49,7 @@ internal sealed class LocalAttempts(
         NoteDepartures();
         routes.NoteChanges(host.Routes);
         routes.NoteHolds(figures.AllHeld);
+        metrics.Routes.Workers.Expire();
     }
 
     /// <summary>Notes removed nodes that have stopped, because they take their attempts with them.</summary>

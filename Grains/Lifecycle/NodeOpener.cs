@@ -135,6 +135,7 @@ internal sealed partial class NodeOpener(
         };
         local.Plan = plan;
         peers.Learn(plan);
+        metrics.Observe(host, () => history.ErasureAgeMs);
         metrics.Observe(host, peers);
         metrics.Observe(host, gauges);
         gauges.Observe(MemoryPart.Requests, () => opened.WaitingBytes);

@@ -64,10 +64,12 @@ internal sealed class NodeMetrics
 
     public RouteMetrics Routes { get; }
 
+    /// <summary>Adds the instruments of the scrubs and the erasures.</summary>
+    public void Observe(NodeHost host, Func<long> historyAgeMs) => ScrubMetrics.Add(_meter, host.Passes, historyAgeMs);
+
     /// <summary>Adds the instruments that read an open node directly.</summary>
     public void Observe(NodeHost host, PeerLinks peers)
     {
-        ScrubMetrics.Add(_meter, host.Passes);
         Counter("log_syncs_total", "Syncs of the node's log.", _ => host.SyncCount);
         Gauge("unlinked_peers", "Running nodes to which this node has no peer link.", _ => peers.UnlinkedCount);
         SlowCounter("slow_turns_total", "Turns that took more than 5 ms, by cause.",

@@ -61,7 +61,7 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     }
 
     /// <summary>Read a bulk operation</summary>
-    /// <remarks>Shows its progress or its result. The 50 newest operations of a database are kept.</remarks>
+    /// <remarks>Shows its progress or its result. The 50 newest operations are kept, by default for 7.5 days.</remarks>
     [Errors(ErrorCodes.OperationNotFound)]
     private async Task<ApiResult<OperationResponse>> GetAsync(string db, string id) =>
         ResultOf(await grains.Bulk(db).GetAsync(id));

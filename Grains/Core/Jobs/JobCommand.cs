@@ -47,6 +47,7 @@ public enum JobCommandKind : byte
     RunIdleSchedule = 39,
     RewindWaits = 40,
     FillLoss = 41,
+    ForgetLeftovers = 42,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -139,6 +140,7 @@ public abstract record JobCommand
             JobCommandKind.RewindLanes => RewindLanes.Read(head, ref reader),
             JobCommandKind.RewindWaits => RewindWaits.Read(head, ref reader),
             JobCommandKind.FillLoss => FillLoss.Read(head, payload, ref reader),
+            JobCommandKind.ForgetLeftovers => ForgetLeftovers.Read(head, ref reader),
             _ => null,
         };
         return reader.Failed ? null : command;

@@ -77,6 +77,7 @@ public sealed partial class NodeCore
             routeWaits,
             _memoryWaits,
             new BulkOperations(_node),
+            new Leftovers(_node),
             _quotas,
             _comparisons,
             followerFetches,

@@ -239,6 +239,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel Cooldowns = new(6);
 
+    /// <summary>Finished bulk operations and the fences of deleted routes expire. Below this level they stay until
+    /// newer ones replace them.</summary>
+    public static readonly FeatureLevel Leftovers = new(6);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(6);
 

@@ -57,7 +57,7 @@ public sealed class JobStoreOptions
     [Range(1, 525_600)]
     public int ScrubMinutes { get; set; } = 7 * 24 * 60;
 
-    /// <summary>The bytes of a removed meta leave the node's files within this time, in days: 1 to 365.</summary>
+    /// <summary>Removed data leaves the node's files within this time, in days: 1 to 365.</summary>
     [Range(1, 365)]
     public int ErasureDays { get; set; } = 30;
 

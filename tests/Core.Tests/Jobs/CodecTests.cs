@@ -25,7 +25,7 @@ public sealed class CodecTests
             .Append(ReplayTests.Sample).Append(new EditJob()).Append(LeaseCodecTests.Noted)
             .Concat(Flow.FlowCodecTests.Samples).Concat(Flow.LaneCodecTests.Samples[..2])
             .Append(new RunSchedule { IfIdle = true }).Append(Clocks.WaitCodecTests.Sample)
-            .Append(Losses.LossCodecTests.Sample);
+            .Append(Losses.LossCodecTests.Sample).Append(ForgetLeftoversTests.Sample);
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

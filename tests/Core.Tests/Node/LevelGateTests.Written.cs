@@ -30,7 +30,7 @@ public sealed partial class LevelGateTests
           ResumeSchedule=1 RunSchedule=1 BackfillSchedule=1 RestoreSchedule=1 AdvanceSchedule=1
           BuildIndex=1 PutOperation=1 AdvanceOperation=1 BackfillRun=2 Restart=3 ExtendClaim=3 SettleLease=3
           Replay=3 Edit=3 ExtendNotedClaim=4 AdvanceLane=4 GiveUp=4 Debounce=4 FixLane=5 RewindLanes=5 RunIdleSchedule=5
-          RewindWaits=5 FillLoss=6
+          RewindWaits=5 FillLoss=6 ForgetLeftovers=6
         JobCommand: Time RequestId Terms HasDelay=5
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -62,6 +62,7 @@ public sealed partial class LevelGateTests
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
         RestoreJobs: Salt RouteRevision Block
+        ForgetLeftovers: Operations RouteFloor
         FillLoss: Source Part Rows Limits NumbersFrom RouteRevision
         FillPart: Jobs Schedule Lane End
         FillSource: BegunAt Database

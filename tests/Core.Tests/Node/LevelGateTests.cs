@@ -110,6 +110,7 @@ public sealed partial class LevelGateTests
         ["WorkResult.Decline"] = (AnEnd with { Result = WorkResult.Decline }).LevelNeeded,
         ["AttemptError.Postponed"] = new SettleLease { Error = AttemptError.Postponed }.LevelNeeded,
         ["EndJobWithoutRoute.RouteCreated"] = new EndJobWithoutRoute { RouteCreated = new(1) }.LevelNeeded,
+        ["JobCommandKind.ForgetLeftovers"] = new ForgetLeftovers().LevelNeeded,
         ["JobCommandKind.FillLoss"] = new FillLoss().LevelNeeded,
         ["FillVNode.Command"] = new FillVNode { Key = default, Command = new() }.LevelNeeded,
         ["SystemCommandKind.FillCatalog"] = new FillCatalog().LevelNeeded,

@@ -108,7 +108,7 @@ public sealed class ScrubTests : IDisposable
 
         Assert.InRange(lives, 2, 199);
         var passes = _cluster.Start(1).Loop.Passes;
-        Assert.True(passes.ErasureAgeMs > passes.ScrubAgeMs);
+        Assert.True(passes.ErasureAgeMs - passes.Options.CopyLagMs > passes.ScrubAgeMs);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class ScrubTests : IDisposable
 
         var endedAt = _cluster.Time.GetUtcNow().AddMilliseconds(-passes.ScrubAgeMs);
         Assert.Equal(new DateTime(2001, 9, 26), endedAt.UtcDateTime.Date);
-        Assert.Equal(15, TimeSpan.FromMilliseconds(passes.ErasureAgeMs).Days);
+        Assert.Equal(15, TimeSpan.FromMilliseconds(passes.ErasureAgeMs - passes.Options.CopyLagMs).Days);
     }
 
     [Fact]

@@ -104,7 +104,7 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
         var passes = node.Loop!.Passes;
         if (passes.ErasureAgeMs > passes.Options.ErasureMs)
         {
-            World.Violate("erasure-late", $"the last erasure of node {node.Name} began {passes.ErasureAgeMs} ms ago");
+            World.Violate("erasure-late", $"the erasure age of node {node.Name} is {passes.ErasureAgeMs} ms");
         }
     }
 

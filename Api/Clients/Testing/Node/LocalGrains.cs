@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Routing;
 using TimeMachine.Grains.Sealing;
 using TimeMachine.Grains.TimeZones;
 
@@ -14,7 +16,9 @@ internal class LocalGrains : DispatchProxy
 {
     private Func<Type, string, object> _create = null!;
 
-    public static IGrainFactory Create(SteppedNode node, RecordingSender sender, RouteSeal seal, TimeProvider time)
+    public static IGrainFactory Create<TNode>(
+        TNode node, WorkerRoster workers, RecordingSender sender, RouteSeal seal, TimeProvider time)
+        where TNode : IVNodes, ISystemGroup, IPolls, IWatches, INode, INodes
     {
         var options = new NodeServiceOptions { Node = new NodeSettings() };
         options.Webhooks.Cluster = RecordingSender.Cluster;
@@ -29,8 +33,8 @@ internal class LocalGrains : DispatchProxy
             nameof(IRoutesGrain) =>
                 new RoutesGrain(node, node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
             nameof(IWorkersGrain) => new RecordingWorkers(
-                new WorkersGrain(node, node, node.Workers, options, time) { Database = key }, sender.Log, time),
-            nameof(IWatchGrain) => new WatchGrain(node, node, node.Workers) { Database = key },
+                new WorkersGrain(node, node, workers, options, time) { Database = key }, sender.Log, time),
+            nameof(IWatchGrain) => new WatchGrain(node, node, workers) { Database = key },
             nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
             nameof(IWorkerListGrain) => new WorkerListGrain(node, node, node, time) { Database = key },
             nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },

@@ -17,7 +17,7 @@ internal sealed class MemoryCluster : IDisposable
     {
         var seal = new RouteSeal([new byte[32]]);
         (Time, Node, Sender) = (time, new SteppedNode(time), new RecordingSender(seal, time));
-        Grains = LocalGrains.Create(Node, Sender, seal, time);
+        Grains = LocalGrains.Create(Node, Node.Workers, Sender, seal, time);
     }
 
     public FakeTimeProvider Time { get; }

@@ -13,6 +13,8 @@ internal sealed class MemoryDisk(IFileSystem files, NodeLoopOptions options, Act
     private readonly LogDirectory _log = LogDirectory.Open(files, options.LogDirectory, options.Log.SegmentBytes);
     private NodeIdentity? _identity;
 
+    public LogDirectory Log => _log;
+
     public bool HasData => false;
 
     public NodeIdentity? ReadIdentity(out bool exists)

@@ -435,7 +435,7 @@ export interface paths {
         };
         /**
          * Read a bulk operation
-         * @description Shows its progress or its result. The 50 newest operations of a database are kept.
+         * @description Shows its progress or its result. The 50 newest operations are kept, by default for 7.5 days.
          */
         get: operations["getOperation"];
         put?: never;

@@ -81,6 +81,14 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
         }
     }
 
+    /// <summary>Removes an operation that needs no more steps.</summary>
+    public void Remove(OperationRow row)
+    {
+        Hash -= HashOf(row);
+        _rows.Remove(row.Start);
+        store.Delete(KeyOf(row));
+    }
+
     /// <summary>Returns whether the search of an operation still has this job ahead of its cursor.</summary>
     public bool IsAhead(OperationRow operation, JobKey key, JobRow? row, bool isClaimed) =>
         IsAhead(operation, _running.Find(running => running.Start == operation.Start).Matcher, key, (row, isClaimed));
@@ -243,12 +251,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
         rows.RemoveAll(static row => row.NeedsSteps);
         rows.Sort((a, b) => (RankOf(a), a.Start).CompareTo((RankOf(b), b.Start)));
-        foreach (var row in rows.GetRange(0, Math.Min(excess, rows.Count)))
-        {
-            Hash -= HashOf(row);
-            _rows.Remove(row.Start);
-            store.Delete(KeyOf(row));
-        }
+        rows.GetRange(0, Math.Min(excess, rows.Count)).ForEach(Remove);
     }
 
     private UInt128 HashOf(OperationRow row) => XxHash128.HashToUInt128(Encode(row));

@@ -36,6 +36,22 @@ internal sealed class RouteFences
         return true;
     }
 
+    /// <summary>Returns the lowest floor that covers all fences below a revision; 0 if there is no such fence.
+    /// </summary>
+    public CommandNumber FloorAbove(CommandNumber revision)
+    {
+        var floor = default(CommandNumber);
+        foreach (var fence in _fences.Values)
+        {
+            if (fence < revision && fence >= floor)
+            {
+                floor = new CommandNumber(fence.Value + 1);
+            }
+        }
+
+        return floor;
+    }
+
     /// <summary>Raises the floor, and forgets the fences that it covers.</summary>
     public void RaiseFloor(CommandNumber floor)
     {
@@ -45,9 +61,16 @@ internal sealed class RouteFences
         }
 
         Floor = floor;
+        ForgetCovered();
+    }
+
+    /// <summary>Forgets the fences below the floor. A fence can also arrive there, if its request was delayed.
+    /// </summary>
+    public void ForgetCovered()
+    {
         foreach (var (route, fence) in _fences)
         {
-            if (fence < floor)
+            if (fence < Floor)
             {
                 _fences.Remove(route);
             }

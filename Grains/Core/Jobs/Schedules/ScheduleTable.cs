@@ -166,7 +166,9 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         _writer.U8(FollowingHoursCount == 0 ? TotalsVersion : TotalsWithHoursVersion);
         _writer.VarI64(Count);
         _writer.U128(Hash);
-        _writer.Bytes(_floor);
+
+        // The rest of the floor is the key of a schedule, which may have been deleted.
+        _writer.Bytes(_floor.AsSpan(0, Math.Min(_floor.Length, InstantBytes)));
         _writer.VarInt(_byEdition.Count);
         foreach (var (edition, count) in _byEdition)
         {

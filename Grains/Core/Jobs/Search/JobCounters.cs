@@ -47,6 +47,9 @@ internal sealed class JobCounters(IRowStore store, RowProbe probe)
     /// <summary>Whether one of the next commands may have to write the pending changes.</summary>
     public bool IsNearlyFull => _pendingBytes > PendingBytesMax / 4 * 3;
 
+    /// <summary>Whether the last <see cref="Expire(PurgeFilter, int)"/> has stopped at its limit of rows.</summary>
+    public bool HasMoreToExpire => _expiries[0].HasMore || _expiries[1].HasMore;
+
     /// <summary>Returns the count in a row; 0 for a tombstone.</summary>
     public static long CountOf(in StoredRow row) => row.IsDeleted ? 0 : new ByteReader(row.Value.Span).VarI64();
 
@@ -127,7 +130,7 @@ internal sealed class JobCounters(IRowStore store, RowProbe probe)
     /// <summary>Subtracts some of the jobs whose retention is over.</summary>
     /// <returns>True if all of them had been subtracted before the call.</returns>
     public bool Expire(PurgeFilter floors, int rowsMax) =>
-        Expire(_expiries[0], floors.FinishedFloor, rowsMax) && Expire(_expiries[1], floors.DeadFloor, rowsMax);
+        Expire(_expiries[0], floors.FinishedFloor, rowsMax) & Expire(_expiries[1], floors.DeadFloor, rowsMax);
 
     private bool Expire(Expiry expiry, UnixMs floor, int rowsMax)
     {
@@ -157,6 +160,7 @@ internal sealed class JobCounters(IRowStore store, RowProbe probe)
         }
 
         var isDone = rows.Count < rowsMax;
+        expiry.HasMore = !isDone;
         expiry.From = isDone ? end : [.. rows[^1].Key.Span, 0];
         if (isDone)
         {
@@ -238,5 +242,7 @@ internal sealed class JobCounters(IRowStore store, RowProbe probe)
         public byte[] From { get; set; } = [RowSpace.Counters, kind];
 
         public UnixMs DoneBelow { get; set; }
+
+        public bool HasMore { get; set; }
     }
 }

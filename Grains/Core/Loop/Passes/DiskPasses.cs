@@ -30,7 +30,7 @@ public sealed class DiskPasses
         var checkpointMs = 2 * options.Checkpoints.AgeMsMax;
         _renewal = new LogRenewal(loop, ports, checkpointMs);
         _scrubber = new Scrubber(loop, ports, Options, _renewal) { OnProgress = SaveIfDue };
-        _eraser = new Eraser(loop, ports, Options.ErasureMs, checkpointMs, _renewal) { OnProgress = SaveIfDue };
+        _eraser = new Eraser(loop, ports, Options, checkpointMs, _renewal) { OnProgress = SaveIfDue };
         if (ports.Scrub is { } disk)
         {
             Load(disk);
@@ -47,9 +47,9 @@ public sealed class DiskPasses
     /// <summary>The time since the last complete scrub ended, in ms. The disk's first use counts as one.</summary>
     public long ScrubAgeMs => _loop.Now - _scrubber.Progress.LastEndedAt;
 
-    /// <summary>The time since the last complete erasure began, in ms. Rows that were removed earlier have left the
-    /// files. The disk's first use counts as an erasure.</summary>
-    public long ErasureAgeMs => _loop.Now - _eraser.Progress.LastBegunAt;
+    /// <summary>Rows that were removed longer ago than this have left the stores and the log, with all their copies, in
+    /// ms. It counts from the beginning of the last complete erasure, or from the disk's first use.</summary>
+    public long ErasureAgeMs => _loop.Now - _eraser.Progress.LastBegunAt + Options.CopyLagMs;
 
     /// <summary>The number of complete scrubs since the start.</summary>
     public long ScrubCount => _scrubber.CompletedCount;

@@ -1,4 +1,6 @@
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
 
 namespace TimeMachine.Core.Node;
 
@@ -10,6 +12,13 @@ internal sealed class OperationWrites(NodeContext node)
         if (node.Engine.Level < call.LevelNeeded || !node.Clock.TryNow(group, now, out var time))
         {
             OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
+            return;
+        }
+
+        var vnode = ((JobStateMachine)node.Replicas[group].Machine).VNode;
+        if (!call.IsStop && new OperationExpiry(vnode, node.Options.Scrub.CopyMs, time).MayBeForgotten(call.Spec))
+        {
+            OpenCalls.Refuse(token, ErrorCode.TooManyOperations, output);
             return;
         }
 

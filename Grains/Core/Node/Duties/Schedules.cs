@@ -82,7 +82,8 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
 
     protected override LedSchedules? TryBegin(GroupReplica replica, JobStateMachine jobs, MonoMs now)
     {
-        if (jobs.ScheduleCount == 0 || Node.Options.Trigger.IsInspected)
+        // A deleted schedule is not counted, but it wakes once more to remove its row.
+        if ((jobs.ScheduleCount == 0 && jobs.NextWake is null) || Node.Options.Trigger.IsInspected)
         {
             return null;
         }

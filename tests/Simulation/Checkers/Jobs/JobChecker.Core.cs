@@ -184,7 +184,7 @@ public sealed partial class JobChecker
                 Rewound(rewind);
                 break;
             case ScheduleCommand or AdvanceSchedule or AdvanceDueFloor:
-            case PutOperation or AdvanceOperation or AdvanceFinishedFloor:
+            case PutOperation or AdvanceOperation or AdvanceFinishedFloor or ForgetLeftovers:
                 // Other checks follow these commands.
                 break;
             default:

@@ -30,6 +30,12 @@ public sealed partial class OperationChecker(
             Moved(rows, move.Key, rows.StateAfter(commands, position).Get(move.Key)!.Version, answer.Version);
         }
 
+        if (commands[position] is ForgetLeftovers forget)
+        {
+            _vnodes[rows.Group].Operations
+                .RemoveAll(known => known.IsFinished && forget.Operations.Contains(known.Start));
+        }
+
         if (commands[position] is not (PutOperation or AdvanceOperation or AdvanceFinishedFloor) || !answer.IsOk)
         {
             return;
