@@ -107,6 +107,22 @@ public sealed class FloorTests
     }
 
     [Fact]
+    public void The_counters_of_dead_jobs_expire_although_each_entry_moves_both_floors()
+    {
+        _vnode.Create("a");
+        _vnode.Resolve("a", _vnode.Claim("a"), OutcomeKind.Dead);
+        _vnode.Restart();
+
+        for (var move = 0; move < 3; move++)
+        {
+            _vnode.Now += 600_000;
+            _vnode.AdvanceFinishedFloor(_vnode.Now, _vnode.Now);
+        }
+
+        Assert.Equal(0, _vnode.Machine.VNode.Jobs.Index.Counters.Bytes);
+    }
+
+    [Fact]
     public void Finished_jobs_below_their_floor_are_absent_at_once_and_their_ids_free()
     {
         _vnode.Create("a");
