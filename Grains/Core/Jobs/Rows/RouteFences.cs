@@ -14,6 +14,9 @@ internal sealed class RouteFences
 
     public int Count => _fences.Count;
 
+    /// <summary>Stays true after the floor has replaced the fences.</summary>
+    public bool HasSeenDeletion => Count > 0 || Floor != CommandNumber.None;
+
     /// <summary>Returns a refusal if the route was deleted after the leader looked it up, or may have been.</summary>
     public JobAnswer? Check(RouteKey route, CommandNumber revision)
     {

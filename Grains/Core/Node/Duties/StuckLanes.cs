@@ -50,7 +50,7 @@ internal sealed class StuckLanes(NodeContext node) : VNodeDuty<StuckLanes.Pass>(
     }
 
     private static bool MayHaveStuckLanes(ApplyContext vnode) => vnode.Jobs.Lanes.Waits.Count > 0
-        && (vnode.Fences.Count > 0 || vnode.Jobs.Lanes.Clock.Rewind != CommandNumber.None);
+        && (vnode.Fences.HasSeenDeletion || vnode.Jobs.Lanes.Clock.Rewind != CommandNumber.None);
 
     /// <returns>The start of the next page, or null at the end of the pass; and the commands that free lanes.</returns>
     private (byte[]? Next, List<JobCommand> Commands) ReadPage(Pass pass, UnixMs time, MonoMs now)

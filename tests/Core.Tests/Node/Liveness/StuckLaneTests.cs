@@ -59,6 +59,21 @@ public sealed class StuckLaneTests
     }
 
     [Fact]
+    public void A_retry_frees_its_lane_after_the_name_of_its_deleted_route_was_erased()
+    {
+        FailFirst();
+        Ask(NodeWorld.Delete(3, isForced: true));
+        _world.Run(21 * 60_000);
+        var replica = Node.Core.Replicas.Single(each => each.Group == Group);
+        Assert.Equal(0, ((JobStateMachine)replica.Machine).Fences.Count);
+
+        Write(Second, Other);
+        _world.Run(1_500);
+
+        Assert.Equal((JobState.Dead, 2), (StateOf(First), Node.Sends.Count));
+    }
+
+    [Fact]
     public void A_redriven_retry_whose_route_was_deleted_frees_its_lane()
     {
         Write(First, NodeWorld.Mail);
