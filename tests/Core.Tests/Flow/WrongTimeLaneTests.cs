@@ -2,6 +2,7 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Tests.Jobs;
 
@@ -109,7 +110,7 @@ public sealed class WrongTimeLaneTests
     [Theory]
     [InlineData(YearMs, 0)]
     [InlineData(YearMs, 2_000)]
-    [InlineData(HourMs, 2_000)]
+    [InlineData(31 * DayMs, 2_000)]
     [InlineData(0, DayMs)]
     public void A_restored_job_waits_no_longer_than_the_gap_of_its_lane(long aheadMs, long gapMs)
     {
@@ -150,6 +151,42 @@ public sealed class WrongTimeLaneTests
         _vnode.Enter(New);
 
         Assert.DoesNotContain(New, _vnode.Due());
+    }
+
+    [Fact]
+    public void A_retry_of_next_year_begins_no_gap_when_it_yields_its_place()
+    {
+        _vnode.Now += YearMs;
+        _vnode.Enter(Wrong, gapMs: HourMs);
+        _vnode.Run(Wrong, OutcomeKind.Retry);
+        _vnode.Now -= YearMs;
+        _vnode.Enter("{k}later", 2 * YearMs, gapMs: HourMs);
+        _vnode.Now += 30 * DayMs;
+
+        _vnode.Enter(New, gapMs: HourMs);
+
+        Assert.Equal(0, _vnode.Get(New)!.Due - _vnode.Now);
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(6)]
+    public void A_restored_job_keeps_a_gap_whose_fixed_limits_are_restored_after_it(ushort level)
+    {
+        _vnode.Level = new FeatureLevel(level);
+        var source = new AVnode();
+        source.Enter("{k}first");
+        source.Enter(New, delayMs: 1);
+        var lane = LaneRow.KeyOf(AVnode.Key(New));
+        var fix = new FixLane { Time = source.Now, Key = lane, Limits = source.EntryOf(New, 0, 1, DayMs).Content.Lane };
+        Assert.True(source.Apply(fix).IsOk);
+        source.Run("{k}first");
+        Assert.Equal(DayMs, source.Get(New)!.Due - source.Now);
+
+        Restore(source);
+        Assert.True(_vnode.Apply(fix with { IfUnset = true }).IsOk);
+
+        Assert.Equal(DayMs, _vnode.Get(New)!.Due - _vnode.Now);
     }
 
     private void AssertIsNextAndOnTime(string id)

@@ -160,7 +160,14 @@ internal sealed class LanePlaces(ApplyContext vnode)
         var row = vnode.Jobs.Find(idle.Job);
         Invariant.Require(row is { IsParked: false });
         vnode.EmitDisarmed(idle.Job, row);
-        var armedAt = lane.Holders[lane.IndexOfHolder(idle.Job)].ArmedAt;
+        var index = lane.IndexOfHolder(idle.Job);
+        if (vnode.WrongTimes.MustYield(lane.Holders[index]))
+        {
+            // The gap after its last attempt has begun already.
+            lane.Holders[index] = lane.Holders[index] with { HasBegun = false };
+        }
+
+        var armedAt = lane.Holders[index].ArmedAt;
         var due = HasStaleDue(lane, row, armedAt) ? row.TriggerTime : row.Due;
         vnode.Jobs.Put(idle.Job, row, Parked(lane, row with { Due = due, ArmedAt = armedAt }));
         return true;

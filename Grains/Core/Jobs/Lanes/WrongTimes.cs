@@ -22,8 +22,9 @@ internal sealed class WrongTimes(ApplyContext vnode)
     /// <summary>Returns whether a holder yields its place to an earlier job, although it waits for a retry.</summary>
     public bool MustYield(in LaneHolder holder) => AreConfined && IsLeftAhead(holder, vnode.Time);
 
-    /// <summary>Returns the due time of a restored job. If it waited only for its lane, it waits at most for one gap.
-    /// A longer wait came from the clock of the backup.</summary>
+    /// <summary>Returns the due time of a restored job. A wait for its lane that no gap can explain came from the clock
+    /// of the backup, and is cut to one gap.</summary>
+    /// <remarks>A shorter wait stays, because the lane's fixed limits may be restored after its jobs.</remarks>
     public UnixMs DueOfRestored(JobKey job, JobRow row, RestoreBlock block)
     {
         // A bulk move gives a job a rank, and keeps its backoff.
@@ -31,13 +32,13 @@ internal sealed class WrongTimes(ApplyContext vnode)
         {
             IsInLane: true, Attempts.Count: 0, HasInheritedFailure: false, Content.LaneRank.Value: 0,
         };
-        if (!AreConfined || !waitsForLane || row.Due - row.NotBeforeTrigger(vnode.Time) <= FallMsMax)
+        var isExplained = row.Due - row.NotBeforeTrigger(vnode.Time) <= LaneTerms.GapMsMax + FallMsMax;
+        if (!AreConfined || !waitsForLane || isExplained)
         {
             return row.Due;
         }
 
-        var gapEnd = row.NotBeforeTrigger(vnode.Time + LongestGapMsOf(LaneRow.KeyOf(job), block));
-        return row.Due - gapEnd > FallMsMax ? gapEnd : row.Due;
+        return row.NotBeforeTrigger(vnode.Time + LongestGapMsOf(LaneRow.KeyOf(job), block));
     }
 
     /// <summary>The gap may have been set by a job that is restored later.</summary>

@@ -94,7 +94,7 @@ internal sealed class StuckLanes(NodeContext node) : VNodeDuty<StuckLanes.Pass>(
 
             var job = holder.Position.Job;
             if (Node.Gate.IsConfirmed(now) && vnode.Probe.HasJob(job) && vnode.Jobs.Find(job) is { } row
-                && row.TriggerTime <= time && row.Due > time && EndWithoutRoute(job, row, time) is { } end)
+                && row.TriggerTime <= time && row.Due > time && EndWithoutRoute(holder, row, time) is { } end)
             {
                 return end;
             }
@@ -104,12 +104,14 @@ internal sealed class StuckLanes(NodeContext node) : VNodeDuty<StuckLanes.Pass>(
     }
 
     /// <returns>Null unless the routes prove that the job's route was deleted.</returns>
-    private EndJobWithoutRoute? EndWithoutRoute(JobKey job, JobRow row, UnixMs time)
+    private EndJobWithoutRoute? EndWithoutRoute(in LaneHolder holder, JobRow row, UnixMs time)
     {
-        var end = new EndJobWithoutRoute { Time = time, Key = job, Version = row.Version };
+        var end = new EndJobWithoutRoute { Time = time, Key = holder.Position.Job, Version = row.Version };
         if (!Node.Routes.TryGet(row.Route, out var route))
         {
-            var isProven = Node.Routes.Revision >= row.RouteRevision || row.RouteRevision == RedriveJob.AnyRevision;
+            // A redriven job may be meant for a route that this node does not know yet, until it has had an attempt.
+            var isRedriven = row.RouteRevision == RedriveJob.AnyRevision;
+            var isProven = isRedriven ? holder.HasBegun : Node.Routes.Revision >= row.RouteRevision;
             return isProven ? end : null;
         }
 

@@ -90,6 +90,23 @@ public sealed class StuckLaneTests
     }
 
     [Fact]
+    public void A_redriven_job_that_waits_for_a_gap_does_not_end_for_a_route_that_may_be_new()
+    {
+        var request = RequestOf(First, NodeWorld.Mail) with { DelayMs = 1 };
+        var slow = request.Content with { Lane = new LaneTerms(1, HourMs) };
+        Call(request with { Content = slow });
+        EndLastAttempt(AttemptResult.Refused(AttemptVerdict.Retry, 500, 1, retryAfterMs: HourMs));
+        Call(new JobRequest { Kind = JobRequestKind.GiveUp, Key = KeyOf(First) });
+        Call(new JobRequest { Kind = JobRequestKind.Redrive, Key = KeyOf(First) });
+        Call(request with { Key = KeyOf(Second), Content = slow with { Route = Other } });
+
+        Ask(NodeWorld.Delete(3, isForced: true));
+        _world.Run(1_500);
+
+        Assert.NotEqual(JobState.Dead, StateOf(First));
+    }
+
+    [Fact]
     public void A_retry_that_was_created_again_for_the_new_route_keeps_its_place()
     {
         FailFirst();
