@@ -72,7 +72,8 @@ public sealed class LeftoverTests : IAsyncLifetime
         Assert.Equal(0, VNode.VNode.Jobs.Index.Counters.Bytes);
     }
 
-    private Task StartOperationAsync() => _api.OkAsync("POST /operation/shop", """{"action":"delete","all":true}""");
+    private async Task StartOperationAsync() =>
+        await _api.OkAsync("POST /operation/shop", """{"action":"delete","all":true}""");
 
     private async Task<int> CountOperationsAsync() =>
         (await _api.OkAsync("GET /operation/shop"))["operations"]!.AsArray().Count;

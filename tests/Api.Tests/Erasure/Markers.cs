@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.JobStore;
+using TimeMachine.Testing.Node;
 
 namespace TimeMachine.Api.Tests.Erasure;
 
@@ -39,10 +40,10 @@ internal sealed class Markers
         return found;
     }
 
-    private static IEnumerable<string> PathsBelow(IFileSystem files, string directory) =>
+    private static IEnumerable<string> PathsBelow(MemoryFileSystem files, string directory) =>
         files.Files(directory).Concat(files.Directories(directory).SelectMany(child => PathsBelow(files, child)));
 
-    private static byte[] Read(IFileSystem files, string path)
+    private static byte[] Read(MemoryFileSystem files, string path)
     {
         using var file = files.Open(path, FileOpening.Read);
         var bytes = new byte[file.Length];
@@ -50,7 +51,7 @@ internal sealed class Markers
         return bytes;
     }
 
-    private static byte[] Decompress(IFileSystem files, string path)
+    private static byte[] Decompress(MemoryFileSystem files, string path)
     {
         if (Path.GetExtension(path) != ".z")
         {

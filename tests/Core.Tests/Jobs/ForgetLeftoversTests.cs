@@ -1,5 +1,4 @@
 using TimeMachine.Core.Encoding;
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Operations;
 using TimeMachine.Core.Jobs.Search;

@@ -2,9 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
-using TimeMachine.Silo.Tests.Hosting;
 using TimeMachine.Silo.Tests.Local;
 
 namespace TimeMachine.Silo.Tests.Documents;
