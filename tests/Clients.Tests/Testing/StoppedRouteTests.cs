@@ -13,6 +13,7 @@ public sealed class StoppedRouteTests : IAsyncLifetime
     private const string Paused = "is paused, so";
     private const string Closed = "until 2030-01-01T09:00:00Z.";
     private const string Expires = "will expire before";
+    private const int DayMs = 86_400_000;
     private TimeMachineTestServer _server = null!;
     private RestProbe _rest = null!;
 
@@ -20,7 +21,7 @@ public sealed class StoppedRouteTests : IAsyncLifetime
         ["paused", "closed", "open"],
         [
             "run", "move", "redrive", "replay", "schedule run", "schedule run if idle", "backfill", "bulk run",
-            "bulk run of the route", "bulk redrive", "bulk replay", "dry run",
+            "bulk run of the route", "bulk redrive", "bulk replay", "dry run", "bulk move",
         ]);
 
     public async ValueTask InitializeAsync()
@@ -56,6 +57,7 @@ public sealed class StoppedRouteTests : IAsyncLifetime
             "schedule run if idle" => (Schedule + "/run?if_idle=true", null),
             "backfill" => (Schedule + "/backfill", Range),
             "bulk run of the route" => (Operations, """{"action":"run","filter":{"route":"office"}}"""),
+            "bulk move" => (Operations, BulkMove("collection", "mail", byMs: -2 * DayMs)),
             "dry run" => (Operations, """{"action":"redrive","filter":{"collection":"mail"},"dry_run":true}"""),
             _ => (Operations, $$$"""{"action":"{{{request[5..]}}}","filter":{"collection":"mail"}}"""),
         };
@@ -117,6 +119,20 @@ public sealed class StoppedRouteTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("route", "office", -2 * DayMs, Paused)]
+    [InlineData("route", "office", -DayMs / 2, null)]
+    [InlineData("collection", "mail", -DayMs / 2, null)]
+    [InlineData("collection", "mail", DayMs, null)]
+    public async Task A_bulk_move_gets_a_warning_only_if_it_makes_a_job_due(
+        string field, string value, int byMs, string? warning)
+    {
+        await PutJobAsync("a", """ "delay_ms":86400000 """);
+        await StopAsync("paused");
+
+        AssertWarning(warning, await _rest.SendAsync("POST", Operations, BulkMove(field, value, byMs)));
+    }
+
+    [Theory]
     [InlineData("POST", "/resume", null)]
     [InlineData("PATCH", "", """{"paused":false}""")]
     public async Task Resuming_a_closed_route_says_when_it_opens(string method, string action, string? body)
@@ -136,6 +152,9 @@ public sealed class StoppedRouteTests : IAsyncLifetime
 
         AssertWarning(Paused, await _rest.SendAsync("POST", Schedule + "/resume"));
     }
+
+    private static string BulkMove(string field, string value, int byMs) =>
+        $$"""{"action":"move","filter":{"{{field}}":"{{value}}"},"by_ms":{{byMs}}}""";
 
     private static void AssertWarning(string? part, JsonNode response)
     {
