@@ -186,6 +186,7 @@ public sealed partial class MultiRaft
             if (MustWait(slot))
             {
                 slot.Core.DropOldMessages();
+                ReportLostLeadership(slot, output);
                 _touched[kept++] = slot;
                 continue;
             }
@@ -236,6 +237,16 @@ public sealed partial class MultiRaft
         RequestReads(slot, output);
         StartSnapshots(slot);
         ReportRole(slot, output);
+    }
+
+    /// <summary>This does not wait for room in the log, because the next leader waits for a report on the claims of
+    /// this one.</summary>
+    private void ReportLostLeadership(GroupSlot slot, EngineOutput output)
+    {
+        if (slot.Told.Role == RaftRole.Leader && slot.Core.Role != RaftRole.Leader)
+        {
+            ReportRole(slot, output);
+        }
     }
 
     private void ReportRole(GroupSlot slot, EngineOutput output)

@@ -107,6 +107,19 @@ public sealed class BlockedTurnTests
         Assert.True(engine.Open(start, members, new MonoMs(_nowMs)));
     }
 
+    [Fact]
+    public void A_leader_whose_records_wait_for_room_reports_the_end_of_its_leadership_at_once()
+    {
+        Propose(Busy, Large);
+        Run(milliseconds: 10);
+        Assert.True(IsWaiting(Busy));
+
+        _node.Engine.StepDown(Busy, new MonoMs(_nowMs));
+        Run(milliseconds: 1);
+
+        Assert.Contains(_node.RoleChanges, static change => change.Group == Busy && change.Role != RaftRole.Leader);
+    }
+
     private bool IsWaiting(GroupId group)
     {
         var core = _node.Engine.Find(group)!;

@@ -44,6 +44,9 @@ internal sealed class EngineNode
     /// <summary>What the last turn gave out of reads.</summary>
     public IReadOnlyList<GroupRead> Reads => _output.Reads;
 
+    /// <summary>The changes that the last turn has reported.</summary>
+    public IReadOnlyList<RoleChange> RoleChanges => _output.RoleChanges;
+
     /// <summary>How many entries were called gone to a peer that asked for them.</summary>
     public int GoneReads { get; private set; }
 
