@@ -40,9 +40,9 @@ public sealed class NodeSetup(
     {
         "" when seed % DisasterSetup.Every == 0 => new DisasterSetup(),
         "" when seed % Lateness.LatenessSetup.Every == 0 => new Lateness.LatenessSetup(),
-        "" when seed % Lateness.Lanes.LanesSetup.Every == 0 => new Lateness.Lanes.LanesSetup(),
         "" when Front.FrontSetup.IsFor(seed) => new Front.FrontSetup(),
         "" when Together.TogetherSetup.IsFor(seed) => new Together.TogetherSetup(),
+        "" when seed % Lateness.Lanes.LanesSetup.Every == 0 => new Lateness.Lanes.LanesSetup(),
         "" when seed % SlowDisks.SlowDiskSetup.Every == 0 => new SlowDisks.SlowDiskSetup(),
         _ => this,
     };

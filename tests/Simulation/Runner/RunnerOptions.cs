@@ -22,7 +22,7 @@ public sealed record RunnerOptions
           --routines                   let an operator perform a routine in every run; else one run in six has one
           --disasters                  lose a majority or the SQL database in every run; else one run in 13 does
           --lateness                   judge lateness under a lasting fault in every run; else one run in 11 does
-          --lanes                      judge lateness beside bad lanes in every run; else one run in 47 does
+          --lanes                      judge lateness beside bad lanes in every run; else one run in 50 does
           --front                      send every run's requests through the product's grains; else one run in 19 does
           --together                   use all features at once in every run; else one run in three does
           --slow-disks                 slow down all disks, and then one, in every run; else one run in 50 does

@@ -8,8 +8,8 @@ namespace TimeMachine.Simulation.Lateness.Lanes;
 /// </summary>
 public sealed class LanesSetup : ISimulationSetup
 {
-    /// <summary>One ordinary seed in this many has bad lanes.</summary>
-    public const int Every = 47;
+    /// <summary>One ordinary seed in this many has bad lanes, unless it belongs to another kind of run.</summary>
+    public const int Every = 21;
 
     /// <summary>Consecutive seeds have different cases, so this many have all.</summary>
     public static int CaseCount => LaneCase.All.Count;
