@@ -48,6 +48,11 @@ internal sealed class JobChoice(RouteQueue queue, TriggerOptions options)
     /// <summary>Returns for how long a job must leave the queue because of its lane, in ms; 0 if it may stay.</summary>
     public long LaneWaitMsOf(in PendingJob job, MonoMs now)
     {
+        if (job.AttemptCount > 0)
+        {
+            Window.Lanes.OnRetryDue(job.Key, now);
+        }
+
         if (Window.Lanes.WaitMsOf(job.Key, now) is > 0 and var waitMs)
         {
             // A change of the route ends the delay, so it is checked again soon.

@@ -13,7 +13,7 @@ internal sealed class LaneDelays(TriggerOptions options)
     private const int LanesMax = 4_096;
 
     private const int PruneEveryMs = 1_000;
-    private readonly Dictionary<JobKey, (MonoMs Until, long DelayMs)> _lanes = [];
+    private readonly Dictionary<JobKey, LaneDelay> _lanes = [];
     private MonoMs _pruneAt;
 
     /// <summary>Returns how long the lane with a job's key still waits, in ms; 0 if it does not.</summary>
@@ -35,7 +35,17 @@ internal sealed class LaneDelays(TriggerOptions options)
             ? lane.DelayMs
             : Math.Clamp(2 * lane.DelayMs, options.HoldMinMs, options.HoldMaxMs);
         var until = now + Math.Max(askedMs, delayMs);
-        _lanes[key] = (MonoMs.Max(until, lane.Until), delayMs);
+        _lanes[key] = until > lane.Until ? new LaneDelay(until, delayMs, job.Hash) : lane with { DelayMs = delayMs };
+    }
+
+    /// <summary>Called for a retry that is due. If its own requested delay still lasts, a user has told it to run, and
+    /// that ends the lane's delay.</summary>
+    public void OnRetryDue(JobKey job, MonoMs now)
+    {
+        if (WaitMsOf(job, now) > options.HoldMaxMs && _lanes[LaneRow.KeyOf(job)].JobHash == job.Hash)
+        {
+            _lanes.Remove(LaneRow.KeyOf(job));
+        }
     }
 
     /// <summary>Forgets the refusals of an accepted job's lane, unless the lane still waits.</summary>
@@ -65,4 +75,9 @@ internal sealed class LaneDelays(TriggerOptions options)
             }
         }
     }
+
+    /// <param name="Until">The end of the delay.</param>
+    /// <param name="DelayMs">The time that doubles.</param>
+    /// <param name="JobHash">The job whose refusal has set the end.</param>
+    private readonly record struct LaneDelay(MonoMs Until, long DelayMs, ulong JobHash);
 }
