@@ -43,9 +43,8 @@ internal sealed class StoppedRoutes(RouteTable? routes, UnixMs now)
             : null;
 
     /// <summary>Returns the warning about the resumption of a schedule.</summary>
-    public string? OfResumedSchedule(RouteKey route) => Find(route) is { IsPaused: true }
-        ? "The schedule's route is paused, so none of its jobs is sent until the route is resumed."
-        : null;
+    public string? OfResumedSchedule(RouteKey route) =>
+        Find(route) is { IsPaused: true } ? Explain(route, "The schedule's route", "its jobs wait") : null;
 
     /// <summary>Returns the warning about a job that expires before its route can send it.</summary>
     public string? OfExpiry(RouteKey route, UnixMs triggerTime, long expireAfterMs)
@@ -56,27 +55,31 @@ internal sealed class StoppedRoutes(RouteTable? routes, UnixMs now)
                 + "hours.";
         }
 
-        return expireAfterMs > 0 && triggerTime + expireAfterMs - now <= PauseMs && Find(route) is { IsPaused: true }
+        return ExpiresPaused(route, triggerTime, expireAfterMs)
             ? "The job's route is paused, so the job will expire unless the route is resumed in time."
             : null;
     }
 
-    /// <summary>Returns the warning about a schedule whose jobs all expire while its route is closed.</summary>
+    /// <summary>Returns the warning about a schedule whose jobs expire before its route can send them.</summary>
     public string? OfExpiry(ScheduleView view, ITimeZones zones)
     {
         var definition = view.Row.Definition;
         if (definition.Content.ExpireAfterMs == 0
             || view.Row.CountLeft == 0
             || Find(definition.Content.Route) is not { } route
-            || routes!.OpeningTimesOf(route) is not { IsZoneKnown: true } hours
             || Timeline.Of(definition.Timetable, zones, view.Row.CreatedAt) is not { } timeline)
         {
             return null;
         }
 
-        return DoAllExpire(timeline, hours, view)
-            ? "All jobs of this schedule will expire before their route opens. Change its times, expire_after_ms, or "
-                + "the route's hours."
+        if (routes!.OpeningTimesOf(route) is { IsZoneKnown: true } hours && DoAllExpire(timeline, hours, view))
+        {
+            return "All jobs of this schedule will expire before their route opens. Change its times, expire_after_ms, "
+                + "or the route's hours.";
+        }
+
+        return route.IsPaused && DoesNextExpirePaused(timeline, view)
+            ? "The schedule's route is paused, so its next job will expire unless the route is resumed in time."
             : null;
     }
 
@@ -110,6 +113,9 @@ internal sealed class StoppedRoutes(RouteTable? routes, UnixMs now)
 
     private string? Explain(RouteKey key, string subject, string wait) => Find(key) switch
     {
+        { IsPaused: true } route when OpeningAfter(route, now) is { } end =>
+            $"{subject} is paused and closed, so {wait} until the route is resumed and open. "
+            + $"The next opening is at {TextOf(end)}.",
         { IsPaused: true } => $"{subject} is paused, so {wait} until the route is resumed.",
         { } route when OpeningAfter(route, now) is { } end => $"{subject} is closed, so {wait} until {TextOf(end)}.",
         _ => null,
@@ -120,6 +126,16 @@ internal sealed class StoppedRoutes(RouteTable? routes, UnixMs now)
         && Find(key) is { } route
         && OpeningAfter(route, UnixMs.Max(triggerTime, now)) is { } opening
         && opening >= triggerTime + expireAfterMs;
+
+    private bool ExpiresPaused(RouteKey key, UnixMs triggerTime, long expireAfterMs) =>
+        expireAfterMs > 0 && triggerTime + expireAfterMs - now <= PauseMs && Find(key) is { IsPaused: true };
+
+    /// <summary>A schedule that is paused, or pauses with its route, creates no job that could expire.</summary>
+    private bool DoesNextExpirePaused(Timeline timeline, ScheduleView view) =>
+        view.Row is { State: ScheduleState.Active, Definition: { PausesWithRoute: false } definition }
+        && timeline.Next(new TimetableCursor(now)) is { } next
+        && ExpiresPaused(
+            definition.Content.Route, next.Time + definition.DelayMsOf(view.Key), definition.Content.ExpireAfterMs);
 
     /// <returns>Null if the route is open at that time.</returns>
     private UnixMs? OpeningAfter(Route route, UnixMs time)

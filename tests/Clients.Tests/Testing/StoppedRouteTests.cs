@@ -12,13 +12,14 @@ public sealed class StoppedRouteTests : IAsyncLifetime
     private const string Range = """{"from":"2029-12-30T00:00:00Z","to":"2029-12-31T12:00:00Z"}""";
     private const string Paused = "is paused, so";
     private const string Closed = "until 2030-01-01T09:00:00Z.";
+    private const string PausedAndClosed = "is resumed and open. The next opening is at 2030-01-01T09:00:00Z.";
     private const string Expires = "will expire before";
     private const int DayMs = 86_400_000;
     private TimeMachineTestServer _server = null!;
     private RestProbe _rest = null!;
 
     public static MatrixTheoryData<string, string> RequestsForNow => new(
-        ["paused", "closed", "open"],
+        ["paused", "closed", "paused and closed", "open"],
         [
             "run", "move", "redrive", "replay", "schedule run", "schedule run if idle", "backfill", "bulk run",
             "bulk run of the route", "bulk redrive", "bulk replay", "dry run", "bulk move",
@@ -63,7 +64,7 @@ public sealed class StoppedRouteTests : IAsyncLifetime
         };
         var response = await _rest.SendAsync("POST", path, body);
 
-        AssertWarning(state switch { "paused" => Paused, "closed" => Closed, _ => null }, response);
+        AssertWarning(ReasonOf(state), response);
     }
 
     [Theory]
@@ -82,6 +83,42 @@ public sealed class StoppedRouteTests : IAsyncLifetime
         AssertWarning(warning, await _rest.SendAsync("PUT", Jobs + "/a" + query, job));
         AssertWarning(warning, await _rest.SendAsync("POST", Jobs, job));
         AssertWarning(warning, (await _rest.SendAsync("POST", Jobs + "/batch", $"[{job}]"))["results"]![0]!);
+    }
+
+    [Theory]
+    [InlineData("paused", "0 3 * * *", 60_000, false, "will expire unless")]
+    [InlineData("paused", "0 3 * * *", 21 * 3_600_000, false, "will expire unless")]
+    [InlineData("paused", "0 3 * * *", (21 * 3_600_000) + 60_000, false, null)]
+    [InlineData("paused", "0 3 2 * *", 60_000, false, null)]
+    [InlineData("paused", "0 3 * * *", 60_000, true, null)]
+    [InlineData("paused and closed", "0 3 * * *", 60_000, false, Expires)]
+    [InlineData("paused and closed", "0 10 * * *", 60_000, false, "will expire unless")]
+    [InlineData("open", "0 3 * * *", 60_000, false, null)]
+    public async Task A_schedule_whose_next_job_expires_within_a_day_on_a_paused_route_gets_a_warning(
+        string state, string cron, int expireAfterMs, bool pausesWithRoute, string? warning)
+    {
+        await StopAsync(state);
+        var schedule = new JsonObject
+        {
+            ["cron"] = cron,
+            ["route"] = "office",
+            ["meta"] = 1,
+            ["expire_after_ms"] = expireAfterMs,
+            ["pause_with_route"] = pausesWithRoute,
+        };
+
+        AssertWarning(warning, await _rest.SendAsync("PUT", Schedule, schedule.ToJsonString()));
+    }
+
+    [Fact]
+    public async Task A_paused_schedule_has_no_job_that_could_expire_on_its_paused_route()
+    {
+        await _rest.SendAsync(
+            "PUT", Schedule, """{"cron":"0 3 * * *","route":"office","meta":1,"expire_after_ms":60000}""");
+        await StopAsync("paused");
+
+        AssertWarning("will expire unless", await _rest.SendAsync("GET", Schedule));
+        AssertWarning(null, await _rest.SendAsync("POST", Schedule + "/pause"));
     }
 
     [Theory]
@@ -143,15 +180,25 @@ public sealed class StoppedRouteTests : IAsyncLifetime
         AssertWarning(Closed, await _rest.SendAsync(method, Route + action, body));
     }
 
-    [Fact]
-    public async Task Resuming_a_schedule_says_that_its_route_is_still_paused()
+    [Theory]
+    [InlineData("paused")]
+    [InlineData("paused and closed")]
+    public async Task Resuming_a_schedule_says_that_its_route_is_still_paused(string state)
     {
         await _rest.SendAsync("PUT", Schedule, """{"cron":"@daily","route":"office","meta":1}""");
         await _rest.SendAsync("POST", Schedule + "/pause");
-        await StopAsync("paused");
+        await StopAsync(state);
 
-        AssertWarning(Paused, await _rest.SendAsync("POST", Schedule + "/resume"));
+        AssertWarning(ReasonOf(state), await _rest.SendAsync("POST", Schedule + "/resume"));
     }
+
+    private static string? ReasonOf(string state) => state switch
+    {
+        "paused" => Paused,
+        "closed" => Closed,
+        "paused and closed" => PausedAndClosed,
+        _ => null,
+    };
 
     private static string BulkMove(string field, string value, int byMs) =>
         $$"""{"action":"move","filter":{"{{field}}":"{{value}}"},"by_ms":{{byMs}}}""";
@@ -166,6 +213,7 @@ public sealed class StoppedRouteTests : IAsyncLifetime
     {
         "paused" => """{"paused":true}""",
         "closed" => """{"hours":{"open":[{"days":["tue"],"from":"09:00","to":"17:00"}]}}""",
+        "paused and closed" => """{"paused":true,"hours":{"open":[{"days":["tue"],"from":"09:00","to":"17:00"}]}}""",
         _ => """{"hours":{"open":[{"days":["tue"],"from":"00:00","to":"17:00"}]}}""",
     });
 
