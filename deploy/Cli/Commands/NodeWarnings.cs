@@ -20,19 +20,13 @@ internal sealed class NodeWarnings(Session session)
     }
 
     /// <summary>Prints a response and its warning. The warning is a field too, except in a table on a screen.
-    /// Scripts read that field, so it replaces the message if a table and the messages go to the same pipe or file.
     /// </summary>
     public void Show(JsonElement response)
     {
         var fields = JsonObject.Create(response)!;
-        var isOnScreen = session.Terminal.Width is not null;
-        var isChanged = session.Output.IsTable && isOnScreen && fields.Remove(FieldName);
+        var isChanged = session.Output.IsTable && session.Terminal.Width is not null && fields.Remove(FieldName);
         session.Output.WriteObject(isChanged ? Output.ElementOf(fields) : response);
-        var isShown = session.Output.IsTable && !isOnScreen && session.Terminal.IsMerged;
-        if (!isShown)
-        {
-            Note(response);
-        }
+        Note(response);
     }
 
     public void Note(JsonElement response) => Note(Cells.Find(response, FieldName)?.GetString());

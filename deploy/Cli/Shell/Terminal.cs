@@ -18,9 +18,6 @@ internal sealed record Terminal(TextReader In, TextWriter Out, TextWriter Error,
     /// <summary>The number of columns of the screen; null if the output goes to a pipe or a file.</summary>
     public int? Width { get; init; }
 
-    /// <summary>Whether the standard error is known to go where the output goes, as after <c>2>&amp;1</c>.</summary>
-    public bool IsMerged { get; init; }
-
     /// <summary>Null for the network.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
@@ -39,10 +36,7 @@ internal sealed record Terminal(TextReader In, TextWriter Out, TextWriter Error,
         IsInteractive = !Console.IsInputRedirected,
         ShowsProgressBars = !Console.IsErrorRedirected,
         Width = Console.IsOutputRedirected ? null : Console.WindowWidth is > 0 and var width ? width : DefaultWidth,
-        IsMerged = OperatingSystem.IsLinux() && TargetOf(descriptor: 1) is { } file && file == TargetOf(descriptor: 2),
     };
-
-    private static string? TargetOf(int descriptor) => new FileInfo($"/proc/self/fd/{descriptor}").LinkTarget;
 
     /// <summary>A legacy code page of the console would put question marks into a file.</summary>
     private static TextWriter Utf8Output() => TextWriter.Synchronized(

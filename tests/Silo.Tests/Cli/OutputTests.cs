@@ -128,27 +128,9 @@ public sealed class OutputTests
         Assert.Matches(pattern, result.Output.ReplaceLineEndings("\n") + result.Errors);
     }
 
-    [Theory]
-    [InlineData("table", 80, true, false, true)]
-    [InlineData("table", null, true, true, false)]
-    [InlineData("table", null, false, true, true)]
-    [InlineData("json", null, true, true, true)]
-    public async Task A_table_and_its_messages_show_a_warning_once_in_each_place_that_they_go_to(
-        string format, int? width, bool isMerged, bool isField, bool isMessage)
+    private static async Task<TmResult> RunAsync(string line, string response, int? width = null)
     {
-        foreach (var command in new[] { "job redrive", "schedule run" })
-        {
-            var result = await RunAsync(
-                $"{command} shop c a --output {format}", """{"version":1,"warning":"It waits."}""", width, isMerged);
-
-            Assert.Equal(isField, result.Output.Contains("It waits.", StringComparison.Ordinal));
-            Assert.Equal(isMessage ? "Warning: It waits.\n" : "", result.Errors);
-        }
-    }
-
-    private static async Task<TmResult> RunAsync(string line, string response, int? width = null, bool isMerged = false)
-    {
-        using var tm = new TmShell { Handler = new Fixed(response), Width = width, IsMerged = isMerged };
+        using var tm = new TmShell { Handler = new Fixed(response), Width = width };
         return await tm.RunAsync(line);
     }
 

@@ -23,9 +23,6 @@ internal sealed partial class TmShell : IDisposable
     /// <summary>The width of the terminal; null for a pipe.</summary>
     public int? Width { get; set; }
 
-    /// <summary>Stands for <c>2>&amp;1</c>. The result still has the two texts apart.</summary>
-    public bool IsMerged { get; init; }
-
     /// <summary>With a fake clock, <c>--retry-for</c> keeps its default.</summary>
     public TimeProvider? RetryClock { get; init; }
 
@@ -42,7 +39,6 @@ internal sealed partial class TmShell : IDisposable
             IsInteractive = typed is not null,
             Handler = Handler,
             Width = Width,
-            IsMerged = IsMerged,
             RetryClock = RetryClock ?? TimeProvider.System,
         };
         var token = interrupt?.Token ?? TestContext.Current.CancellationToken;
