@@ -114,9 +114,7 @@ public sealed class FailingLanesTests
     {
         Start("500", static route => route with { Concurrency = 16 });
         var usual = _rig.Recipient;
-        _rig.Recipient = send => send.Key.Id.StartsWith("{slow", StringComparison.Ordinal)
-            ? (1_200, AttemptResult.Done(200, 1_200))
-            : usual(send);
+        _rig.Recipient = send => IsSlow(send) ? (1_200, AttemptResult.Done(200, 1_200)) : usual(send);
         Create("slow", 100, at: 1_000, everyMs: 100);
         Create("good", 200, at: 1_000, everyMs: 50);
         Create("bad", 1, at: 4_000);
@@ -220,20 +218,102 @@ public sealed class FailingLanesTests
     public void A_slow_recipient_with_a_queue_gets_each_job_of_its_lanes_once(int threadCount, int workMs)
     {
         Start("hang");
-        var freeAt = new long[threadCount];
-        _rig.Recipient = _ =>
-        {
-            var thread = Array.IndexOf(freeAt, freeAt.Min());
-            freeAt[thread] = Math.Max(freeAt[thread], _rig.Now) + workMs;
-            var takesMs = (int)(freeAt[thread] - _rig.Now);
-            return takesMs < TimeoutMs ? (takesMs, AttemptResult.Done(200, takesMs)) : ResponseOf("hang");
-        };
-        Create("good", 200, at: 1_000, everyMs: 20);
+        QueueSlowLanes(threadCount, workMs);
+        Create("slow", 200, at: 1_000, everyMs: 20);
 
         _rig.RunTo(110_000);
 
         Assert.Equal(200, _rig.Arrivals.Count);
     }
+
+    [Theory]
+    [InlineData(4, 500, 20, 200)]
+    [InlineData(4, 500, 20, 10)]
+    [InlineData(1, 100, 20, 200)]
+    [InlineData(4, 1_000, 100, 200)]
+    public void Slow_jobs_that_queue_beside_quick_ones_are_sent_once(
+        int threadCount, int workMs, int slowEveryMs, int quickEveryMs)
+    {
+        Start("hang");
+        QueueSlowLanes(threadCount, workMs);
+        Create("slow", 400, at: 1_000, slowEveryMs);
+        Create("good", 400, at: 1_010, quickEveryMs);
+
+        _rig.RunTo(121_000);
+
+        Assert.Equal(800, _rig.Arrivals.Count);
+        Assert.Equal(400, CountIn(JobState.Delivered, "slow", 400));
+    }
+
+    [Theory]
+    [InlineData(1, 3_000, 3_000)]
+    [InlineData(8, 3_000, 3_000)]
+    [InlineData(1, 400, 3_000)]
+    public void A_slow_lane_does_not_end_the_protection_from_lanes_that_hang(int slots, int firstMs, int laterMs)
+    {
+        Start("hang");
+        var usual = _rig.Recipient;
+        _rig.Recipient = send =>
+        {
+            var takesMs = send.Key.Id == "{slow}0" ? firstMs : laterMs;
+            return IsSlow(send) ? (takesMs, AttemptResult.Done(200, takesMs)) : usual(send);
+        };
+        for (var i = 0; i < 60; i++)
+        {
+            CreateInLane($"{{slow}}{i}", 1_000 + i, slots);
+        }
+
+        Create("good", 400, at: 1_000, everyMs: 50);
+        Create("bad", 100, at: 16_000);
+
+        _rig.RunTo(22_000);
+
+        AssertOnTime(400);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1_000)]
+    public void A_recipient_with_a_rate_limit_does_not_use_up_the_attempts_of_its_lanes(int retryAfterMs)
+    {
+        Start("503", static route => route with { AttemptsMax = 5 });
+        var refusal = retryAfterMs > 0 ? (5, RouteHoldTests.Throttled(retryAfterMs)) : ResponseOf("503");
+        var usedUntil = 0L;
+        _rig.Recipient = _ =>
+        {
+            // The recipient takes ten jobs a second, also in one burst.
+            var next = Math.Max(usedUntil, _rig.Now - 1_000) + 100;
+            if (next > _rig.Now)
+            {
+                return refusal;
+            }
+
+            usedUntil = next;
+            return ResponseOf("200");
+        };
+        Create("good", 2_000, at: 1_000);
+
+        _rig.RunTo(31_000);
+
+        Assert.Equal(0, CountIn(JobState.Dead, "good", 2_000));
+        Assert.InRange(CountIn(JobState.Delivered, "good", 2_000), 250, 310);
+        Assert.InRange(_rig.Arrivals.Count, 250, 5_000);
+    }
+
+    [Fact]
+    public void An_outage_ends_fewer_than_ten_jobs_that_have_one_attempt()
+    {
+        Start("500", static route => route with { AttemptsMax = 1 });
+        _rig.Recipient = _ => ResponseOf(_rig.Now is > 2_000 and < 30_000 ? "500" : "200");
+        Create("good", 1_500, at: 1_000, everyMs: 2);
+
+        _rig.RunTo(45_000);
+
+        Assert.InRange(CountIn(JobState.Dead, "good", 1_500), 0, 9);
+        Assert.InRange(CountIn(JobState.Delivered, "good", 1_500), 1_491, 1_500);
+    }
+
+    private static bool IsSlow(SendRequest send) => send.Key.Id.StartsWith("{slow", StringComparison.Ordinal);
 
     private static bool IsBad(SendRequest send) => send.Key.Id.StartsWith("{bad", StringComparison.Ordinal);
 
@@ -268,6 +348,28 @@ public sealed class FailingLanesTests
         _rig.Elect(0);
         _rig.StepMs = 5;
     }
+
+    /// <summary>Makes the requests of slow lanes wait for the recipient's threads.</summary>
+    private void QueueSlowLanes(int threadCount, int workMs)
+    {
+        var usual = _rig.Recipient;
+        var freeAt = new long[threadCount];
+        _rig.Recipient = send =>
+        {
+            if (!IsSlow(send))
+            {
+                return usual(send);
+            }
+
+            var thread = Array.IndexOf(freeAt, freeAt.Min());
+            freeAt[thread] = Math.Max(freeAt[thread], _rig.Now) + workMs;
+            var takesMs = (int)(freeAt[thread] - _rig.Now);
+            return takesMs < TimeoutMs ? (takesMs, AttemptResult.Done(200, takesMs)) : ResponseOf("hang");
+        };
+    }
+
+    private int CountIn(JobState state, string name, int count) =>
+        Enumerable.Range(0, count).Count(i => _rig.View($"{{{name}{i}}}job").State == state);
 
     /// <summary>Creates one job in each of several lanes.</summary>
     private void Create(string name, int count, long at, int everyMs = 0)

@@ -89,14 +89,14 @@ public sealed class SendWindowTests
         Accept(10);
         for (var i = 0; i < 15; i++)
         {
-            _window.NoteDuration(i == 0 ? 5 : 6_000, timeoutMs: 10_000, _now);
+            _window.NoteDuration(i == 0 ? 5 : 6_000, timeoutMs: 10_000, isPassed: false, _now);
         }
 
         Assert.Equal(6, _window.Size);
         for (var i = 0; i < 3; i++)
         {
             _now += 10_000;
-            _window.NoteDuration(6_000, timeoutMs: 10_000, _now);
+            _window.NoteDuration(6_000, timeoutMs: 10_000, isPassed: false, _now);
         }
 
         Accept(6);

@@ -160,7 +160,7 @@ internal sealed class Outcomes(
     private void NoteAccepted(ClaimRecord claim, in AttemptResult result)
     {
         var (queue, window) = (claim.Queue!, claim.Window!);
-        window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, context.Now);
+        window.NoteDuration(result.DurationMs, claim.Route!.TimeoutMs, claim.IsPassed, context.Now);
 
         // Responses often arrive together, before waiting jobs have filled the room that the first one adds.
         var waitingCount = Math.Clamp(queue.WindowCount - 1, 0, queue.Jobs.Count);
@@ -179,7 +179,7 @@ internal sealed class Outcomes(
             queue.FailingLanes.Remove(claim.Key, context.Now);
         }
 
-        if (!window.IsRamping)
+        if (window.MayPass(context.Now))
         {
             PassHangingLanes(claim);
         }
@@ -261,10 +261,13 @@ internal sealed class Outcomes(
         }
     }
 
-    /// <summary>Returns whether a failure counts only for its lane. An at-most-once job is lost if the recipient is
-    /// down after all, so it needs proof.</summary>
+    /// <summary>Returns whether a failure counts only for its lane. A job on its last attempt is lost if the
+    /// recipient is down after all, so it needs proof.</summary>
     private bool TryExcuseLane(ClaimRecord claim) => claim.IsPassed
-        || (claim is { IsInLane: true, Mode: not DeliveryMode.AtMostOnce } && claim.Window!.TryExcuseLane(context.Now));
+        || (claim.IsInLane && !IsLastAttempt(claim) && claim.Window!.TryExcuseLane(claim.IsOfFailingLane, context.Now));
+
+    private static bool IsLastAttempt(ClaimRecord claim) =>
+        claim.Mode == DeliveryMode.AtMostOnce || claim.FailedCount + 1 >= claim.Route!.AttemptsMax;
 
     /// <summary>Returns whether the recipient has accepted another job since this job's previous attempt, and the route
     /// is not held.</summary>

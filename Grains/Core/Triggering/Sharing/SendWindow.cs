@@ -19,6 +19,8 @@ internal sealed class SendWindow(TriggerOptions options)
     /// a hold.</summary>
     private readonly HashSet<JobKey> _failedJobs = [];
     private readonly RecentMinimum _fastestRequest = new(periodMs: 10_000);
+    private readonly LaneExcuses _excuses = new(options);
+    private readonly RecipientQueue _recipientQueue = new();
     private int _size = Math.Min(options.ConnectionsAtStart, options.ConnectionsPerRouteMax);
     private long _holdMs;
     private MonoMs _heldUntil;
@@ -40,14 +42,11 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>The accepted jobs since the route was last held, including the probe that ended the hold.</summary>
     private int _acceptedCount;
 
-    /// <summary>Whether the last accepted request was slow because the recipient was overloaded.</summary>
+    /// <summary>Whether the last accepted request was slow because of an overload, or bypassed a queue.</summary>
     private bool _isCrowded;
 
     /// <summary>The shortest duration of a recently accepted request, in ms.</summary>
     private long _fastestMs;
-
-    /// <summary>The failures of lanes that have not counted since the last accepted job.</summary>
-    private int _excusedCount;
 
     /// <summary>How many jobs must still be accepted before the route has recovered from a requested delay.</summary>
     private int _rampCount;
@@ -64,10 +63,6 @@ internal sealed class SendWindow(TriggerOptions options)
     public LaneDelays Lanes { get; } = new(options);
 
     public Scouts Scouts { get; } = new(options);
-
-    /// <summary>Whether the recipient has just requested a delay for the whole route. Lanes then get no more requests
-    /// than the window allows.</summary>
-    public bool IsRamping => _rampCount > 0;
 
     /// <summary>How many attempts may be open while the route is not held.</summary>
     public int Size => _size;
@@ -95,6 +90,10 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <summary>Whether the recipient has accepted a job a moment ago.</summary>
     public bool IsAccepting(MonoMs now) => now - _acceptedAt < options.QuickMs;
 
+    /// <summary>Whether lanes may get more requests than the window allows. They may not just after the recipient has
+    /// requested a delay for the whole route, or while it has a queue.</summary>
+    public bool MayPass(MonoMs now) => _rampCount == 0 && !_recipientQueue.IsDetected(now);
+
     /// <summary>Whether the oldest job may start, given the route's open attempts on this node. While the oldest jobs
     /// fail, they get half of the window, so that those that hang cannot fill it.</summary>
     public bool HasRoom(int openCount, MonoMs now)
@@ -116,13 +115,14 @@ internal sealed class SendWindow(TriggerOptions options)
     /// <see cref="LaneRequests.OldestAt"/>.</summary>
     public MonoMs? ScoutTimeFor(in QueuedJob job, MonoMs? oldestAt)
     {
-        if (IsRamping || State == Paced)
+        if (_rampCount > 0 || State == Paced)
         {
             return null;
         }
 
         MonoMs? stalledAt = oldestAt is { } at ? MonoMs.Max(at, _acceptedAt) + options.StallMsBeside(_fastestMs) : null;
-        return Scouts.TimeFor(job, stalledAt, IsHeld) is { } time ? MonoMs.Max(time, _askedUntil) : null;
+        var pausedUntil = MonoMs.Max(_askedUntil, _recipientQueue.PausedUntil);
+        return Scouts.TimeFor(job, stalledAt, IsHeld) is { } time ? MonoMs.Max(time, pausedUntil) : null;
     }
 
     /// <summary>Starts an attempt.</summary>
@@ -164,13 +164,20 @@ internal sealed class SendWindow(TriggerOptions options)
 
     /// <summary>Records the duration of an accepted request. If it exceeds both a quarter of the timeout and twice the
     /// shortest recent duration, the recipient is overloaded, and the window shrinks by one.</summary>
-    public void NoteDuration(int durationMs, int timeoutMs, MonoMs now)
+    /// <remarks>The window grows for each passed request. It starts again if they prove to be in a queue.</remarks>
+    public void NoteDuration(int durationMs, int timeoutMs, bool isPassed, MonoMs now)
     {
         _fastestMs = _fastestRequest.Add(durationMs, now);
         _isCrowded = durationMs > timeoutMs / 4 && durationMs / 2 > _fastestMs;
         if (_isCrowded)
         {
             _size = Math.Max(1, _size - 1);
+        }
+
+        _isCrowded |= _recipientQueue.IsBypassed(durationMs, timeoutMs, now);
+        if (_recipientQueue.NoteAccepted(durationMs, timeoutMs, isPassed, now))
+        {
+            _size = Math.Min(_size, options.ConnectionsAtStart);
         }
     }
 
@@ -181,7 +188,7 @@ internal sealed class SendWindow(TriggerOptions options)
         _failedJobs.Clear();
         _acceptedAt = now;
         _acceptedCount++;
-        _excusedCount = 0;
+        _excuses.OnAccepted();
         _rampCount = Math.Max(0, _rampCount - 1);
         Scouts.OnAccepted();
         if (State == Open)
@@ -215,13 +222,9 @@ internal sealed class SendWindow(TriggerOptions options)
 
     /// <summary>Returns whether a lane's failure is left out of the count that holds the route. That is so for a
     /// moment after an accepted job, because many lanes can fail together while the recipient accepts the others.
-    /// </summary>
-    public bool TryExcuseLane(MonoMs now)
-    {
-        var isExcused = State == Open && IsAccepting(now) && _excusedCount < options.ExcusedLanesMax;
-        _excusedCount += isExcused ? 1 : 0;
-        return isExcused;
-    }
+    /// <paramref name="isRepeated"/> means that the lane was already failing.</summary>
+    public bool TryExcuseLane(bool isRepeated, MonoMs now) =>
+        State == Open && IsAccepting(now) && _excuses.TryTake(isRepeated);
 
     /// <summary>Called when a job has failed or timed out. Enough different failed jobs in a row hold the route.
     /// </summary>
