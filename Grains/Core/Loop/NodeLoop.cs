@@ -140,7 +140,7 @@ public sealed partial class NodeLoop : IDisposable
 
         _observer.OnStep(LoopStep.Sent, _output);
         var planned = Now;
-        _background.Advance();
+        _background.Advance(planned);
         Apply(engine, planned + AppliedMsMax);
         _observer.OnStep(LoopStep.Applied, _output);
         LoseDamaged();

@@ -31,9 +31,9 @@ internal sealed class WatchedBackground(NodeLoop loop, LoopPorts ports, ApplyQue
     }
 
     /// <summary>Called in each turn before entries are applied.</summary>
-    public void Advance()
+    public void Advance(MonoMs now)
     {
-        if (Disks.TryBeginProbe(loop.Now))
+        if (Disks.TryBeginProbe(now))
         {
             BeginProbe();
         }
