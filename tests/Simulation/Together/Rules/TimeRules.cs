@@ -125,9 +125,12 @@ internal sealed class TimeRules(Shop shop, Dictionary<ShopLane, LaneRules> lanes
         var redrivenMs = promise.AttemptsBefore > 0 ? Timeline.WallMsMaxAt(promise.Request.ToUs) : 0;
         var dueMs = backoffEndsMs.Append(promise.Position.TriggerTimeMs).Append(redrivenMs).Max();
         var expiresMs = promise.Position.TriggerTimeMs + promise.Work.Spec.ExpireAfterMs;
+
+        // No client can read the end of a version that has a successor.
+        var mayExpire = promise.Finished?.State == JobStatus.Expired || promise.Successor is not null;
         return Timeline.Before(dueMs)
             .Concat(earlier.Select(static each => each.During))
-            .Concat(promise.Finished?.State == JobStatus.Expired ? Timeline.After(expiresMs ?? 0) : [])
+            .Concat(mayExpire && expiresMs is { } endMs ? Timeline.After(endMs) : [])
             .Concat(promise.Request.FromUs == 0 ? shop.Schedule.Idle : []);
     }
 
