@@ -68,12 +68,15 @@ public sealed class NodeRunTests
     [Fact, Extended]
     public void A_repeated_report_does_not_end_a_newer_version_of_a_debounced_job()
     {
-        // In seed 10, the repeat comes while a pinned version has a successor.
-        var result = SeedRunner.RunOne(10, new NodeSetup());
-
-        Assert.Empty(result.Violations);
+        // These seeds have workers and debounced jobs. Any change of the product alters which of them has the repeat.
+        ulong[] seeds = [14, 10, 34, 102, 106, 170, 194];
         var repeats = CounterCatalog.All.Single(counter => counter.Name == "report repeated after a debounce");
-        Assert.True(result.Counters[repeats] > 0);
+
+        var result = seeds.Select(static seed => SeedRunner.RunOne(seed, new NodeSetup()))
+            .FirstOrDefault(each => each.Violations.Count > 0 || each.Counters[repeats] > 0);
+
+        Assert.NotNull(result);
+        Assert.Empty(result.Violations);
     }
 
     /// <summary>Consecutive seeds have different faults, so these have all.</summary>
