@@ -70,6 +70,7 @@ public sealed class NodeRunTests
     {
         // These seeds have workers and debounced jobs. Any change of the product alters which of them has the repeat.
         ulong[] seeds = [14, 10, 34, 102, 106, 170, 194];
+        CounterCatalog.LoadFrom(typeof(NodeSetup).Assembly);
         var repeats = CounterCatalog.All.Single(counter => counter.Name == "report repeated after a debounce");
 
         var result = seeds.Select(static seed => SeedRunner.RunOne(seed, new NodeSetup()))
