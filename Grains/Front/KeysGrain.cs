@@ -37,8 +37,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
 
         if (systemGroup.Level < FeatureLevel.ApiKeys)
         {
-            var needed = $"Keys can be created when all nodes support feature level {FeatureLevel.ApiKeys}.";
-            return new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) with { Message = needed } };
+            return new ApiKeyReply { Error = Replies.NeedsLevel("Keys can be created", FeatureLevel.ApiKeys) };
         }
 
         var nowMs = node.ReadKeys()?.NowMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -92,6 +91,12 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         if (id is null || Encoding.UTF8.GetByteCount(id) > ApiKeyLimits.IdBytesMax)
         {
             return new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.ApiKeyNotFound) };
+        }
+
+        // The key may have been created through another node, which already knows a higher level.
+        if (systemGroup.Level < FeatureLevel.ApiKeys)
+        {
+            return new ApiKeyReply { Error = Replies.NeedsLevel("Keys can be deleted", FeatureLevel.ApiKeys) };
         }
 
         var answer = await systemGroup.AskAsync(new DeleteKey

@@ -12,7 +12,7 @@ using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Tests.Front;
 
-public sealed class EarlyBackupTests
+public sealed class JoiningNodeTests
 {
     [Fact]
     public async Task A_node_that_has_just_joined_begins_a_backup_with_the_schedules()
@@ -52,6 +52,16 @@ public sealed class EarlyBackupTests
         var reply = await new BackupGrain(node, node, node, TimeProvider.System).RestoreAsync(page);
 
         Assert.EndsWith("can be restored when all nodes support feature level 4.", reply.Error?.Message);
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_know_the_level_sends_no_deletion_of_a_key()
+    {
+        var node = new JoiningNode(reachesCluster: false);
+
+        var reply = await new KeysGrain(node, node, TimeProvider.System).DeleteAsync("0123456789abcdef");
+
+        Assert.Equal("Keys can be deleted when all nodes support feature level 1.", reply.Error?.Message);
     }
 
     /// <summary>A node that learns the feature level only when it asks the system group.</summary>
