@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using TimeMachine.Chaos;
@@ -5,12 +6,14 @@ using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load.Workloads;
 
-/// <summary>Fills one node with waiting jobs, restarts it, and compares its lateness with that before.</summary>
+/// <summary>Fills one node with waiting jobs, restarts it, compares its lateness with that before, and cancels some
+/// of the jobs.</summary>
 internal static class SizeWorkload
 {
     private const int UsualJobs = 100_000_000;
     private const int StepJobs = 1_000_000;
     private const int PerSecond = 1_000;
+    private const int CancelsMax = 100_000;
     private const double Mib = 1 << 20;
 
     // These two follow the formula in docs/capacity.md.
@@ -35,7 +38,7 @@ internal static class SizeWorkload
         var dueCount = PerSecond * target.Options.Seconds;
         var (empty, _) = await TriggerWorkloads.TriggerAsync(target, result, PerSecond, dueCount);
         var countBefore = await CountJobsAsync(target);
-        await FillAsync(target, result, count);
+        var sample = await FillAsync(target, result, count);
         result.Add("peak memory while filling, MiB", PeakMibOf(node));
         result.ExpectNone(node.Ends, "processes ended by themselves");
 
@@ -50,6 +53,7 @@ internal static class SizeWorkload
         target.IsWarm = false;
         await LoadBenchmark.WarmUpAsync(target, result);
         var (full, costs) = await TriggerWorkloads.TriggerAsync(target, result, PerSecond, dueCount);
+        await CancelAsync(target, result, sample);
         result.Add("peak memory after restart, MiB", PeakMibOf(node));
         result.AddTimes(full);
         result.Add("p50 before filling, ms", empty.MsAt(50));
@@ -71,13 +75,25 @@ internal static class SizeWorkload
         return (int)Math.Min(wanted, room);
     }
 
-    private static async Task FillAsync(Target target, WorkloadResult result, int count)
+    /// <returns>The ids of a sample of the jobs, from all ages.</returns>
+    private static async Task<string[]> FillAsync(Target target, WorkloadResult result, int count)
     {
+        var sample = new ConcurrentQueue<string>();
+        var sampleGap = Math.Max(1, count / CancelsMax);
         var watch = Stopwatch.StartNew();
         for (var stored = 0; stored < count;)
         {
             var step = Math.Min(StepJobs, count - stored);
-            await target.StoreAsync(step, static _ => JobText.LaterSpec());
+            await target.StoreAsync(step, index =>
+            {
+                var job = JobText.LaterSpec();
+                if (index % sampleGap == 0)
+                {
+                    sample.Enqueue(job.Id!);
+                }
+
+                return job;
+            });
             stored += step;
             await Console.Error.WriteLineAsync(
                 $"    {stored:N0} of {count:N0} jobs are stored after {watch.Elapsed.TotalSeconds:F0} s, "
@@ -86,6 +102,31 @@ internal static class SizeWorkload
 
         result.Add("stored jobs", count);
         result.Add("stored in bulk, jobs/s", count / watch.Elapsed.TotalSeconds);
+        return [.. sample];
+    }
+
+    /// <summary>Cancels jobs in random order, each with its own REST request.</summary>
+    private static async Task CancelAsync(Target target, WorkloadResult result, string[] ids)
+    {
+        Random.Shared.Shuffle(ids);
+        var left = new ConcurrentQueue<string>(ids);
+        var cancels = new LoadResult();
+        var watch = Stopwatch.StartNew();
+        using var connections = target.Connect(RawLimits.Clients);
+        await Task.WhenAll(connections.Select(async connection =>
+        {
+            while (left.TryDequeue(out var id))
+            {
+                var begun = watch.Elapsed;
+                var status = await connection.SendAsync($"DELETE /job/{Target.Database}/{Target.Collection}/{id}");
+                cancels.Record(status, watch.Elapsed - begun);
+            }
+        }));
+        cancels.Elapsed = watch.Elapsed;
+
+        result.Add("cancels/s", cancels.PerSecond);
+        result.Add("p99 of a cancel, ms", cancels.Served.MsAt(99));
+        result.ExpectNone(cancels.RefusedCount + cancels.FailedCount, "cancels failed");
     }
 
     private static async Task<long> CountJobsAsync(Target target)
