@@ -7,8 +7,11 @@
 #   python/    the Python client
 #   archives/  the node and tm for Linux x64, Linux arm64 and Windows x64. They need no installed .NET
 #   oci/       a container image for this machine's architecture
-#   helm/      the chart. If GITHUB_REPOSITORY is set, it names the image that the workflow publishes
+#   helm/      the chart
 #   sbom/      bills of materials for each archive, the image and the console
+#
+# GITHUB_REPOSITORY, such as owner/name, is the project's address. With it, the readmes of the packages link to the tag
+# vVERSION there, and the chart names the image that the workflow publishes.
 #
 # It runs on Debian or Ubuntu, and needs the .NET 10 SDK, npm, zip, Helm, Syft, and Python with build, setuptools and
 # wheel. PYTHON and SYFT name other programs than python3 and syft.
@@ -29,9 +32,16 @@ rm -rf "$out"
 mkdir -p "$out"/{nuget,npm,python,archives,oci,helm,sbom}
 cd "$root"
 
+git ls-files -z Api/Clients/{TypeScript,Python} '*README.md' | xargs -0 cp --parents -t "$work"
+if [[ -n ${GITHUB_REPOSITORY:-} ]]; then
+    "$python" deploy/release/link_readmes.py "$work" "https://github.com/$GITHUB_REPOSITORY/blob/v$version"
+else
+    echo 'GITHUB_REPOSITORY is not set, so the links in the readmes will not work on a registry'
+fi
+
 # The lock files contain the source's version, so restore without the release's.
 build=("-p:ArtifactsPath=$root/artifacts/release/build" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=true
-    --nologo -v quiet)
+    "-p:LinkedReadmes=$work" --nologo -v quiet)
 echo 'NuGet packages'
 for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
     dotnet restore "$project" --locked-mode "${build[@]}"
@@ -73,7 +83,6 @@ fi
 helm package "$work/chart" --version "$version" --app-version "$version" --destination "$out/helm"
 
 echo 'TypeScript and Python clients'
-git ls-files -z Api/Clients/{TypeScript,Python} | xargs -0 cp --parents -t "$work"
 cd "$work/Api/Clients/TypeScript"
 npm ci --silent --no-audit --no-fund
 npm version --silent --no-git-tag-version --allow-same-version "$version"

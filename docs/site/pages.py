@@ -12,7 +12,7 @@ LANGUAGES = {".conf": "nginx", ".csproj": "xml", ".props": "xml", ".service": "i
 MARKUP = re.compile(
     r"^ *```(?s:.*?)^ *```"
     r"|\[(?P<label>(?:[^\[\]`]|`[^`]*`)*)\]\((?P<link>[^)\s]+)\)"
-    r"|`(?P<code>[^`]+)`(?P<place>\s+in\s+the\s+repository)?",
+    r"|`[^`]+`",
     re.MULTILINE)
 
 
@@ -53,9 +53,6 @@ class Pages:
         write(self._stage / page_of(page), MARKUP.sub(lambda markup: self._rewrite(page, markup), text))
 
     def _rewrite(self, page: str, markup: re.Match[str]) -> str:
-        # Relative links break on a registry's page, so package guides write "`path` in the repository". Link those.
-        if markup["place"]:
-            return f"[`{markup['code']}`]({self._link(page, markup['code'])})"
         path, separator, anchor = (markup["link"] or "").partition("#")
         if not path or ":" in path:
             return markup[0]

@@ -60,9 +60,9 @@ class SiteTests(unittest.TestCase):
     def test_a_linked_source_file_becomes_a_page_and_code_stays_unchanged(self) -> None:
         code = "```\na[0](b)\n```\n`c[0](d)` "
 
-        stage = self.stage({"docs/jobs.md": code + "[`A`](../A.cs) `A.cs` in the repository", "A.cs": "class A;"})
+        stage = self.stage({"docs/jobs.md": code + "[`A`](../A.cs) [B](../A.cs)", "A.cs": "class A;"})
 
-        links = "[`A`](../source/A.cs.md) [`A.cs`](../source/A.cs.md)"
+        links = "[`A`](../source/A.cs.md) [B](../source/A.cs.md)"
         self.assertEqual((stage / "docs/jobs.md").read_text(), code + links)
         self.assertIn("class A;", (stage / "source/A.cs.md").read_text())
 
