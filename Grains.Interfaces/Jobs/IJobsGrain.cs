@@ -75,7 +75,7 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("replay")]
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Makes a job dead that waits for another attempt, which frees its place in a lane. It can be redriven.
+    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven.
     /// It needs feature level 4.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("give-up")]

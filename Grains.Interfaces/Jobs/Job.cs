@@ -114,12 +114,12 @@ public sealed record Job
     [Id(24)]
     public LaneSpec? Lane { get; init; }
 
-    /// <summary>Whether the job waits for a place in its lane. It may then be sent later than <see cref="DueMs"/>.
+    /// <summary>Whether the job waits for a slot in its lane. It may then be sent later than <see cref="DueMs"/>.
     /// </summary>
     [Id(25)]
     public bool WaitsInLane { get; init; }
 
-    /// <summary>For a job that waits in its lane: the id of the job that has held its place longest. Null in lists and
+    /// <summary>For a job that waits in its lane: the id of the job that has held its slot longest. Null in lists and
     /// searches.</summary>
     [Id(26)]
     public string? BlockedBy { get; init; }

@@ -14,15 +14,15 @@ public sealed record LaneSummary
     [Id(1)]
     public required LaneSpec Lane { get; init; }
 
-    /// <summary>The number of jobs that wait for a place, whether or not they are due.</summary>
+    /// <summary>The number of jobs that wait for a slot, whether or not they are due.</summary>
     [Id(2)]
     public long WaitingCount { get; init; }
 
-    /// <summary>The number of jobs that hold a place.</summary>
+    /// <summary>The number of jobs that hold a slot.</summary>
     [Id(3)]
     public int HolderCount { get; init; }
 
-    /// <summary>The job that has held its place longest; null for a moment between two jobs.</summary>
+    /// <summary>The job that has held its slot longest; null for a moment between two jobs.</summary>
     [Id(4)]
     public LaneBlocker? Blocker { get; init; }
 
@@ -36,7 +36,7 @@ public sealed record LaneSummary
     public bool HasFixedLimits { get; init; }
 }
 
-/// <summary>A job that holds a place in its lane.</summary>
+/// <summary>A job that holds a slot in its lane.</summary>
 /// <param name="Id">The job's id.</param>
 /// <param name="State">Scheduled, claimed or retrying.</param>
 /// <param name="AttemptCount">The number of attempts, including one in progress.</param>

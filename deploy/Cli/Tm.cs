@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using TimeMachine.Cli.Access;
 using TimeMachine.Cli.Commands;
 using TimeMachine.Cli.Definitions;
+using TimeMachine.Cli.Deprecated;
 using TimeMachine.Cli.Imports;
 
 namespace TimeMachine.Cli;
@@ -14,12 +15,12 @@ internal static class Tm
     private const string Description = """
         Schedules jobs in a Time Machine DB cluster, and operates the cluster.
 
-        A job sends its JSON, called meta, to a route at its trigger time. A route is the address of a recipient.
+        A job sends its data to a route at its trigger time. A route is a queue for workers, or a webhook's address.
         Jobs are grouped in collections, and collections and routes in databases. Neither needs to be created.
 
           tm dev                                                          # in one terminal: start a cluster
           tm route set shop hook --webhook-url http://127.0.0.1:9000/     # in another one
-          tm job create shop orders --route hook --in 5s --meta '{"order":42}'
+          tm job create shop orders --route hook --in 5s --data '{"order":42}'
 
         Exit status: 0 done, 1 refused or failed, 2 wrong usage, 3 cluster unavailable, 4 outcome unknown.
         """;
@@ -43,6 +44,11 @@ internal static class Tm
             problems.ForEach(problem => terminal.Error.WriteLine(Output.Printable(problem)));
             await terminal.Error.WriteLineAsync($"See '{NameOf(parsed.CommandResult)} --help'.");
             return ExitStatus.Usage;
+        }
+
+        if (parsed.Action is HelpAction)
+        {
+            DeprecatedOptions.RemoveFrom(parsed.CommandResult.Command);
         }
 
         return await InvokeAsync(parsed, session, token);

@@ -121,7 +121,7 @@ internal sealed partial class WebhookEndpoint(
         }
         catch (JsonException error)
         {
-            return RefuseJobAsync(webhook, $"its meta is not a {typeof(T).Name}. {error.Message}");
+            return RefuseJobAsync(webhook, $"its data is not a {typeof(T).Name}. {error.Message}");
         }
 
         return RunOnceAsync(handler, job, webhook);

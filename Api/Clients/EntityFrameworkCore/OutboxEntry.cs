@@ -20,7 +20,7 @@ public class OutboxEntry
     /// <summary>The id of the job's route; null for a cancel.</summary>
     public string? Route { get; init; }
 
-    /// <summary>The job's meta as JSON; null for a cancel.</summary>
+    /// <summary>The job's data as JSON; null for a cancel.</summary>
     public string? Meta { get; init; }
 
     /// <summary>The job's tags, such as <c>customer=7,region=eu</c>, and the limits of its lane; null for none.

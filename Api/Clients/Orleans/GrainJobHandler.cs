@@ -14,7 +14,7 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
     {
         if (!GrainIdText.TryParse(job.Grain, out var id))
         {
-            return JobOutcome.Never.Because("The meta of the job names no grain.");
+            return JobOutcome.Never.Because("The data of the job names no grain.");
         }
 
         var grains = services.GetRequiredService<IGrainFactory>();

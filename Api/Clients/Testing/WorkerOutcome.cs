@@ -3,7 +3,7 @@ namespace TimeMachine.Testing;
 /// <summary>How a worker has ended an attempt.</summary>
 public enum WorkerOutcome
 {
-    /// <summary>The job is delivered.</summary>
+    /// <summary>The job has succeeded.</summary>
     Done,
 
     /// <summary>The handler threw an exception, or asked for a retry. The job may have used its last attempt.</summary>

@@ -277,7 +277,7 @@ internal sealed class JobEndpoints(
         Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Replay, id, call.Options)));
 
     /// <summary>Stop retrying a job</summary>
-    /// <remarks>Makes a job dead that waits for another attempt. That frees its place in a lane. The job keeps its
+    /// <remarks>Makes a job dead that waits for another attempt. That frees its slot in a lane. The job keeps its
     /// <c>meta</c>, so you can redrive it later. No <c>on_dead</c> notification is sent.</remarks>
     [TakesVersion]
     [Errors(ErrorCodes.JobNotFound, ErrorCodes.TooLate, ErrorCodes.Finished, ErrorCodes.TooManyRequests)]

@@ -26,7 +26,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     /// state that was lost. Such a job stays until you redrive or cancel it.</summary>
     public string? Reason => job.Reason;
 
-    /// <summary>The version of the job. Each change increases it.</summary>
+    /// <summary>The version of the job. It rises when the job is replaced, moved or replayed.</summary>
     /// <example>65536</example>
     public long Version => job.Version;
 
@@ -106,11 +106,11 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     /// <summary>The lane of the job. Absent if it has none.</summary>
     public LaneResponse? Lane => job.Lane is { } lane ? new(lane) : null;
 
-    /// <summary>True if the job waits for a place in its lane. It may then be sent after <c>next_attempt_at</c>.
+    /// <summary>True if the job waits for a slot in its lane. It may then be sent after <c>next_attempt_at</c>.
     /// </summary>
     public bool? WaitsInLane => job.WaitsInLane ? true : null;
 
-    /// <summary>For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists
+    /// <summary>For a job that waits in its lane: the id of the job that has held its slot longest. Absent in lists
     /// and searches.</summary>
     public string? BlockedBy => job.BlockedBy;
 

@@ -10,7 +10,7 @@ internal sealed class KeepLimitsHeaderAttribute : Attribute
     public const string Name = "Time-Machine-Keep-Limits";
 
     public const string Description = "`true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the "
-        + "lane as they are. Otherwise it sets them to one place and no gap.";
+        + "lane as they are. Otherwise it sets them to one slot and no gap.";
 
     /// <summary>Returns the refusal of a value that is neither true nor false; otherwise null.</summary>
     public static ErrorReply? Read(HttpRequest request, Operation operation, out bool isSet)

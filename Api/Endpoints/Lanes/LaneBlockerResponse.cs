@@ -1,6 +1,6 @@
 namespace TimeMachine.Api.Endpoints.Lanes;
 
-/// <summary>A job that holds a place in its lane.</summary>
+/// <summary>A job that holds a slot in its lane.</summary>
 internal sealed class LaneBlockerResponse(LaneBlocker blocker)
 {
     /// <summary>The id of the job.</summary>

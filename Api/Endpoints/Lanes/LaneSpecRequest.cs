@@ -1,7 +1,7 @@
 namespace TimeMachine.Api.Endpoints.Lanes;
 
 /// <summary>A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
-/// times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole
+/// times. A job keeps its slot until it is finished, also between attempts. A job sets the limits of the whole
 /// lane, unless <c>PUT /lane</c> has fixed them.</summary>
 [DisplayName("a lane")]
 internal sealed record LaneSpecRequest

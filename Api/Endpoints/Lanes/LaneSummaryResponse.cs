@@ -20,16 +20,16 @@ internal readonly struct LaneSummaryResponse(LaneSummary summary)
     /// <summary>True if <c>PUT /lane</c> has set the limits. No job can then change them.</summary>
     public bool FixedLimits => summary.HasFixedLimits;
 
-    /// <summary>The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it
+    /// <summary>The trigger time of the first job that waits for a slot, in milliseconds since 1970. Absent unless it
     /// has passed.</summary>
     public long? WaitingSince => summary.WaitingSinceMs;
 
-    /// <summary>The number of jobs that wait for a place, whether or not they are due.</summary>
+    /// <summary>The number of jobs that wait for a slot, whether or not they are due.</summary>
     public long WaitingCount => summary.WaitingCount;
 
-    /// <summary>The number of jobs that hold a place.</summary>
+    /// <summary>The number of jobs that hold a slot.</summary>
     public int HolderCount => summary.HolderCount;
 
-    /// <summary>The job that has held its place longest. Absent for a moment between two jobs.</summary>
+    /// <summary>The job that has held its slot longest. Absent for a moment between two jobs.</summary>
     public LaneBlockerResponse? Blocker => summary.Blocker is { } blocker ? new(blocker) : null;
 }

@@ -140,7 +140,7 @@ internal sealed class FillRun(Session session, PageSender pages, string? databas
         {
             var name = database ?? "DATABASE";
             session.Note($"""
-                A job in doubt may have been cancelled or delivered after the backup. It waits until you decide:
+                A job in doubt may have succeeded or been cancelled after the backup. It waits until you decide:
                   tm job search {name} --reason in_doubt
                   tm job redrive {name} --reason in_doubt
                   tm job cancel {name} --reason in_doubt

@@ -9,7 +9,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         The cluster is in use. Existing jobs, schedules and limits of databases stay as they are.
         Routes of the backup replace those with the same names, with their addresses and secrets, and are paused.
         Routes, schedules and jobs that were deleted after the backup come back. New versions are much higher.
-        So do jobs that were cancelled or delivered since, if their retention has ended, and they are sent.
+        So do jobs that have succeeded or were cancelled since, if their retention has ended, and they are sent.
         To restore only what a recovery or a repair has lost, use --fill instead.
         """;
 

@@ -43,7 +43,7 @@ internal sealed class ActivityCommands(Session session)
     {
         var client = await session.PatientClientAsync();
         var path = RestPath.Of("event", session.Get(_shared.Database));
-        var filter = Array.ConvertAll(_filters, field => (field.JsonName, session.Get(field)?.FirstOrDefault()));
+        var filter = Array.ConvertAll(_filters, field => (field.JsonName, ValueOf(field)));
         for (var cursor = session.Get(_cursor)?.FirstOrDefault(); ;)
         {
             var query = RestPath.QueryOf([.. filter, ("cursor", cursor)]);
@@ -61,6 +61,12 @@ internal sealed class ActivityCommands(Session session)
         }
     }
 
+    private string? ValueOf(Field filter)
+    {
+        var text = session.Get(filter)?.FirstOrDefault();
+        return text is not null && Words.IsState(filter.JsonName) ? Words.ToRestStates(text) : text;
+    }
+
     private void Show(JsonElement page)
     {
         session.Note(page.GetProperty("gap").GetBoolean() ? "Some changes were lost. Showing new ones." : null);
@@ -69,7 +75,8 @@ internal sealed class ActivityCommands(Session session)
             var state = change.TryGetProperty("deleted", out _) ? "deleted" : $"{change.GetProperty("state")}";
             var at = Cells.TextOfTime(change.GetProperty("at").GetInt64());
             var job = $"{change.GetProperty("collection")}/{change.GetProperty("id")}";
-            session.Output.WriteResult($"{at,-24}  {state,-9}  {change.GetProperty("route")}  {job}", change);
+            var route = change.GetProperty("route");
+            session.Output.WriteResult($"{at,-24}  {Words.OfState(state),-9}  {route}  {job}", change);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class DatabaseCommands(Session session)
         Field.List("--allow-network", "allow_networks", "network", "A private network or name that webhooks may reach"),
         Field.Duration("--finished-retention", "finished_retention_ms", "How long finished jobs stay readable"),
         Field.Duration("--dead-retention", "dead_retention_ms", "How long dead and unknown jobs stay readable"),
-        Field.Switch("--keep-delivered", "keep_delivered", "Whether all delivered jobs are kept for 'tm job replay'"),
+        Field.Switch("--keep-succeeded", "keep_delivered", "Whether all succeeded jobs are kept for 'tm job replay'"),
     ];
 
     private string Path => RestPath.Of("database", session.Get(_shared.Database));
@@ -72,7 +72,7 @@ internal sealed class DatabaseCommands(Session session)
         }
 
         var current = await session.SendAsync(new(HttpMethod.Get, Path));
-        foreach (var limit in _limits.Where(limit => !reset.Contains(limit.Name[2..])))
+        foreach (var limit in _limits.Where(limit => !limit.SettingNames.Any(reset.Contains)))
         {
             if (current.TryGetProperty(limit.JsonName, out var value))
             {

@@ -23,7 +23,7 @@ internal sealed class JobCommands(Session session)
     private readonly Field[] _content =
     [
         Field.Text("--route", "route", "id", "The route that the job is sent to").AsRequired(),
-        Field.Json("--meta", "meta", "The body of the webhook. Default: {}"),
+        Field.Json("--data", "meta", "The data that the job's handler or webhook gets. Default: {}"),
         Field.Choice("--mode", "mode", "Default: the mode of the route", "at_least_once", "at_most_once"),
         Field.Duration("--expire-after", "expire_after_ms", "The job is not sent if it would be later than this"),
         Field.Tags("A tag by which you can find the job, such as customer=7. Up to 8"),
@@ -56,7 +56,7 @@ internal sealed class JobCommands(Session session)
             $$"""
             Schedule a job
 
-              tm job create shop orders --id order-42 --route hook --in 15m --meta '{"order":42}'
+              tm job create shop orders --id order-42 --route hook --in 15m --data '{"order":42}'
               tm job create shop invoices --id january --lane customer-7 --route hook --in 0s
 
             {{Times}}
@@ -110,7 +110,7 @@ internal sealed class JobCommands(Session session)
 
     private Command GiveUp() => session.Command(
         "give-up",
-        "Make a job dead that waits for another attempt. That frees its place in a lane, and it can be redriven",
+        "Make a job dead that waits for another attempt. That frees its slot in a lane, and it can be redriven",
         [_shared.Database, _collection, _id, _lane.OfExistingJob, _shared.IfVersion, _shared.IdempotencyKey],
         () => _warnings.ShowAsync(new(HttpMethod.Post, JobPath + "/give-up") { Options = _shared.Change }));
 
@@ -161,7 +161,7 @@ internal sealed class JobCommands(Session session)
         {
             var names = $"{job.GetProperty("db")} {job.GetProperty("collection")} {job.GetProperty("id")}";
             session.Note($"""
-                The job is in doubt: it may have been cancelled or delivered before data was lost. Send it, or end it:
+                The job is in doubt: it may have succeeded or been cancelled before data was lost. Send it, or end it:
                   tm job redrive {names}
                   tm job cancel {names}
                 """);
@@ -172,7 +172,7 @@ internal sealed class JobCommands(Session session)
     {
         Field[] filters =
         [
-            Field.Choice("--state", "state", "Only jobs in this state", JobFilters.AllStates),
+            Field.State("Only jobs in this state", JobFilters.AllStates),
             Field.Text("--route", "route", "id", "Only jobs of this route"),
             Field.Time("--from", "from", "Only jobs due at this time or later, such as now, -1d or 2030-01-31T18:00Z"),
             Field.Time("--to", "to", "Only jobs due before this time, such as +1h"),

@@ -14,8 +14,9 @@ internal sealed class JobFilters(Session session)
             "--state",
             "states",
             "state",
-            $"Only jobs in one of these states, with commas between: {string.Join(", ", AllStates)}",
-            static (text, _) => string.Join(',', text.Split(',').Select(Values.Quoted))),
+            "Only jobs in one of these states, with commas between: "
+                + string.Join(", ", AllStates.Select(Words.OfState)),
+            static (text, _) => string.Join(',', Words.ToRestStates(text).Split(',').Select(Values.Quoted))),
         Field.Text("--route", "route", "id", "Only jobs of this route"),
         Field.Tags("Only jobs with this tag, such as customer=7. Repeat it to require several"),
         Field.Text("--id-prefix", "id_prefix", "text", "Only jobs whose ids begin with this text"),

@@ -30,7 +30,7 @@ internal sealed class JobSelection(Session session, Symbols shared)
         CommandOf("redrive", "Send one dead job or many again", HttpMethod.Post, "/redrive"),
         CommandOf(
             "replay",
-            "Send one delivered job or many again, if --keep-delivered has kept them",
+            "Send one succeeded job or many again, if --keep-succeeded has kept them",
             HttpMethod.Post,
             "/replay"),
         CommandOf(

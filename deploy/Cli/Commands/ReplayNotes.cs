@@ -1,6 +1,6 @@
 namespace TimeMachine.Cli.Commands;
 
-/// <summary>Tells the user which delivered jobs a bulk replay cannot reach.</summary>
+/// <summary>Tells the user which succeeded jobs a bulk replay cannot reach.</summary>
 internal static class ReplayNotes
 {
     public static async Task WriteAsync(
@@ -13,8 +13,8 @@ internal static class ReplayNotes
             var kept = Cells.Find(await countKept(), "expected")?.GetInt64();
             if (all.GetProperty("total").GetInt64() - kept is > 0 and long lost)
             {
-                session.Note($"The replay leaves out {Plural.Of(lost, "job")} delivered without keep_delivered. "
-                    + "Set --keep-delivered on the route or the database to keep later jobs.");
+                session.Note($"The replay leaves out {Plural.Of(lost, "job")} whose data was not kept. "
+                    + "Set --keep-succeeded on the route or the database to keep later jobs.");
             }
 
             if (filter.TryGetValue("finished_from", out var from))

@@ -52,7 +52,7 @@ internal sealed class RouteCommands(Session session)
         Field.Switch("--paused", "paused", "Whether the jobs wait"),
         Field.Switch("--prefer-new", "prefer_new", "Whether new jobs go first after an interruption"),
         Field.Switch("--keep-responses", "keep_responses", "Whether a failed attempt keeps 1 KiB of the response"),
-        Field.Switch("--keep-delivered", "keep_delivered", "Whether delivered jobs are kept for 'tm job replay'"),
+        Field.Switch("--keep-succeeded", "keep_delivered", "Whether succeeded jobs are kept for 'tm job replay'"),
         Field.Text("--on-dead", "on_dead", "route", "Another route that is notified of dead and unknown jobs"),
         Field.File("--authorities", "authorities", "The certificate authorities to trust (PEM)"),
         Field.File("--client-certificate", "client_certificate", "A client certificate with its private key (PEM)"),
@@ -174,7 +174,7 @@ internal sealed class RouteCommands(Session session)
 
     private Command Test()
     {
-        var meta = Field.Json("--meta", "meta", "The body of the request. Default: {}");
+        var meta = Field.Json("--data", "meta", "The body of the request. Default: {}");
         return session.Command(
             "test",
             "Send one request through a route now, and show the status. With --keep-responses on the route, a "

@@ -33,7 +33,7 @@ internal sealed class ScheduleCommands(Session session)
     private readonly Field[] _alert = AlertOptions.Create();
     private readonly Field[] _content =
     [
-        Field.Json("--meta", "meta", "The body of each webhook. Default: {}"),
+        Field.Json("--data", "meta", "The data that each job's handler or webhook gets. Default: {}"),
         Field.Tags("A tag of each job, such as customer=7. Up to 8"),
         Field.Choice("--mode", "mode", "Default: the mode of the route", "at_least_once", "at_most_once"),
         Field.Duration("--expire-after", "expire_after_ms", "A job is not sent if it would be later than this"),
@@ -93,7 +93,7 @@ internal sealed class ScheduleCommands(Session session)
         $"""
         Create a schedule, or replace its whole definition
 
-        Options that you leave out return to their defaults, including --zone and --meta. 'update' keeps them.
+        Options that you leave out return to their defaults, including --zone and --data. 'update' keeps them.
         {Timing}
         """,
         [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IfVersion, _shared.IdempotencyKey],

@@ -12,7 +12,7 @@ internal sealed class WorkCommand(Session session)
           tm route set shop reports --pull
           tm work shop reports --slots 4 -- ./build-report --fast
 
-        The command gets the job's meta as one line on its standard input, and its names in the variables TM_JOB_ID,
+        The command gets the job's data as one line on its standard input, and its names in the variables TM_JOB_ID,
         TM_JOB_COLLECTION, TM_JOB_ATTEMPT and others. No shell reads the command line.
         Exit status 0 means done, and 65 that the job can never succeed. Any other status fails the attempt, and the
         job keeps the end of the standard error. A job that is cancelled or times out gets SIGTERM.

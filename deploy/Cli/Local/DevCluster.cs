@@ -95,7 +95,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
 
             Try this in another terminal:
 
-              tm job create dev orders --route catcher --in 5s --meta '{"order":42}'{{profile}}
+              tm job create dev orders --route catcher --in 5s --data '{"order":42}'{{profile}}
 
             """);
     }

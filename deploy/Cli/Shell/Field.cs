@@ -1,3 +1,5 @@
+using TimeMachine.Cli.Deprecated;
+
 namespace TimeMachine.Cli.Shell;
 
 /// <summary>An option that sets one field of a request.</summary>
@@ -10,11 +12,18 @@ internal sealed class Field : Option<string[]>
     {
         (JsonName, HelpName, Description, Arity, _toJson) = (json, helpName, help, ArgumentArity.ExactlyOne, toJson);
         CustomParser = static result => [.. result.Tokens.Select(static token => token.Value)];
+        if (DeprecatedOptions.FormerNameOf(name) is { } former)
+        {
+            Aliases.Add(former);
+        }
     }
 
     /// <summary>The field's name in the REST interface. A part of a nested object has a dot, as in <c>lane.key</c>.
     /// </summary>
     public string JsonName { get; }
+
+    /// <summary>The names by which <c>--reset</c> knows this field.</summary>
+    public IEnumerable<string> SettingNames => Aliases.Prepend(Name).Select(static name => name[2..]);
 
     public static Field Text(string name, string json, string helpName, string help) =>
         new(name, json, helpName, help, static (texts, _) => Values.Quoted(texts[0]));
@@ -43,6 +52,16 @@ internal sealed class Field : Option<string[]>
 
     public static Field Choice(string name, string json, string help, params string[] choices) =>
         (Field)Text(name, json, string.Join('|', choices), help).AcceptOnlyFromAmong(choices);
+
+    /// <summary>The option <c>--state</c> with one of these states, as a word or as a name of the REST interface.
+    /// </summary>
+    public static Field State(string help, string[] states) => (Field)new Field(
+        "--state",
+        "state",
+        string.Join('|', states.Select(Words.OfState)),
+        help,
+        static (texts, _) => Values.Quoted(Words.ToRestStates(texts[0])))
+        .AcceptOnlyFromAmong([.. states.Select(Words.OfState).Union(states)]);
 
     /// <summary>An option that means true if it has no value.</summary>
     public static Field Switch(string name, string json, string help) =>

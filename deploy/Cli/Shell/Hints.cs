@@ -30,8 +30,8 @@ internal static class Hints
             $"To change it anyway, add --if-version {version}. The recipient then gets it as a new job.",
         { Code: "E005" or "E006" or "E008", Details.State: { } state } =>
             $"The job is {state.ToString().ToLowerInvariant()}.",
-        { Code: "E007" } => "Only a kept job can be replayed. --keep-delivered of 'tm route update' or "
-            + "'tm database set' keeps the jobs that are delivered afterwards.",
+        { Code: "E007" } => "Only a kept job can be replayed. --keep-succeeded of 'tm route update' or "
+            + "'tm database set' keeps the jobs that succeed afterwards.",
         { Code: "E010" } => "'tm route list DATABASE' shows the routes, and 'tm route set' creates one.",
         { Code: "E012", Details.Unfinished: { } count } =>
             $"It has {count:N0}. End them with 'tm job cancel' and 'tm schedule delete'. With --force, the jobs "

@@ -38,8 +38,8 @@ internal sealed class ListOptions(string? idField)
 
     /// <summary>Accepts the capitals of a table's header. Only the user's own names depend on their letter case.
     /// </summary>
-    private static string FieldOf(string column) =>
-        column.ToLowerInvariant().Split('.')[0] is ("meta" or "tags") and var field
+    private static string FieldOf(string column) => Words.ToRestField(
+        column.ToLowerInvariant().Split('.')[0] is ("data" or "meta" or "tags") and var field
             ? field + column[field.Length..]
-            : column.ToLowerInvariant();
+            : column.ToLowerInvariant());
 }

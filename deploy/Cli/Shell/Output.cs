@@ -72,7 +72,8 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
 
         // These fields of a change matter only to programs.
         var rows = Cells.FieldsOf(value, "")
-            .Where(static row => row is not (["status", "ok"] or ["offset", _] or ["created", "false"]));
+            .Where(static row => row is not (["status", "ok"] or ["offset", _] or ["created", "false"]))
+            .Select(static row => (string[])[Words.OfField(row[0]), row[1]]);
         new TextTable([.. rows]).WriteTo(terminal.Out);
     }
 
@@ -129,7 +130,7 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
     private async Task<int> WriteTableAsync(IAsyncEnumerable<JsonElement> items, string[] columns)
     {
         var (count, isShortened) = (0, false);
-        var header = Array.ConvertAll(columns, static column => Printable(column.ToUpperInvariant()));
+        var header = Array.ConvertAll(columns, static column => Printable(Words.OfField(column).ToUpperInvariant()));
         var rows = items.Select(item => Array.ConvertAll(columns, column => Cells.Of(item, column)));
         await foreach (var part in rows.Chunk(RowsPerTable).DefaultIfEmpty([]))
         {

@@ -128,6 +128,35 @@ public sealed class OutputTests
         Assert.Matches(pattern, result.Output.ReplaceLineEndings("\n") + result.Errors);
     }
 
+    [Theory]
+    [InlineData("--columns state,data.state,tags.state", "STATE +DATA.STATE +TAGS.STATE\nrunning +claimed +claimed\n")]
+    [InlineData("--columns state,meta.state", "STATE +DATA.STATE\nrunning +claimed\n")]
+    [InlineData("--columns state,data.state -o csv", "state,meta.state\r\nclaimed,claimed\r\n")]
+    [InlineData("-o ndjson", "^{\"state\":\"claimed\",\"meta\":")]
+    public async Task Only_a_table_has_the_words_of_the_console(string options, string pattern)
+    {
+        const string Page = """
+            {"cursor":null,"jobs":[{"state":"claimed","meta":{"state":"claimed"},"tags":{"state":"claimed"}}]}
+            """;
+
+        Assert.Matches(pattern, (await RunAsync($"job list shop c {options}", Page)).Output);
+    }
+
+    [Theory]
+    [InlineData("job get shop c a", "state +succeeded\ndata +7\ntags.state +delivered\n")]
+    [InlineData("job count shop", "states.running +1\nstates.succeeded +2\n")]
+    [InlineData("events shop --once", "Z +succeeded +r +c/a\n")]
+    public async Task A_job_a_count_and_an_event_have_the_words_of_the_console(string line, string pattern)
+    {
+        const string Response = """
+            {"state":"delivered","meta":7,"tags":{"state":"delivered"},"states":{"claimed":1,"delivered":2},
+            "exact":true,"cursor":"1","more":false,"gap":false,
+            "events":[{"at":0,"state":"delivered","route":"r","collection":"c","id":"a"}]}
+            """;
+
+        Assert.Matches(pattern, (await RunAsync(line, Response)).Output);
+    }
+
     private static async Task<TmResult> RunAsync(string line, string response, int? width = null)
     {
         using var tm = new TmShell { Handler = new Fixed(response), Width = width };

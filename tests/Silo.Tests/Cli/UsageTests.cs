@@ -26,7 +26,7 @@ public sealed class UsageTests : IDisposable
     [InlineData("job create shop c --route hook --at 2030-01-31T18:00", "is not a date and time with a zone")]
     [InlineData("job move shop c a --at '2030-10-27 02:30 Europe/Berlin'", "Europe/Berlin")]
     [InlineData("job cancel shop c --all --yes --url ''", "--url is empty.")]
-    [InlineData("job create shop c --route hook --in 1s --meta {order:1}", "--meta: It is not JSON.")]
+    [InlineData("job create shop c --route hook --in 1s --data {order:1}", "--data: It is not JSON.")]
     [InlineData("job create shop c --in 1s", "'--route' is required")]
     [InlineData("job list shop c --profile none", "There is no profile 'none'")]
     [InlineData("job list shop c --columns id -o json", "JSON always has all fields.")]
@@ -93,10 +93,10 @@ public sealed class UsageTests : IDisposable
         await File.WriteAllBytesAsync(
             Path.Combine(_tm.Directory, "meta"), latin, TestContext.Current.CancellationToken);
 
-        var result = await _tm.RunAsync("job create shop c --route hook --in 1s --meta @~/meta");
+        var result = await _tm.RunAsync("job create shop c --route hook --in 1s --data @~/meta");
 
         Assert.Equal(
-            (2, "--meta: line 1: The input is not UTF-8. Save it as UTF-8.\n"), (result.Status, result.Errors));
+            (2, "--data: line 1: The input is not UTF-8. Save it as UTF-8.\n"), (result.Status, result.Errors));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed record RouteSummary(string Id, long Succeeded, long Failed)
     /// <summary>The number of scheduled and retrying jobs; null if they cannot be counted now.</summary>
     public long? Waiting { get; init; }
 
-    /// <summary>The number of claimed jobs; null if they cannot be counted now.</summary>
+    /// <summary>The number of running jobs; null if they cannot be counted now.</summary>
     public long? Open { get; init; }
 
     /// <summary>The number of dead jobs; null if they cannot be counted now.</summary>

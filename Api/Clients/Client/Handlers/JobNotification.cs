@@ -53,14 +53,14 @@ public sealed record JobNotification
 
     /// <summary>Returns the notification that a job carries; null for an ordinary job.</summary>
     /// <param name="id">The id of the job that has arrived.</param>
-    /// <param name="meta">Its meta.</param>
-    /// <exception cref="JsonException">The id is that of a notification, but the meta is not.</exception>
+    /// <param name="meta">Its data.</param>
+    /// <exception cref="JsonException">The id is that of a notification, but the data is not.</exception>
     public static JobNotification? Of(string id, string meta) => IsId(id)
         ? JsonSerializer.Deserialize(meta, ClientJson.Default.JobNotification)
             ?? throw new JsonException("The meta of a notification is null.")
         : null;
 
-    /// <summary>Only the cluster can write such an id. The meta proves nothing, because a job may have any.</summary>
+    /// <summary>Only the cluster can write such an id. The data proves nothing, because a job may have any.</summary>
     internal static bool IsId(string id) => id is ['{', ..]
         && id.AsSpan(id.IndexOf('}', StringComparison.Ordinal) + 1).StartsWith("@dead-", StringComparison.Ordinal);
 

@@ -19,7 +19,7 @@ public sealed record JobOutcome
     /// <inheritdoc cref="JobResult.Decline"/>
     public static JobOutcome Decline { get; } = new(JobResult.Decline);
 
-    /// <summary>Whether the job becomes <c>delivered</c>.</summary>
+    /// <summary>Whether the job succeeds.</summary>
     public bool IsDone => _result == JobResult.Done;
 
     /// <inheritdoc cref="JobResult.IsNever"/>

@@ -21,7 +21,7 @@ public sealed class JobResult
         Release,
     }
 
-    /// <summary>The job is done, and becomes <c>delivered</c>.</summary>
+    /// <summary>The job is done, and has succeeded.</summary>
     public static JobResult Done { get; } = new(Kind.Done);
 
     /// <summary>The job can never succeed, and becomes <c>dead</c>. An operator can redrive it.</summary>

@@ -38,7 +38,7 @@ public sealed record Job
     [JsonPropertyName("expire_after_ms")]
     public TimeSpan? ExpireAfter { get; init; }
 
-    /// <summary>The JSON text of its meta; null if it is cancelled, expired, or delivered and not kept.</summary>
+    /// <summary>The JSON text of its data; null if it is cancelled, expired, or succeeded and not kept.</summary>
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Meta { get; init; }
 
@@ -55,14 +55,14 @@ public sealed record Job
     /// </summary>
     public required int AttemptCount { get; init; }
 
-    /// <summary>The last 16 attempts of an unfinished, dead, unknown or kept delivered job; otherwise null.</summary>
+    /// <summary>The last 16 attempts of an unfinished, dead, unknown or kept succeeded job; otherwise null.</summary>
     public IReadOnlyList<JobAttempt>? Attempts { get; init; }
 
     /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. From
     /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
     public JobAttempt? LastAttempt { get; init; }
 
-    /// <summary>The recipient's last HTTP status. Only delivered, cancelled and expired jobs have one.</summary>
+    /// <summary>The recipient's last HTTP status. Only succeeded, cancelled and expired jobs have one.</summary>
     public int? LastStatus { get; init; }
 
     /// <summary>How late the last attempt was sent; null if that is not known.</summary>
@@ -82,7 +82,7 @@ public sealed record Job
     /// <summary>Its lane; null if it has none.</summary>
     public JobLane? Lane { get; init; }
 
-    /// <summary>Whether it waits for a place in its lane. It may then be sent after <see cref="NextAttemptAt"/>.
+    /// <summary>Whether it waits for a slot in its lane. It may then be sent after <see cref="NextAttemptAt"/>.
     /// </summary>
     public bool WaitsInLane { get; init; }
 
@@ -103,7 +103,7 @@ public sealed record Job
     public string? Worker { get; init; }
 
     /// <summary>For a dead or unknown job, the text by which jobs with the same failure are grouped; otherwise null.
-    /// It is <c>in_doubt</c> if the job may have been cancelled or delivered in a state that was lost.</summary>
+    /// It is <c>in_doubt</c> if the job may have succeeded or been cancelled in a state that was lost.</summary>
     public string? Reason { get; init; }
 }
 
@@ -143,8 +143,8 @@ public sealed record JobAttempt(
     public string? ErrorStack { get; init; }
 }
 
-/// <summary>A stored job with its deserialized meta.</summary>
-/// <param name="Data">The meta; the type's default if the job no longer has one.</param>
+/// <summary>A stored job with its deserialized data.</summary>
+/// <param name="Data">The data; the type's default if the job no longer has one.</param>
 /// <param name="Details">Its id, state and attempts.</param>
 public sealed record Job<T>(T? Data, Job Details);
 

@@ -20,7 +20,7 @@ public sealed partial class JobsClient
 
     /// <summary>Creates a job. Succeeds without a change if the same job is already waiting. Fails with E003 if the id
     /// belongs to a different job, or to a finished one.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<JobChange> CreateAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(
@@ -29,14 +29,14 @@ public sealed partial class JobsClient
 
     /// <summary>Creates a job, or replaces one that was not sent yet or is finished. The job must have an id. Fails
     /// with E005 if an attempt has begun.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<JobChange> PutAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(PutOf(job, options), cancellationToken);
 
     /// <summary>Like <see cref="PutAsync"/>, but only replaces a waiting job. Fails with E002 if the job is missing,
     /// and with E006 if it is finished.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<JobChange> PutIfWaitingAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -51,7 +51,7 @@ public sealed partial class JobsClient
     /// equals the delay, the id is throttled. Null sets no limit.</param>
     /// <param name="options">The conditions of the change.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<JobChange> DebounceAsync(
         JobSpec job,
         TimeSpan? waitMax = null,
@@ -65,7 +65,7 @@ public sealed partial class JobsClient
 
     /// <summary>Creates the job, or replaces it unless an attempt is running. The job must have an id.</summary>
     /// <returns><see cref="SetOutcome.TooLate"/> during an attempt of the old job. Nothing was changed then.</returns>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default)
     {
         var request = PutOf(job, null) with { IsSet = true };
@@ -96,7 +96,7 @@ public sealed partial class JobsClient
     /// <summary>Creates the job unless one with its id is waiting or running, whatever that one's data. A finished job
     /// is replaced, even a dead one. Of concurrent calls, only one creates a job. The job must have an id.</summary>
     /// <returns>False if a job with this id is waiting or running. Nothing was changed then.</returns>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public async Task<bool> EnqueueAsync(JobSpec job, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(job?.Id);
@@ -118,7 +118,7 @@ public sealed partial class JobsClient
     /// <summary>Creates any number of jobs, in batches. Each job is created or refused by itself.</summary>
     /// <returns>One result for each job, in order.</returns>
     /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
-    /// <exception cref="JsonException">A meta is not JSON. Nothing was sent.</exception>
+    /// <exception cref="JsonException">The data of a job is not JSON. Nothing was sent.</exception>
     public Task<IReadOnlyList<JobChange>> CreateManyAsync(
         IEnumerable<JobSpec> jobs, CancellationToken cancellationToken = default)
     {
@@ -176,7 +176,7 @@ public sealed partial class JobsClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(RequestOf(HttpMethod.Post, id, "/run", options), cancellationToken);
 
-    /// <summary>Makes a job dead that waits for another attempt, which frees its place in a lane. It can be redriven
+    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven
     /// later.</summary>
     public Task<JobChange> GiveUpAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -187,7 +187,7 @@ public sealed partial class JobsClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(RequestOf(HttpMethod.Post, id, "/redrive", options), cancellationToken);
 
-    /// <summary>Sends a delivered job again now, as a new version with a new <c>webhook-id</c>. Fails with E007 unless
+    /// <summary>Sends a succeeded job again now, as a new version with a new <c>webhook-id</c>. Fails with E007 unless
     /// its route or its database has kept it: see <see cref="RouteSpec.KeepDelivered"/>.</summary>
     public Task<JobChange> ReplayAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>

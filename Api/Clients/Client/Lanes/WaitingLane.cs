@@ -5,9 +5,9 @@ namespace TimeMachine.Client;
 /// <param name="Key">Its key.</param>
 /// <param name="Concurrency">How many of its jobs may run at once.</param>
 /// <param name="Gap">The least time from the end of an attempt to the start of the next.</param>
-/// <param name="WaitingCount">The number of jobs that wait for a place, whether or not they are due.</param>
-/// <param name="HolderCount">The number of jobs that hold a place.</param>
-/// <param name="Blocker">The job that has held its place longest; null if no job holds one.</param>
+/// <param name="WaitingCount">The number of jobs that wait for a slot, whether or not they are due.</param>
+/// <param name="HolderCount">The number of jobs that hold a slot.</param>
+/// <param name="Blocker">The job that has held its slot longest; null if no job holds one.</param>
 public sealed record WaitingLane(
     string Collection,
     string Key,
@@ -17,7 +17,7 @@ public sealed record WaitingLane(
     int HolderCount,
     BlockingJob? Blocker = null)
 {
-    /// <summary>The trigger time of the first job that waits for a place; null unless it has passed.</summary>
+    /// <summary>The trigger time of the first job that waits for a slot; null unless it has passed.</summary>
     public DateTimeOffset? WaitingSince { get; init; }
 
     /// <summary>Whether <see cref="JobsClient.SetLaneLimitsAsync"/> has set the limits, so that no job changes them.
@@ -26,7 +26,7 @@ public sealed record WaitingLane(
     public bool HasFixedLimits { get; init; }
 }
 
-/// <summary>A job that holds a place in its lane.</summary>
+/// <summary>A job that holds a slot in its lane.</summary>
 /// <param name="Id">Its full id.</param>
 /// <param name="State">Its state.</param>
 /// <param name="AttemptCount">The number of attempts, including one in progress.</param>

@@ -31,7 +31,7 @@ public sealed partial class TimeMachineBuilder
     /// <remarks>The handler's parameters get the job, an <see cref="AttemptContext"/>, a
     /// <see cref="CancellationToken"/>, and services from the scope of the attempt. A missing service fails the
     /// application's start. The handler returns nothing, a task or a <see cref="JobOutcome"/>. A new route keeps its
-    /// delivered jobs. A job that lacks a required member fails its attempt.</remarks>
+    /// succeeded jobs. A job that lacks a required member fails its attempt.</remarks>
     /// <exception cref="ArgumentException">The type or its name is already registered, the options contradict each
     /// other, or the handler is <c>async void</c> or returns another value.</exception>
     [RequiresUnreferencedCode(HandlerMethod.UsesReflection)]

@@ -87,7 +87,7 @@ public sealed record RouteSpec
     /// <summary>Whether a failed attempt keeps the first 1,024 bytes of the recipient's response.</summary>
     public bool? KeepResponses { get; init; }
 
-    /// <summary>Whether a delivered job keeps its meta and its attempts, so that it can be replayed.</summary>
+    /// <summary>Whether a succeeded job keeps its data and its attempts, so that it can be replayed.</summary>
     public bool? KeepDelivered { get; init; }
 
     /// <summary>Returns a copy with the <see cref="AttemptsMax"/>, the backoff and the <see cref="RetryFor"/> of a

@@ -74,7 +74,7 @@ public sealed class RoutesClient
             _path, ClientJson.Default.StoredRoutePage, static page => (page.Routes, page.Cursor), cancellationToken);
 
     /// <summary>Sends one webhook now, with <paramref name="meta"/> as its body, and returns how it ended.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<RouteTestResult> TestAsync(string id, string meta = "{}", CancellationToken cancellationToken = default)
     {
         var json = JsonSerializer.Serialize(new RouteTestBody(meta), ClientJson.Default.RouteTestBody);

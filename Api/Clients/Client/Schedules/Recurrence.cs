@@ -39,7 +39,7 @@ public record Recurrence : ScheduleTiming
     public OverdueAlert? Alert { get; init; }
 }
 
-/// <summary>Creates one job if neither a time's job nor a later one is delivered before a deadline.</summary>
+/// <summary>Creates one job if neither a time's job nor a later one succeeds before a deadline.</summary>
 /// <param name="After">The time from when a job is due to its deadline: at least a second. Time outside the hours of
 /// the schedule's route does not count.</param>
 /// <param name="Route">The id of the route that gets the alert. In .NET, the handler of

@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>A stored schedule. To change it, pass a changed copy to <see cref="SchedulesClient.PutAsync"/>.</summary>
 /// <remarks>If the API key lacks the scope <c>read</c>, the result of a change has no times, counts or jobs. After a
-/// patch, a pause or a resume it has no definition either: its route and its meta are empty.</remarks>
+/// patch, a pause or a resume it has no definition either: its route and its data are empty.</remarks>
 public sealed record Schedule : ScheduleSpec
 {
     /// <summary>The database that it is in.</summary>
@@ -56,7 +56,7 @@ public sealed record Schedule : ScheduleSpec
     /// </summary>
     public string? WaitingFor { get; init; }
 
-    /// <summary>When the job of its newest successful time was delivered. Without <see cref="Recurrence.Alert"/>, it is
+    /// <summary>When the job of its newest successful time ended. Without <see cref="Recurrence.Alert"/>, it is
     /// known only while that job is kept.</summary>
     public DateTimeOffset? LastSuccessAt { get; init; }
 

@@ -19,7 +19,7 @@ public sealed class SchedulesClient
 
     /// <summary>Creates a schedule, or replaces its definition. An equal definition changes nothing, so an application
     /// can call this at each start.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<Schedule> PutAsync(
         ScheduleSpec schedule, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -30,7 +30,7 @@ public sealed class SchedulesClient
     }
 
     /// <summary>Changes some fields of a schedule. Another kind of timing replaces the old one.</summary>
-    /// <exception cref="JsonException">The meta is not JSON.</exception>
+    /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<Schedule> PatchAsync(
         string id, SchedulePatch patch, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -39,6 +39,6 @@ public enum BulkAction
     /// <summary>Removes a job, so that its id is free.</summary>
     Delete,
 
-    /// <summary>Sends a kept delivered job again, as a new version.</summary>
+    /// <summary>Sends a kept succeeded job again, as a new version.</summary>
     Replay,
 }

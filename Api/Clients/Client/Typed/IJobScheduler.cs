@@ -101,7 +101,7 @@ public interface IJobScheduler
     public Task<bool> ScheduleOnceAsync<T>(
         T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
 
-    /// <summary>Sends a delivered job again. Fails with E007 unless its route or its database has kept it.</summary>
+    /// <summary>Sends a succeeded job again. Fails with E007 unless its route or its database has kept it.</summary>
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
 
     /// <summary>Finds jobs of a type. The type's collection replaces that of the filter. Its jobs in shared lanes

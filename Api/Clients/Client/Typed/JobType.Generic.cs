@@ -150,5 +150,5 @@ public sealed class JobType<T> : JobType
     private static JsonTypeInfo<T> ContractIn(JsonSerializerOptions options) =>
         (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
-    private static JsonException MetaIsNull() => new($"The meta is null, and not a {typeof(T).Name}.");
+    private static JsonException MetaIsNull() => new($"The data is null, and not a {typeof(T).Name}.");
 }

@@ -51,7 +51,7 @@ public sealed partial class TimeMachineBuilder
     /// </summary>
     /// <param name="collection">Its collection. To change it, see <see cref="AddFormerCollection"/>.</param>
     /// <param name="route">The id of the route that leads to its handler.</param>
-    /// <param name="json">Converts an object to the job's meta, and back.</param>
+    /// <param name="json">Converts an object to the job's data, and back.</param>
     /// <param name="tags">Returns the tags of a job, by which searches and bulk operations find it. The jobs of a
     /// schedule get them together with <see cref="Recurrence.Tags"/>.</param>
     /// <exception cref="ArgumentException">The type or the collection is already registered.</exception>

@@ -741,7 +741,7 @@ class Job(TypedDict):
     filter. Absent in other states. `in_doubt` means that the job may have been cancelled or delivered in a state
     that was lost. Such a job stays until you redrive or cancel it."""
     version: 'int'
-    """The version of the job. Each change increases it."""
+    """The version of the job. It rises when the job is replaced, moved or replayed."""
     trigger_time: 'int'
     """The trigger time, in milliseconds since 1970."""
     nominal_time: NotRequired['int | None']
@@ -791,9 +791,9 @@ class Job(TypedDict):
     lane: NotRequired['Lane | None']
     """The lane of the job. Absent if it has none."""
     waits_in_lane: NotRequired['bool | None']
-    """True if the job waits for a place in its lane. It may then be sent after `next_attempt_at`."""
+    """True if the job waits for a slot in its lane. It may then be sent after `next_attempt_at`."""
     blocked_by: NotRequired['str | None']
-    """For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and
+    """For a job that waits in its lane: the id of the job that has held its slot longest. Absent in lists and
     searches."""
     successor: NotRequired['Successor | None']
     """The debounced version that follows this one. Absent if there is none."""
@@ -971,7 +971,7 @@ class Lane(TypedDict):
 
 
 class LaneBlocker(TypedDict):
-    """A job that holds a place in its lane."""
+    """A job that holds a slot in its lane."""
     id: 'str'
     """The id of the job."""
     state: 'JobState'
@@ -996,14 +996,14 @@ class LaneChange(TypedDict):
     fixed_limits: 'bool'
     """True if `PUT /lane` has set the limits. No job can then change them."""
     waiting_since: NotRequired['int | None']
-    """The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has
+    """The trigger time of the first job that waits for a slot, in milliseconds since 1970. Absent unless it has
     passed."""
     waiting_count: NotRequired['int']
-    """The number of jobs that wait for a place, whether or not they are due."""
+    """The number of jobs that wait for a slot, whether or not they are due."""
     holder_count: NotRequired['int']
-    """The number of jobs that hold a place."""
+    """The number of jobs that hold a slot."""
     blocker: NotRequired['LaneBlocker | None']
-    """The job that has held its place longest. Absent for a moment between two jobs."""
+    """The job that has held its slot longest. Absent for a moment between two jobs."""
 
 
 class LaneLimits(TypedDict):
@@ -1017,7 +1017,7 @@ class LaneLimits(TypedDict):
 
 class LaneSpec(TypedDict):
     """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
-    times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole
+    times. A job keeps its slot until it is finished, also between attempts. A job sets the limits of the whole
     lane, unless `PUT /lane` has fixed them."""
     key: NotRequired['str | None']
     """The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no
@@ -1042,14 +1042,14 @@ class LaneSummary(TypedDict):
     fixed_limits: 'bool'
     """True if `PUT /lane` has set the limits. No job can then change them."""
     waiting_since: NotRequired['int | None']
-    """The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has
+    """The trigger time of the first job that waits for a slot, in milliseconds since 1970. Absent unless it has
     passed."""
     waiting_count: 'int'
-    """The number of jobs that wait for a place, whether or not they are due."""
+    """The number of jobs that wait for a slot, whether or not they are due."""
     holder_count: 'int'
-    """The number of jobs that hold a place."""
+    """The number of jobs that hold a slot."""
     blocker: NotRequired['LaneBlocker | None']
-    """The job that has held its place longest. Absent for a moment between two jobs."""
+    """The job that has held its slot longest. Absent for a moment between two jobs."""
 
 
 class Lanes(TypedDict):

@@ -191,7 +191,7 @@ class TimeMachine:
         return self._gathered.run_job(self.database, collection, full_id_of(id, lane))
 
     def give_up(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
-        """Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive."""
+        """Makes a retrying job dead, which frees its slot in a lane. It keeps its data for a redrive."""
         return self._gathered.give_up_job(self.database, collection, full_id_of(id, lane))
 
     def redrive(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
@@ -199,7 +199,7 @@ class TimeMachine:
         return self._gathered.redrive_job(self.database, collection, full_id_of(id, lane))
 
     def replay(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
-        """Sends a delivered job again, as a new version. Fails with E007 unless its route or database has kept it."""
+        """Sends a succeeded job again, as a new version. Fails with E007 unless its route or database has kept it."""
         return self._gathered.replay_job(self.database, collection, full_id_of(id, lane))
 
     def cancel_all(self, tag: str, value: str, collection: str | None = None, timeout: float = math.inf) -> Operation:

@@ -39,7 +39,7 @@ class Routes:
         return self._api.resume_route(self._database, id)
 
     def test(self, id: str, meta: Any = None) -> RouteTestResult:
-        """Sends one webhook now, and returns how it ended. Its body is the meta, or an empty object."""
+        """Sends one webhook now, and returns how it ended. Its body is the data, or an empty object."""
         return self._api.test_route(self._database, id, {} if meta is None else {"meta": meta})
 
     def delete(self, id: str, force: bool = False) -> bool:

@@ -149,7 +149,7 @@ export class TimeMachine {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/run', this.#job(collection, id)));
   }
 
-  /** Makes a retrying job dead, which frees its place in a lane. It keeps its meta for a redrive. */
+  /** Makes a retrying job dead, which frees its slot in a lane. It keeps its data for a redrive. */
   async giveUp(collection: string, id: JobId): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/give-up', this.#job(collection, id)));
   }
@@ -159,7 +159,7 @@ export class TimeMachine {
     return (await this.api.POST('/job/{db}/{collection}/{id}/redrive', this.#job(collection, id))).data!;
   }
 
-  /** Sends a delivered job again, as a new version. Fails with E007 unless its route or database has keep_delivered. */
+  /** Sends a succeeded job again, as a new version. Fails with E007 unless its route or database has keep_delivered. */
   async replay(collection: string, id: JobId): Promise<JobChange> {
     return dataOf(this.api.POST('/job/{db}/{collection}/{id}/replay', this.#job(collection, id)));
   }

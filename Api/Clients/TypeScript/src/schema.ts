@@ -201,7 +201,7 @@ export interface paths {
         put?: never;
         /**
          * Stop retrying a job
-         * @description Makes a job dead that waits for another attempt. That frees its place in a lane. The job keeps its `meta`, so you can redrive it later. No `on_dead` notification is sent.
+         * @description Makes a job dead that waits for another attempt. That frees its slot in a lane. The job keeps its `meta`, so you can redrive it later. No `on_dead` notification is sent.
          */
         post: operations["giveUpJob"];
         delete?: never;
@@ -2617,7 +2617,7 @@ export interface components {
             reason?: string | null;
             /**
              * Format: int64
-             * @description The version of the job. Each change increases it.
+             * @description The version of the job. It rises when the job is replaced, moved or replayed.
              * @example 65536
              */
             version: number;
@@ -2704,9 +2704,9 @@ export interface components {
             worker?: string | null;
             /** @description The lane of the job. Absent if it has none. */
             lane?: components["schemas"]["Lane"] | null;
-            /** @description True if the job waits for a place in its lane. It may then be sent after `next_attempt_at`. */
+            /** @description True if the job waits for a slot in its lane. It may then be sent after `next_attempt_at`. */
             waits_in_lane?: boolean | null;
-            /** @description For a job that waits in its lane: the id of the job that has held its place longest. Absent in lists and searches. */
+            /** @description For a job that waits in its lane: the id of the job that has held its slot longest. Absent in lists and searches. */
             blocked_by?: string | null;
             /** @description The debounced version that follows this one. Absent if there is none. */
             successor?: components["schemas"]["Successor"] | null;
@@ -3002,7 +3002,7 @@ export interface components {
              */
             gap_ms: number;
         };
-        /** @description A job that holds a place in its lane. */
+        /** @description A job that holds a slot in its lane. */
         LaneBlocker: {
             /**
              * @description The id of the job.
@@ -3048,20 +3048,20 @@ export interface components {
             fixed_limits: boolean;
             /**
              * Format: int64
-             * @description The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has passed.
+             * @description The trigger time of the first job that waits for a slot, in milliseconds since 1970. Absent unless it has passed.
              */
             waiting_since?: number | null;
             /**
              * Format: int64
-             * @description The number of jobs that wait for a place, whether or not they are due.
+             * @description The number of jobs that wait for a slot, whether or not they are due.
              */
             waiting_count?: number;
             /**
              * Format: int64
-             * @description The number of jobs that hold a place.
+             * @description The number of jobs that hold a slot.
              */
             holder_count?: number;
-            /** @description The job that has held its place longest. Absent for a moment between two jobs. */
+            /** @description The job that has held its slot longest. Absent for a moment between two jobs. */
             blocker?: components["schemas"]["LaneBlocker"] | null;
         };
         /** @description The limits of a lane. Unknown fields are refused. */
@@ -3077,7 +3077,7 @@ export interface components {
              */
             gap_ms?: number | null;
         };
-        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its place until it is finished, also between attempts. A job sets the limits of the whole lane, unless `PUT /lane` has fixed them. */
+        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its slot until it is finished, also between attempts. A job sets the limits of the whole lane, unless `PUT /lane` has fixed them. */
         LaneSpec: {
             /**
              * @description The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no id. The chosen id then begins with the key in braces.
@@ -3121,20 +3121,20 @@ export interface components {
             fixed_limits: boolean;
             /**
              * Format: int64
-             * @description The trigger time of the first job that waits for a place, in milliseconds since 1970. Absent unless it has passed.
+             * @description The trigger time of the first job that waits for a slot, in milliseconds since 1970. Absent unless it has passed.
              */
             waiting_since?: number | null;
             /**
              * Format: int64
-             * @description The number of jobs that wait for a place, whether or not they are due.
+             * @description The number of jobs that wait for a slot, whether or not they are due.
              */
             waiting_count: number;
             /**
              * Format: int64
-             * @description The number of jobs that hold a place.
+             * @description The number of jobs that hold a slot.
              */
             holder_count: number;
-            /** @description The job that has held its place longest. Absent for a moment between two jobs. */
+            /** @description The job that has held its slot longest. Absent for a moment between two jobs. */
             blocker?: components["schemas"]["LaneBlocker"] | null;
         };
         /** @description The blocked and the longest lanes of a database. */
@@ -5584,7 +5584,7 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
                 "Time-Machine-Keep-Limits"?: string;
             };
             path: {
@@ -5682,7 +5682,7 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
                 "Time-Machine-Keep-Limits"?: string;
             };
             path: {
@@ -5767,7 +5767,7 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
                 "Time-Machine-Keep-Limits"?: string;
             };
             path: {
@@ -5916,7 +5916,7 @@ export interface operations {
                 "If-None-Match"?: string;
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one place and no gap. */
+                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
                 "Time-Machine-Keep-Limits"?: string;
             };
             path: {

@@ -96,7 +96,7 @@ internal sealed class LaneCommands(Session session)
         }
 
         await session.ShowAsync(new(HttpMethod.Post, path + "/give-up"));
-        session.Note($"The job {id} is dead, and its place is free. 'tm job redrive' sends it again.");
+        session.Note($"The job {id} is dead, and its slot is free. 'tm job redrive' sends it again.");
         return ExitStatus.Done;
     }
 
@@ -144,7 +144,7 @@ internal sealed class LaneCommands(Session session)
         return blocker.GetProperty("state").GetString() switch
         {
             "claimed" => throw new InvalidDataException(
-                $"The job {id} is running, and keeps its place until its attempt ends. Nothing was changed."),
+                $"The job {id} is running, and keeps its slot until its attempt ends. Nothing was changed."),
             "scheduled" when blocker.GetProperty("attempt_count").GetInt32() == 0 => throw new InvalidDataException(
                 $"The job {id} is in front, and has not failed. 'tm job cancel' ends it. Nothing was changed."),
             _ => id,

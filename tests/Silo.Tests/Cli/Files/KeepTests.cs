@@ -64,7 +64,7 @@ public sealed class KeepTests(TutorialNode node) : FileTests(node)
         AssertDone(bulk);
         Assert.Contains("This will replay 1 job.", bulk.Errors, StringComparison.Ordinal);
         Assert.Equal(["a 42", "b 42"], await ListAsync($"job list {Db} c --state scheduled", "id", "meta"));
-        AssertRefused("--keep-delivered", await Tm.RunAsync($"job replay {Db} c lost"));
+        AssertRefused("--keep-succeeded", await Tm.RunAsync($"job replay {Db} c lost"));
     }
 
     [Fact]

@@ -73,7 +73,7 @@ export function JobsPage({ db, params }: PageProps) {
           <>
             <details><summary>This search with curl</summary><Code label="the command" text={command} /></details>
             <p class="muted">
-              In REST and tm, a running job is <code>claimed</code>, and one that has succeeded
+              In REST, a running job is <code>claimed</code>, and one that has succeeded
               is <code>delivered</code>.
             </p>
           </>

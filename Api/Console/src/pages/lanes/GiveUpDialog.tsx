@@ -10,7 +10,7 @@ export function GiveUpDialog({ db, job }: { db: string; job: Stored }) {
   const submit = async () => {
     const params = { path: { db, collection, id }, header: keyOf(id) };
     await ok(rest.POST("/job/{db}/{collection}/{id}/give-up", { params }));
-    return "The job is dead, and its place in the lane is free.";
+    return "The job is dead, and its slot in the lane is free.";
   };
   return (
     <Dialog title={`Give up the job ${jobText(job)}`} confirm="Give up" isDangerous onSubmit={submit}>
