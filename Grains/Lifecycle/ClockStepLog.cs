@@ -26,6 +26,6 @@ internal sealed partial class ClockStepLog(TimeProvider time, ILogger logger)
 
     [LoggerMessage(LogLevel.Warning, "The machine's clock has stepped from {Before:u} to {After:u}. Jobs follow the "
         + "clocks of most nodes. If the new time is wrong, correct it, and check the time synchronization. No restart "
-        + "is needed. See docs/concepts.md.")]
+        + "is needed. See docs/clocks.md.")]
     private partial void LogStep(DateTimeOffset before, DateTimeOffset after);
 }

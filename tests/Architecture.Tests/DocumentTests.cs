@@ -133,6 +133,11 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
+    public void Only_the_page_of_deprecated_names_has_the_older_options_and_states() => Assert.Equal(
+        ["docs/deprecated.md"],
+        Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(file => file.Path));
+
+    [Fact]
     public void Only_the_page_of_deprecated_names_has_the_older_types_for_handlers()
     {
         var samples = SourceFile.All.Where(file => file.IsUnder("docs")).Select(file => (file.Path, file.Text));
@@ -204,6 +209,9 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"\b(IJobHandler|WebhookContext|JobResult)\b")]
     private static partial Regex OlderHandlerType();
+
+    [GeneratedRegex(@"--(meta|keep-delivered)(?![\w-])|(--state |JobState\.|CancelOutcome\.)(?i:claimed|delivered)")]
+    private static partial Regex OlderWord();
 
     [GeneratedRegex("(?<=_seconds)_(count|bucket|sum)$")]
     private static partial Regex HistogramPart();

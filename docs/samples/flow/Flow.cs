@@ -1,12 +1,13 @@
 namespace Shop;
 
 /// <summary>Lanes, debounce, opening hours and an alert, with the package <c>TimeMachine.Client</c>.</summary>
-/// <remarks>This application only schedules jobs, so it declares their types without handlers.</remarks>
 public static class Flow
 {
-    public static TimeMachineBuilder AddOrders(this TimeMachineBuilder builder) => builder
-        .AddJob<OrderPaid>("payments", route: "orders").ShareLanes<OrderPaid>("customers")
-        .AddJob<OrderShipped>("shipments", route: "orders").ShareLanes<OrderShipped>("customers");
+    public static void AddOrderJobs(TimeMachineBuilder builder)
+    {
+        builder.AddJobType<OrderPaid>(Book, new() { Name = "payments" }).ShareLanes<OrderPaid>("customers");
+        builder.AddJobType<OrderShipped>(Ship, new() { Name = "shipments" }).ShareLanes<OrderShipped>("customers");
+    }
 
     public static async Task<string> ScheduleOrderAsync(IJobScheduler jobs)
     {
@@ -21,18 +22,28 @@ public static class Flow
         await jobs.DebounceAsync(edit, after: TimeSpan.FromSeconds(5), "document-9", waitMax: TimeSpan.FromMinutes(1));
     }
 
-    public static void AddReports(this TimeMachineBuilder builder)
+    public static void AddNightlyReport(TimeMachineBuilder builder)
     {
         var hours = new OpenHours { TimeZone = "Europe/Berlin", Open = [HoursRange.OnWeekdays("09:00", "17:00")] };
 
         // The report waits for the office to open. An alert follows if it has not succeeded after two open hours.
         var alert = new OverdueAlert(TimeSpan.FromHours(2), Route: "alerts") { OnRecovery = true };
         var nightly = new Recurrence { Cron = "0 2 * * *", Alert = alert };
-        builder.AddRoute("office", RouteSpec.ForWorkers with { Hours = hours })
-            .AddRoute("alerts", "https://pager.example/hook")
-            .AddJob<SalesReport>("reports", route: "office")
-            .AddSchedule(new SalesReport("Europe"), nightly, id: "nightly");
+        builder.AddJobType<SalesReport>(Print, new()
+        {
+            Route = RouteSpec.ForWorkers with { Hours = hours },
+            Schedule = new(new SalesReport("Europe"), nightly),
+        });
+        builder.AddJobType<JobNotification>(Page, new() { Name = "alerts" });
     }
+
+    private static void Book(OrderPaid job) => Console.WriteLine($"order {job.Order} is paid");
+
+    private static void Ship(OrderShipped job) => Console.WriteLine($"order {job.Order} is shipped");
+
+    private static void Print(SalesReport job) => Console.WriteLine($"report for {job.Region}");
+
+    private static void Page(JobNotification job) => Console.WriteLine($"{job.Kind}: {job.ScheduleId}");
 }
 
 public sealed record OrderPaid(int Order);

@@ -53,7 +53,7 @@ public sealed partial class ManualTests
     public async Task The_manual_has_every_field_of_jobs_and_routes_every_state_and_every_reason_of_a_failed_attempt()
     {
         var stopping = TestContext.Current.CancellationToken;
-        var manual = await ReadAsync("jobs.md", "routes.md", "troubleshooting.md");
+        var manual = await ReadAsync("jobs.md", "fields.md", "troubleshooting.md");
         var golden = Path.Combine(Repository.Root, "tests", "Api.Tests", "Documents", "openapi.golden.json");
         var schemas = JsonNode.Parse(await File.ReadAllTextAsync(golden, stopping))!["components"]!["schemas"]!;
         string[] described = ["JobSpec", "Job", "Attempt", "RouteSpec"];

@@ -49,6 +49,23 @@ public sealed class TypedFlowTests
     }
 
     [Fact]
+    public async Task The_sample_runs_an_order_in_its_lane_and_the_report_at_the_opening()
+    {
+        await using var app = await TestApplication.StartAsync(builder =>
+        {
+            Flow.AddOrderJobs(builder);
+            Flow.AddNightlyReport(builder);
+        });
+        await Flow.ScheduleOrderAsync(app.Jobs);
+
+        await app.Cluster.AdvanceAsync(11 * Hour);
+
+        Assert.Equal(
+            [("customers", "payments", 0), ("customers", "shipments", 0), ("sales-report", "sales-report", 8)],
+            app.Cluster.Deliveries.Select(sent => (sent.Collection, sent.Route, sent.SentAt.Hour)));
+    }
+
+    [Fact]
     public async Task Declared_hours_hold_a_job_until_the_opening_and_the_forecast_shows_it()
     {
         await using var app = await TestApplication.StartAsync(builder => builder.AddReports());

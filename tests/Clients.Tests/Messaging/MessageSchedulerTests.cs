@@ -27,6 +27,8 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
             services.Configure<MassTransitHostOptions>(options => options.WaitUntilStarted = true);
             services.PostConfigure<UsageTelemetryOptions>(options => options.Enabled = false);
             Register(timeMachine);
+            timeMachine.AddJobType((Reminder message, IPublishEndpoint bus, CancellationToken token) =>
+                bus.Publish(message, token));
             _log.AddTo(timeMachine);
         });
         _scope = _app.Services.CreateScope();
@@ -37,6 +39,16 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
         _scope.Dispose();
         await _app.DisposeAsync();
         _log.Dispose();
+    }
+
+    [Fact]
+    public async Task A_job_type_publishes_its_message()
+    {
+        await _app.Jobs.ScheduleAsync(new Reminder(42), TimeSpan.FromDays(1));
+
+        await _app.Cluster.AdvanceAsync(TimeSpan.FromDays(1));
+
+        Assert.Equal(42, (await NextAsync()).Message.Cart);
     }
 
     [Fact]

@@ -39,6 +39,22 @@ public sealed class GrainJobTests
     }
 
     [Fact]
+    public async Task A_job_type_calls_an_ordinary_grain()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var silo = await ParcelSilo.StartAsync(server, "shop", timeMachine =>
+        {
+            timeMachine.AddJobType((OfferEnd job, IGrainFactory grains) =>
+                grains.GetGrain<IOffer>(job.Offer).CloseAsync());
+        });
+        await silo.Jobs.ScheduleAsync(new OfferEnd(42), Hour);
+
+        await server.AdvanceAsync(Hour);
+
+        Assert.Equal([42L], silo.Inbox);
+    }
+
+    [Fact]
     public void Each_outcome_passes_between_silos()
     {
         using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
