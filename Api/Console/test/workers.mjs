@@ -138,7 +138,7 @@ scenario("An address with the state claimed lists the running jobs, and names bo
   await link(page.getByRole("table"), "orders 0").click();
 
   await page.getByRole("heading", { name: "orders 0 running" }).waitFor();
-  await region(page, "Details").getByText(/^State in REST and tmclaimed$/).waitFor();
+  await region(page, "Details").getByText(/^State in RESTclaimed$/).waitFor();
 });
 
 scenario("Many reasons are folded, and an incomplete count says so", async (page) => {

@@ -112,7 +112,7 @@ function Details({ job, progress }: Found) {
       <Facts facts={{
         Type: <Name text={type} href={typeLink(job)} />,
         "Stored id": jobNaming(job).label !== job.id && <code>{job.id}</code>,
-        "State in REST and tm": restNameHint(job.state) && <code>{job.state}</code>,
+        "State in REST": restNameHint(job.state) && <code>{job.state}</code>,
         "Run time": job.started_at && <RunTime job={job} />,
         "Running on": job.worker && <Name text={job.worker} href={workerLink(job.worker)} />,
         Collection: job.collection !== type
