@@ -2,7 +2,7 @@
 # usage: release.sh VERSION
 #
 # Builds everything of a release into artifacts/release/VERSION, and publishes nothing:
-#   nuget/     the .NET packages and the tool tm, with their symbols
+#   nuget/     the .NET packages and the tool tm, with their symbols, and the local node for three more platforms
 #   npm/       the TypeScript client
 #   python/    the Python client
 #   archives/  the node and tm for Linux x64, Linux arm64 and Windows x64. They need no installed .NET
@@ -42,11 +42,22 @@ fi
 # The lock files contain the source's version, so restore without the release's.
 build=("-p:ArtifactsPath=$root/artifacts/release/build" -p:ContinuousIntegrationBuild=true -p:RunAnalyzers=true
     "-p:LinkedReadmes=$work" --nologo -v quiet)
+
+# pack PROJECT PROPERTY
+pack() {
+    dotnet restore "$@" --locked-mode "${build[@]}"
+    dotnet pack "$@" --no-restore -c Release "-p:Version=$version" -o "$out/nuget" "${build[@]}"
+}
+
 echo 'NuGet packages'
 for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
-    dotnet restore "$project" --locked-mode "${build[@]}"
-    dotnet pack "$project" --no-restore -c Release "-p:Version=$version" -o "$out/nuget" "${build[@]}"
+    pack "$project" -p:NodePlatform=linux-x64
 done
+for platform in win-x64 osx-arm64 linux-arm64; do
+    echo "local node for $platform"
+    pack Api/Clients/Local "-p:PlatformPackage=$platform"
+done
+tests/Platforms/node-copies.sh "$out/nuget"
 
 for platform in linux-x64 linux-arm64 win-x64; do
     echo "archive for $platform"

@@ -2,7 +2,7 @@
 # Runs the README's first application on another platform: Windows under Wine, musl, or Linux arm64 under QEMU.
 # The self-contained application runs a job, stores many, is killed, and must keep them all.
 # Usage: other-platforms.sh wine|musl|arm64 PACKAGES
-#   PACKAGES          a directory with one version of the package TimeMachine.Local, and of ours that it needs
+#   PACKAGES          a directory with one version of TimeMachine.Local, the platform's package, and ours that they need
 #   THOUSANDS         how many thousands of jobs are stored (20)
 #   WAIT_SECONDS_MAX  the limit of each wait (600)
 # It needs Debian 12 on x64, and installs missing programs. All ports are free ones on loopback.
@@ -38,19 +38,19 @@ finish() {
     rm -rf "$work"
 }
 
-# publish RID SQLITE_FILE
+# publish RID SQLITE_FILE PACKAGE: the node must be precompiled for the platform.
 publish() {
     local package
-    package=$(basename "$packages"/TimeMachine.Local.*.nupkg .nupkg)
+    package=$(basename "$packages/$3".[0-9]*.nupkg .nupkg)
     quietly dotnet new web --name Hello --output source --no-restore --no-update-check
     echo "<configuration><packageSources><add key='ours' value='$packages' /></packageSources></configuration>" \
         > source/nuget.config
-    quietly dotnet add source package TimeMachine.Local --version "${package#TimeMachine.Local.}" --no-restore
+    quietly dotnet add source package "$3" --version "${package#"$3".}" --no-restore
     cp "$root/docs/samples/clients/FirstJob.cs" source/Program.cs
     cp "$root/tests/Platforms/Other/Scanner.cs" source
     quietly dotnet publish source -r "$1" --self-contained -o app -warnaserror --disable-build-servers \
         -p:NuGetAudit=false
-    compgen -G "app/time-machine-node/*/runtimes/$1/native/$2" > /dev/null || fail "the node has no $2 for $1"
+    [ -f "app/time-machine-node/${1/-musl/}/runtimes/$1/native/$2" ] || fail "the node has no $2 for $1"
 }
 
 # start_application LOG ARGUMENT...: sets log, pid, node_pid and url. The node writes a checkpoint each second.

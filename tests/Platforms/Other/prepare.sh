@@ -3,7 +3,7 @@
 
 prepare_wine() {
     require wine wine wine64
-    publish win-x64 e_sqlite3.dll
+    publish win-x64 e_sqlite3.dll TimeMachine.Local.win-x64
     export WINEPREFIX=$PWD/prefix WINEDEBUG=-all DOTNET_EnableWriteXorExecute=0
     # Without the overrides, Wine offers to download its own .NET and browser.
     WINEDLLOVERRIDES='mscoree,mshtml=' quietly wine winecfg -v win10
@@ -18,7 +18,7 @@ prepare_wine() {
 
 prepare_musl() {
     require musl-gcc musl-tools gcc
-    publish linux-musl-x64 libe_sqlite3.so
+    publish linux-musl-x64 libe_sqlite3.so TimeMachine.Local
     mkdir lib
     ln -s /usr/lib/x86_64-linux-gnu/lib{stdc++.so.6,gcc_s.so.1,ssl.so.3,crypto.so.3} lib
     # libstdc++ asks for a file of this name.
@@ -30,7 +30,7 @@ prepare_musl() {
 prepare_arm64() {
     require qemu-aarch64-static qemu-user-static
     [ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ] || apt_install libstdc++6-arm64-cross
-    publish linux-arm64 libe_sqlite3.so
+    publish linux-arm64 libe_sqlite3.so TimeMachine.Local.linux-arm64
 
     # These lists are private, so the machine gets no second architecture.
     mkdir -p apt/partial
@@ -42,7 +42,7 @@ prepare_arm64() {
 
     # A script replaces the node's launcher, so the kernel need not know QEMU.
     local qemu=(qemu-aarch64-static -L /usr/aarch64-linux-gnu -E "LD_LIBRARY_PATH=$PWD/ssl/usr/lib/aarch64-linux-gnu")
-    local launcher=$PWD/app/time-machine-node/portable/TimeMachine.Silo
+    local launcher=$PWD/app/time-machine-node/linux-arm64/TimeMachine.Silo
     mv "$launcher" "$launcher.arm64"
     printf '#!/bin/sh\nexec %s %s "$@"\n' "${qemu[*]}" "$launcher.arm64" > "$launcher"
     chmod +x "$launcher"
