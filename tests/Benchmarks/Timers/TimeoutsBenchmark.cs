@@ -79,6 +79,11 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
         await trial.PutRouteAsync(jobs, arrivals.Url);
         await trial.FillAsync(jobs, options.Jobs);
         await callers.RepeatAsync(options.WarmUp, mix.StepAsync);
+        trial.Result.Add("timers/s just after the fill", await callers.RepeatAsync(options.Length, mix.StepAsync));
+
+        // The second warm-up lets the mix's own checkpoints begin again.
+        await trial.RestAsync();
+        await callers.RepeatAsync(options.WarmUp, mix.StepAsync);
 
         var reads = await StoreReads.ReadAsync(trial);
         arrivals.FromMs = SeededJobs.NowMs;
