@@ -50,6 +50,9 @@ internal sealed partial class ProcessUsage
         where NumberAt(StatusOf(id), 1) == parent
         select id;
 
+    /// <summary>Returns true also for a process whose parent has not yet read its status.</summary>
+    public static bool HasEnded(int id) => StatusOf(id).TrimStart() is "" or ['Z', ..];
+
     private static double CpuSecondsOf(int id)
     {
         // The ticks of /proc are too coarse for an idle node.

@@ -1,6 +1,7 @@
 using TimeMachine.Benchmarks;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Benchmarks.Load.Workloads;
+using TimeMachine.Benchmarks.Local;
 using TimeMachine.Benchmarks.Schedulers;
 using TimeMachine.Benchmarks.Storage;
 using TimeMachine.Benchmarks.Timers;
@@ -38,6 +39,9 @@ switch (args)
     case ["schedulers", .. var rest]
         when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
         return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["local", .. var rest]
+        when TimerOptions.Parse(rest, LocalBenchmark.Defaults) is { Silo: null, OlderSilo: null } timers:
+        return await new LocalBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["faults", .. var rest] when FaultsBenchmark.Accepts(rest):
         return await FaultsBenchmark.RunAsync(rest, Console.Out) ? 0 : 1;
     case ["routes"]:

@@ -13,14 +13,16 @@ source .ci/tools.sh
 out=artifacts/headline
 failures=()
 
-# measure NAME ARGUMENT...: runs a benchmark. A system that was left out counts as a failure.
-measure() {
+# run NAME ARGUMENT...: runs a benchmark. A system that was left out counts as a failure.
+run() {
     printf '\n== %s (after %d s)\n' "${*:2}" "$SECONDS"
-    if ! dotnet run -c Release --no-build --project tests/Benchmarks -- "${@:2}" --silo "$silo" | tee "$out/$1.txt" ||
+    if ! dotnet run -c Release --no-build --project tests/Benchmarks -- "${@:2}" | tee "$out/$1.txt" ||
         grep -q 'It was skipped' "$out/$1.txt"; then
         failures+=("$1")
     fi
 }
+
+measure() { run "$@" --silo "$silo"; }
 
 require npm nodejs npm
 require redis-server redis-server
@@ -32,6 +34,7 @@ rm -rf "$out"
 mkdir -p "$out"
 dotnet build tests/Benchmarks -c Release -p:RunAnalyzers=false
 dotnet build tests/Benchmarks/Peers/Application -c Release -p:RunAnalyzers=false
+tests/Benchmarks/Peers/Web/publish.sh
 if [ -z "$silo" ]; then
     dotnet publish deploy/Cli -c Release --use-current-runtime --self-contained -p:PublishReadyToRun=true \
         -p:RunAnalyzers=false -o artifacts/node
@@ -45,6 +48,7 @@ measure triggers load idle-1024 idle first-jobs steady herd schedules-herd webho
     --rounds 1 --seconds 20 --steady-seconds 60 --warm-up 20 --jobs 200000 --schedules 100000 --kills 10 \
     --out "$out/triggers"
 measure comparison schedulers --out "$out"
+run local local --rounds 3
 measure light light --rounds 3
 measure timeouts timeouts --jobs 2000000 --seconds 20 --warm-up 15 --operations 20000
 measure growth growth --jobs 5000000

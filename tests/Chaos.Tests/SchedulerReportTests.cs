@@ -18,6 +18,7 @@ public sealed class SchedulerReportTests
         Assert.Equal(double.PositiveInfinity, jobs.LatenessMsAt(99));
         Assert.Equal(1, jobs.EarlyCount);
         Assert.Equal(3, jobs.StartsPerSecond);
+        Assert.Equal(1_300, jobs.WorstDueMs);
     }
 
     [Fact]

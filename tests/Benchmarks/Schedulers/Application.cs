@@ -7,7 +7,7 @@ using TimeMachine.Chaos.Memory;
 
 namespace TimeMachine.Benchmarks.Schedulers;
 
-/// <summary>A process of the program in Peers/Application, which creates and runs a product's jobs.</summary>
+/// <summary>A process of the program in Peers/Application or Peers/Web, which creates and runs jobs.</summary>
 internal sealed class Application : IDisposable
 {
     private const string Name = "TimeMachine.BenchmarkApplication";
@@ -17,11 +17,12 @@ internal sealed class Application : IDisposable
     private volatile TaskCompletionSource<Application>? _working;
 
     /// <summary>Starts the process. Its first reply has the product's versions.</summary>
+    /// <param name="command">The program's file and its arguments.</param>
     /// <param name="startsUs">Gets the start of each job's first complete attempt, in us since 1970.</param>
-    public Application(IStore store, ConcurrentDictionary<long, long> startsUs)
+    public Application(IEnumerable<string> command, ConcurrentDictionary<long, long> startsUs)
     {
         _startsUs = startsUs;
-        _process = Process.Start(new ProcessStartInfo("dotnet", [ProgramFile, .. store.Arguments])
+        _process = Process.Start(new ProcessStartInfo("dotnet", command)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -11,6 +11,9 @@ internal sealed record DueSeries(
 
     public int EarlyCount => LatenessMs.Count(static ms => ms < 0);
 
+    /// <summary>The trigger time of the job with the highest lateness.</summary>
+    public long WorstDueMs => FirstDueMs + ((long)LatenessMs.Index().MaxBy(static job => job.Item).Index * GapMs);
+
     /// <summary>The rate from the first trigger time, or from an earlier start, until the last start.</summary>
     public double StartsPerSecond
     {

@@ -23,32 +23,43 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
     private const int KillAfterMs = 10_000;
     private readonly ConcurrentDictionary<long, long> _startsUs = new();
     private readonly RunClock _clock = new();
+    private long _fillMs;
     private long _storedCount;
     private double _storeMsPerJob;
 
     public async Task RunAsync()
     {
-        using var first = new Application(store, _startsUs);
+        using var first = StartApplication();
         result.Notes.Add(await first.ReadReplyAsync());
+        if (options.HasLowRatesOnly)
+        {
+            await MeasureLowRatesAsync(first);
+            return;
+        }
+
         if (!options.KillsWorkerOnly)
         {
             await MeasureAloneAsync(first);
         }
 
-        using var second = new Application(store, _startsUs);
+        using var second = StartApplication();
         await second.ReadReplyAsync();
         await KillApplicationAsync(first, second);
     }
 
-    private async Task MeasureAloneAsync(Application first)
+    private async Task MeasureLowRatesAsync(Application first)
     {
         await FillAsync(first);
         await FinishAsync(await StoreAsync(first, PerSecondMax, options.WarmUpSeconds), patienceMs: 0);
         await TidyAsync(first);
-        foreach (var perSecond in (int[])[10, 100, PerSecondMax])
-        {
-            await MeasureRateAsync(first, perSecond);
-        }
+        await MeasureRateAsync(first, perSecond: 10);
+        await MeasureRateAsync(first, perSecond: 100);
+    }
+
+    private async Task MeasureAloneAsync(Application first)
+    {
+        await MeasureLowRatesAsync(first);
+        await MeasureRateAsync(first, PerSecondMax);
 
         // The creates come after the rates, because they leave more jobs in a faster product.
         await MeasureCreatesAsync(first);
@@ -59,6 +70,7 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
     {
         const long DayMs = TimeSpan.MillisecondsPerDay;
         var watch = Stopwatch.StartNew();
+        _fillMs = _clock.NowMs;
         await application.AskAsync($"store 0 {options.Jobs} {_clock.NowMs + DayMs} {DayMs / options.Jobs} 0");
         _storedCount = options.Jobs;
         _storeMsPerJob = watch.Elapsed.TotalMilliseconds / options.Jobs;
@@ -88,12 +100,23 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
             result.Add(Rows.Started(perSecond), jobs.StartsPerSecond);
         }
 
+        NoteWorstJob(jobs, perSecond);
         result.Add(Rows.Cpu(perSecond), cpuPercent);
         result.Add(Rows.Memory(perSecond), usage.MemoryMib);
         if (jobs.MissingCount > 0)
         {
             await TidyAsync(application);
         }
+    }
+
+    /// <summary>If this time repeats in each round, the cause is the product's upkeep and not the machine.</summary>
+    private void NoteWorstJob(DueSeries jobs, int perSecond)
+    {
+        var worst = $"the worst lateness ({Rows.TextOf(jobs.LatenessMsAt(100))}) was at {SecondOf(jobs.WorstDueMs)}";
+        var sample = $"the sample from {SecondOf(jobs.FirstDueMs)} to {SecondOf(jobs.EndMs)} after the fill began";
+        result.Notes.Add(Rows.At(perSecond, $"{worst}, in {sample}"));
+
+        string SecondOf(long ms) => $"{(ms - _fillMs) / 1_000.0:F1} s";
     }
 
     private async Task MeasureCreatesAsync(Application application)
@@ -178,6 +201,8 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         }
         while (_startsUs.Count > startedCount);
     }
+
+    private Application StartApplication() => new([Application.ProgramFile, .. store.Arguments], _startsUs);
 
     private ProcessUsage UsageOf(Application application) => new(() => store.ProcessIds.Append(application.ProcessId));
 }

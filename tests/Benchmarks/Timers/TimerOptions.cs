@@ -34,7 +34,12 @@ internal sealed record TimerOptions
                  --seconds N (10)   --warm-up N (30, 10)   --rounds N (1)   --silo FILE   --first-port N
                  --systems three,one  and for schedulers also quartz,hangfire
                  --only worker-kill  for schedulers: measures only how soon the job of a killed worker starts again
+                 --only low-rates    for schedulers: ends each round after 10 and 100 jobs a second
                  --out DIR   for the table and the picture of schedulers (artifacts/schedulers)
+               dotnet run -c Release --project tests/Benchmarks -- local [OPTION VALUE]...
+                 a web application with a local node, and with Quartz.NET and Hangfire on SQLite. Needs Linux
+                 --seconds N  of a sample of CPU (15)   --warm-up N (120)   --rounds N (1)   --connections N (32)
+                 --systems local,quartz,quartz-wal,hangfire,hangfire-polls,none   --first-port N
 
         """;
 
@@ -84,6 +89,9 @@ internal sealed record TimerOptions
 
     /// <summary>Whether a comparison of schedulers has only the step that kills a worker.</summary>
     public bool KillsWorkerOnly { get; init; }
+
+    /// <summary>Whether a comparison of schedulers ends after 100 jobs a second.</summary>
+    public bool HasLowRatesOnly { get; init; }
 
     public IReadOnlyList<string> Systems { get; init; } = ["one", "three", "bullmq", "pg-boss"];
 
@@ -139,6 +147,7 @@ internal sealed record TimerOptions
             "--seed" when number >= 0 => this with { Seed = number },
             "--client" when value is "rest" or "dotnet" => this with { UsesClient = value == "dotnet" },
             "--only" when value == "worker-kill" => this with { KillsWorkerOnly = true },
+            "--only" when value == "low-rates" => this with { HasLowRatesOnly = true },
             "--systems" when value.Split(',').All(Systems.Contains) => this with { Systems = value.Split(',') },
             "--silo" when File.Exists(value) => this with { Silo = value },
             "--older-silo" when File.Exists(value) => this with { OlderSilo = value },

@@ -9,7 +9,8 @@ internal static class Callers
     public static DateTimeOffset Later() => DateTimeOffset.UtcNow.AddDays(1 + Random.Shared.NextDouble());
 
     /// <summary>Returns the number of created jobs.</summary>
-    public static async Task<long> CreateAsync(IProduct product, long callerCount, TimeSpan length)
+    public static async Task<long> CreateAsync(
+        Func<string, DateTimeOffset, Task> create, long callerCount, TimeSpan length)
     {
         var watch = Stopwatch.StartNew();
         var createdCount = 0L;
@@ -17,7 +18,7 @@ internal static class Callers
         {
             while (watch.Elapsed < length)
             {
-                await product.CreateAsync(Handler.TextOf("0", workMs: 0), Later());
+                await create(Handler.TextOf("0", workMs: 0), Later());
                 Interlocked.Increment(ref createdCount);
             }
         })));

@@ -30,7 +30,8 @@ while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRun
             Console.WriteLine("done");
             break;
         case ("create", [var callerCount, var lengthMs]):
-            var createdCount = await Callers.CreateAsync(product, callerCount, TimeSpan.FromMilliseconds(lengthMs));
+            var length = TimeSpan.FromMilliseconds(lengthMs);
+            var createdCount = await Callers.CreateAsync(product.CreateAsync, callerCount, length);
             Console.WriteLine($"done {createdCount}");
             break;
         case ("tidy", []):
