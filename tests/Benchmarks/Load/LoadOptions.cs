@@ -15,13 +15,14 @@ internal sealed record LoadOptions
                                 schedules-second schedules-minute schedules-herd schedules-stored
                                 workers workers-backlog workers-empty lanes-backlog lanes-herd lanes-keys
                                 webhooks-backlog client client-512 cold first-jobs steady idle-1024 size
-                                lanes-failing
+                                lanes-failing week
                  other systems: bullmq bullmq-512 bullmq-backlog pg-boss pg-boss-512 pg-boss-backlog etcd
                  with goals:    bar, or some of its rows: bar-client bar-client-512 bar-rest bar-cold bar-workers
                                 bar-webhooks bar-steady bar-herd bar-schedules bar-idle bar-vnodes bar-kill bar-pg-boss
                  --seconds N    length of each measurement (60)       --rounds N    repeats; medians are shown (5)
                  --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
                  --steady-seconds N  for steady (--seconds, or 600)   --schedules N for schedules-* (--jobs)
+                 --week-seconds N    for week (604800)
                  --nodes N      of the own cluster, 3 to 9 (3)        --expect-nodes no  for a --silo of 0.1.0
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
@@ -39,6 +40,9 @@ internal sealed record LoadOptions
 
     /// <summary>The length of the workload <c>steady</c>; null for its default.</summary>
     public int? SteadySeconds { get; init; }
+
+    /// <summary>The length of the workload <c>week</c>.</summary>
+    public int WeekSeconds { get; init; } = 604_800;
 
     public int Nodes { get; init; } = 3;
 
@@ -102,6 +106,7 @@ internal sealed record LoadOptions
             "--seconds" when number is >= 1 and <= 600 =>
                 this with { Seconds = number, SteadySeconds = SteadySeconds ?? number },
             "--steady-seconds" when number is >= 1 and <= 7_200 => this with { SteadySeconds = number },
+            "--week-seconds" when number is >= 10 and <= 6_048_000 => this with { WeekSeconds = number },
             "--nodes" when number is >= 3 and <= 9 => this with { Nodes = number },
             "--expect-nodes" when value is "yes" or "no" => this with { ExpectsNodes = value == "yes" },
             "--schedules" when number is >= 100 and <= 10_000_000 => this with { Schedules = number },

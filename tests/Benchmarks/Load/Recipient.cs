@@ -38,6 +38,9 @@ internal sealed class Recipient : IDisposable
     /// <summary>The time from each job's trigger time to its first request.</summary>
     public Latencies Lateness { get; } = new();
 
+    /// <summary>Also gets each value of <see cref="Lateness"/>.</summary>
+    public Action<TimeSpan>? Observe { get; init; }
+
     /// <summary>The recipient of a herd that is sent at the same time; null if there is none.</summary>
     public Recipient? Herd { get; set; }
 
@@ -97,6 +100,7 @@ internal sealed class Recipient : IDisposable
             }
 
             Lateness.Record(lateness);
+            Observe?.Invoke(lateness);
         }
     }
 }

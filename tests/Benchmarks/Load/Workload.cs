@@ -29,6 +29,7 @@ internal sealed record Workload(string Name, Func<Target, WorkloadResult, Task> 
         new("first-jobs", TriggerWorkloads.FirstAsync) { NeedsWarmUp = false, NewCluster = static nodes => nodes },
         new("size", SizeWorkload.RunAsync) { NewCluster = SizeWorkload.OneNode, EndsCluster = true },
         new("steady", SteadyWorkload.RunAsync),
+        new("week", static (target, result) => new WeekWorkload(target).RunAsync(result)) { NeedsWarmUp = false },
         new("webhooks-backlog", TriggerWorkloads.BacklogAsync),
         new("create-one", CreateWorkloads.OneClientAsync),
         new("create", CreateWorkloads.ManyClientsAsync),
