@@ -87,6 +87,9 @@ public sealed record SwarmConfig
     /// <summary>Whether a route may keep as many jobs in memory as in the product, whatever the seed.</summary>
     public bool HasUsualRouteShare { get; init; }
 
+    /// <summary>Whether the nodes have the product's default settings, except for the log's sizes.</summary>
+    public bool HasProductSettings { get; init; }
+
     /// <summary>Whether the run skips idle time, and has the product's periods for scrubs and erasures.</summary>
     public bool SpansMonths { get; init; }
 

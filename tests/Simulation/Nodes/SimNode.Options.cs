@@ -5,6 +5,7 @@ using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Triggering;
+using TimeMachine.Grains.RaftLog;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Checkers.Jobs;
 using TimeMachine.Simulation.Clocks;
@@ -39,7 +40,7 @@ public sealed partial class SimNode
             ReserveBytes = 2L * Host.LogDisk.SegmentBytes,
             BatchBytesMax = Host.LogDisk.SegmentBytes,
         };
-        return new NodeLoopOptions
+        var options = new NodeLoopOptions
         {
             Self = Id,
             DataDirectory = $"data of {Id}",
@@ -74,7 +75,22 @@ public sealed partial class SimNode
             Generations = _plan.Generations,
             Seed = _run.World.Draws.Nodes.Next(),
         };
+        return _run.Swarm.HasProductSettings ? WithProductSettings(options) : options;
     }
+
+    private static NodeLoopOptions WithProductSettings(NodeLoopOptions options) => options with
+    {
+        Log = options.Log with { RetainBytes = new LogOptions().RetainBytes, RetainMs = new LogOptions().RetainMs },
+        Node = new NodeOptions
+        {
+            VNodeCount = options.Node.VNodeCount,
+            Engine = new EngineOptions
+            {
+                BatchBytesMax = PeerLinks.BatchBytesMax,
+                PayloadBytesMax = options.Log.PayloadBytesMax,
+            },
+        },
+    };
 
     /// <summary>Small pages give an operation many steps. With a large herd, those would outlast the run.</summary>
     private int SearchRowsMaxOf()

@@ -63,6 +63,10 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
 
     internal SimBackground Background => _background;
 
+    /// <summary>Called before each turn. If it returns false, it must set the machine's timer for a later one.
+    /// </summary>
+    internal Func<bool>? TryBeginTurn { get; set; }
+
     /// <summary>The machine.</summary>
     public SimHost Host { get; set; } = null!;
 
@@ -159,7 +163,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             return;
         }
 
-        if (EndIfTooOld(_loop))
+        if (EndIfTooOld(_loop) || TryBeginTurn?.Invoke() == false)
         {
             return;
         }

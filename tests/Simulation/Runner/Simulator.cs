@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Mutants;
+using TimeMachine.Simulation.Sizes;
 
 namespace TimeMachine.Simulation.Runner;
 
@@ -37,7 +38,8 @@ public static class Simulator
         CounterCatalog.LoadFrom(typeof(Simulator).Assembly);
         if (options.MeasuresSizes)
         {
-            return ClusterSizes.Print(print) ? 0 : 1;
+            ClusterSizes.Print(print);
+            return 0;
         }
 
         if (options.RunsMutants)
