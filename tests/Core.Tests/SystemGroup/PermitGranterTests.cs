@@ -56,6 +56,34 @@ public sealed class PermitGranterTests
         Assert.Equal(2, Assert.Single(Advance().Responses).Sequence);
     }
 
+    [Theory]
+    [InlineData(7, 0)]
+    [InlineData(27, 200)]
+    [InlineData(256, 1_800)]
+    public void After_a_burst_reads_pause_for_a_millisecond_for_each_node_above_seven(int nodeCount, int tookMs)
+    {
+        for (var node = 1; node <= nodeCount; node++)
+        {
+            _desk.Apply(Admit($"n{node}", incarnation: 1));
+            _granter.OnRequest(Request(1, node) with { Demands = [] }, _now);
+        }
+
+        var begun = _now;
+
+        for (var sequence = 2; sequence <= 22; sequence++)
+        {
+            _granter.OnRequest(Request(sequence) with { Demands = [] }, _now);
+            while (Advance().Reads is [])
+            {
+                _now = _granter.NextDeadline(_now);
+            }
+
+            _granter.OnRead(_output.Reads[0], isConfirmed: true, _now);
+        }
+
+        Assert.Equal(tookMs, _now - begun);
+    }
+
     [Fact]
     public void A_read_that_is_not_confirmed_answers_nobody()
     {

@@ -81,7 +81,7 @@ public sealed partial class PermitGranter
     private GrantPermits? Propose(MonoMs now)
     {
         QueueDue(now);
-        if (_pending is null)
+        if (_pending is null && _proposalPace.MayBegin(now))
         {
             PlanAll(now);
         }
@@ -107,6 +107,7 @@ public sealed partial class PermitGranter
 
         if (_changes.Count > 0)
         {
+            _proposalPace.OnBegun(_holders.Count, now);
             _pending = new GrantPermits
             {
                 Grant = (_term.Value << 32) + ++_lastGrant,

@@ -27,6 +27,8 @@ public sealed partial class PermitGranter
     private readonly List<PermitHolder> _holders = [];
     private readonly List<PermitResponse> _refusals = [];
     private readonly Dictionary<NodeId, MonoMs> _heardAt = [];
+    private readonly RoundPace _readPace = new();
+    private readonly RoundPace _proposalPace = new();
     private Term _term;
     private MonoMs _electedAt;
     private Takeover _takeover = new(default, FeatureLevel.First);
@@ -66,7 +68,8 @@ public sealed partial class PermitGranter
             next = new MonoMs(Math.Max(timer.At, now.Value + 1));
         }
 
-        return MonoMs.Min(next, NextNews(now));
+        var round = MonoMs.Min(_readPace.NextDeadline, _proposalPace.NextDeadline);
+        return MonoMs.Min(next, NextNews(now), round < now ? now : round);
     }
 
     /// <summary>Starts granting. Call it when this node leads and the first entry of its term is applied.</summary>
@@ -293,7 +296,7 @@ public sealed partial class PermitGranter
     private void AskForRead(MonoMs now, GranterOutput output)
     {
         var isLost = _isReading && now - _readAt >= ReadAgainMs;
-        if (_isReading && !isLost)
+        if ((_isReading && !isLost) || !_readPace.MayBegin(now))
         {
             return;
         }
@@ -310,6 +313,7 @@ public sealed partial class PermitGranter
         {
             _lastRead++;
             _readAt = now;
+            _readPace.OnBegun(_holders.Count, now);
             output.Reads.Add(_lastRead);
         }
     }
