@@ -152,6 +152,19 @@ public static partial class TimeMachineApi
         T Create<T>() => ActivatorUtilities.CreateInstance<T>(services);
     }
 
+    /// <summary>Builds the JSON contracts of the usual first requests, which would otherwise wait for that.</summary>
+    public static void PrepareJson()
+    {
+        Type[] bodies =
+        [
+            typeof(HealthResponse), typeof(CountResponse), typeof(RouteSpecRequest), typeof(RouteChangeResponse),
+            typeof(RouteResponse), typeof(ScheduleSpecRequest), typeof(ScheduleResponse), typeof(JobSpecRequest),
+            typeof(JobChangeResponse),
+        ];
+        ApiJson.Strict.MakeReadOnly();
+        Array.ForEach(bodies, static body => ApiJson.Strict.GetTypeInfo(body));
+    }
+
     private static void AddCredentials(IServiceCollection services, ApiOptions options)
     {
         services.TryAddSingleton<IKeySource, ClusterKeys>();

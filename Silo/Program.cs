@@ -16,6 +16,7 @@ if (await DeprecatedCommands.RunAsync(args, Console.Out, Console.Error) is { } s
     return status;
 }
 
+StartWarmUp.Begin();
 try
 {
     var settings = SettingsReader.Read(args);

@@ -96,7 +96,7 @@ internal sealed partial class ProcessSteps(
         if (await gate.WaitAsync(self, NoteWait, token))
         {
             _starting!.Reason = "the node compiles its code";
-            LeaderCode.Compile(token);
+            NodeCode.CompileForLeader(token);
         }
     }
 

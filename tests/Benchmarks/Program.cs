@@ -36,6 +36,8 @@ switch (args)
         return await new LightBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["restart", .. var rest] when TimerOptions.Parse(rest, RestartBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new RestartBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["killed-cluster", .. var rest] when TimerOptions.Parse(rest, KilledClusterBenchmark.Defaults) is { } timers:
+        return await new KilledClusterBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["schedulers", .. var rest]
         when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
         return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;

@@ -1,11 +1,11 @@
-"""Measures in turn how soon the first job is accepted on a new directory: by the README's application, and by tm dev.
+"""Measures how soon the README's application answers its first request, and stores its first job.
 
-Usage: first_start.py APPLICATION_DLL TM...
-The application is the one that first-job.sh publishes. It uses the ports 19110 to 19114.
+Usage: first_start.py APPLICATION_DLL [OLDER_APPLICATION_DLL]
+publish-first-job.sh publishes the applications. They take turns, first on a new directory, and then after a kill.
+The variable FIRST_START_PORT replaces the port 19110.
 """
 
 import http.client
-import json
 import os
 import statistics
 import subprocess
@@ -13,69 +13,88 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
-from pathlib import Path
 
 ROUNDS = 3
-PAUSE_SECONDS = 0.02
+PAUSE_SECONDS = 0.005
 WAIT_SECONDS_MAX = 300
-APPLICATION_PORT = 19110
-DEV_PORT = 19111
+PORT = int(os.environ.get("FIRST_START_PORT", "19110"))
+FIGURES = ["first request, s", "first job, s", "first request after a kill, s", "first job after a kill, s"]
 
 
-def is_accepted(port: int, path: str, body: str = "", key: str = "") -> bool:
-    connection = http.client.HTTPConnection("127.0.0.1", port)
+def succeeds(method: str, path: str) -> bool:
+    connection = http.client.HTTPConnection("127.0.0.1", PORT, timeout=WAIT_SECONDS_MAX)
     try:
-        connection.request("POST", path, body, {"Authorization": f"Bearer {key}", "Content-Type": "application/json"})
-        return connection.getresponse().status < http.HTTPStatus.MULTIPLE_CHOICES
+        connection.request(method, path)
+        return connection.getresponse().status == http.HTTPStatus.OK
     except ConnectionError:
         return False
     finally:
         connection.close()
 
 
-def application_accepts(_: Path) -> bool:
-    return is_accepted(APPLICATION_PORT, "/greet/Ada")
+def wait_until(what: str, is_there: Callable[[], bool]) -> None:
+    begun = time.monotonic()
+    while not is_there():
+        if time.monotonic() - begun > WAIT_SECONDS_MAX:
+            sys.exit(f"waited in vain for {what}")
+        time.sleep(PAUSE_SECONDS)
 
 
-def dev_accepts(folder: Path) -> bool:
-    profiles = folder / "profiles.json"
-    if not profiles.exists():
-        return False
-
-    key = json.loads(profiles.read_text())["profiles"]["dev"]["key"]
-    return is_accepted(DEV_PORT, "/job/dev/orders", '{"delay_ms":60000,"route":"catcher"}', key)
-
-
-def measure(command: list[str], accepts: Callable[[Path], bool]) -> float:
-    """Returns the seconds from the start of the command to its first accepted job."""
-    with tempfile.TemporaryDirectory() as folder:
-        variables = {**os.environ, "TIME_MACHINE_PROFILES": f"{folder}/profiles.json"}
-        begun = time.monotonic()
-        with subprocess.Popen(
-            command, cwd=folder, env=variables, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
-        ) as process:
-            try:
-                while not accepts(Path(folder)):
-                    if process.poll() is not None or time.monotonic() - begun > WAIT_SECONDS_MAX:
-                        sys.exit(f"{command[0]} has accepted no job")
-                    time.sleep(PAUSE_SECONDS)
-                return time.monotonic() - begun
-            finally:
-                process.terminate()
+def measure_start(application: str, folder: str) -> list[float]:
+    """Returns the seconds until the first response and until the first job. Then it kills the application."""
+    command = ["dotnet", os.path.abspath(application), "--urls", f"http://127.0.0.1:{PORT}"]
+    begun = time.monotonic()
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL) as process:
+        try:
+            wait_until("a response", lambda: process.poll() is not None or succeeds("GET", "/"))
+            response_seconds = time.monotonic() - begun
+            if not succeeds("POST", "/greet/Ada"):
+                sys.exit(f"{application} has accepted no job")
+            return [response_seconds, time.monotonic() - begun]
+        finally:
+            process.kill()
 
 
-def main(application: str, *tm: str) -> None:
-    local = ["dotnet", os.path.abspath(application), "--urls", f"http://127.0.0.1:{APPLICATION_PORT}"]
-    dev = [*tm, "dev", "--data", "data", "--port", str(DEV_PORT), "--listen-port", str(DEV_PORT + 3)]
-    ratios = []
-    for _ in range(ROUNDS):
-        dev_seconds = measure(dev, dev_accepts)
-        local_seconds = measure(local, application_accepts)
-        ratios.append(local_seconds / dev_seconds)
-        print(f"tm dev {dev_seconds:.2f} s, local node {local_seconds:.2f} s")
+def has_node(folder: str) -> bool:
+    """The node has its application's working directory, and ends a moment after it."""
+    processes = filter(str.isdigit, os.listdir("/proc"))
+    return any(working_directory_of(process) == folder for process in processes)
 
-    print(f"the median ratio is {statistics.median(ratios):.2f}")
+
+def working_directory_of(process: str) -> str | None:
+    try:
+        return os.readlink(f"/proc/{process}/cwd")
+    except OSError:
+        return None
+
+
+def measure_round(application: str) -> list[float]:
+    with tempfile.TemporaryDirectory() as temporary:
+        folder = os.path.realpath(temporary)
+        seconds = []
+        for _ in ["new", "killed"]:
+            seconds += measure_start(application, folder)
+            wait_until("the end of the node", lambda: not has_node(folder))
+        return seconds
+
+
+def text_of(values: list[float]) -> str:
+    return f"{statistics.median(values):.2f} ({min(values):.2f} to {max(values):.2f})"
+
+
+def main(*applications: str) -> None:
+    rounds = [[measure_round(application) for application in applications] for _ in range(ROUNDS)]
+    has_older = len(applications) > 1
+    print("| | this build | the older build | ratio |" if has_older else "| | this build |")
+    print("| --- | --- | --- | --- |" if has_older else "| --- | --- |")
+    for index, figure in enumerate(FIGURES):
+        columns = [[builds[build][index] for builds in rounds] for build in range(len(applications))]
+        if has_older:
+            columns.append([newer / older for newer, older in zip(*columns, strict=True)])
+        print(f"| {figure} | {' | '.join(map(text_of, columns))} |")
 
 
 if __name__ == "__main__":
+    if len(sys.argv) not in {2, 3}:
+        sys.exit(__doc__)
     main(*sys.argv[1:])

@@ -89,6 +89,9 @@ public sealed class TimeMachineOptions
     /// </summary>
     internal TimeProvider GatherClock { get; set; } = TimeProvider.System;
 
+    /// <summary>Holds the calls while a local node starts.</summary>
+    internal StartGate? Gate { get; set; }
+
     /// <summary>The key without the name and the scheme of its header; null for none.</summary>
     internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
 

@@ -81,6 +81,7 @@ public static class LocalNodeExtensions
 
         options.Urls.Add(LocalNodeHandler.Url);
         options.Handler = node.Handler;
+        options.Gate = node.Gate;
         options.Gather ??= true;
         options.Proxy = null;
         options.TokenProvider = null;

@@ -24,6 +24,9 @@ internal sealed record TimerOptions
                dotnet run -c Release --project tests/Benchmarks -- restart [OPTION VALUE]...
                  restart    the lateness of routes with a concurrency, while three nodes restart in turn. Needs Linux
                  --seconds N  after each start (4)   --warm-up N (10)   --silo FILE   --older-silo FILE   --first-port N
+               dotnet run -c Release --project tests/Benchmarks -- killed-cluster [OPTION VALUE]...
+                 how soon three nodes serve again after all were killed. The builds take turns. Needs Linux
+                 --jobs N (10000)   --rounds N (3)   --silo FILE   --older-silo FILE   --first-port N
                dotnet run -c Release --project tests/Benchmarks -- one-slow-disk [OPTION VALUE]...
                  lateness on three nodes while the log disk of one is slow, and then its data disk (needs a C compiler)
                  --read-us N   added to a sync or read (200000)   --webhooks N  a second (200)

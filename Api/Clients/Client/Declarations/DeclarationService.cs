@@ -4,17 +4,25 @@ using Microsoft.Extensions.Logging;
 namespace TimeMachine.Client;
 
 /// <summary>Applies the declarations when the host starts, and keeps trying while the cluster is unavailable.</summary>
+/// <remarks>With a local node, the later services start meanwhile, and only their calls wait.</remarks>
 internal sealed partial class DeclarationService(
     Declarations declarations,
     TimeMachineClient client,
+    ApplicationStart start,
     ILogger<DeclarationService> log,
-    SteppedWorkers? testServer = null) : BackgroundService
+    SteppedWorkers? testServer = null) : BackgroundService, IHostedLifecycleService
 {
     /// <summary>A refusal within this time fails the start. A later one stops the running host.</summary>
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
-    private volatile bool _hasStarted;
+
+    /// <summary>The result for the host's start, which is a success once that no longer waits.</summary>
+    private readonly TaskCompletionSource _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Task _wait = Task.CompletedTask;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -24,39 +32,82 @@ internal sealed partial class DeclarationService(
             return;
         }
 
+        if (client.Connection.Gate is { HasNode: true } gate)
+        {
+            _wait = WaitBehindNodeAsync(gate);
+            gate.HoldForDeclarations(_wait);
+            await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
+            return;
+        }
+
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await ExecuteTask!.WaitAsync(StartWait, client.Time, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            LogUnfinished();
-            _hasStarted = true;
-        }
+        await WaitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => start.HoldAsync(_wait, cancellationToken);
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        for (var isFirst = true; ; isFirst = false)
+        try
         {
-            try
-            {
-                await declarations.ApplyAllAsync(stoppingToken).ConfigureAwait(false);
-                return;
-            }
-            catch (TimeMachineException failure)
-            {
-                LogFailed(isFirst ? LogLevel.Warning : LogLevel.Debug, failure.Message);
-                await Task.Delay(Pause, client.Time, stoppingToken).ConfigureAwait(false);
-            }
-            catch (InvalidOperationException) when (_hasStarted && !stoppingToken.IsCancellationRequested)
+            await ApplyAsync(stoppingToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
+        {
+            if (!_result.TrySetException(failure))
             {
                 // The host would stop with the status 0, and a supervisor would not start it again.
                 Environment.ExitCode = 1;
                 throw;
             }
         }
+        finally
+        {
+            _result.TrySetResult();
+        }
+    }
+
+    private async Task ApplyAsync(CancellationToken token)
+    {
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                await declarations.ApplyAllAsync(token).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeMachineException failure)
+            {
+                LogFailed(isFirst ? LogLevel.Warning : LogLevel.Debug, failure.Message);
+                await Task.Delay(Pause, client.Time, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>A node that cannot start fails the host's start itself.</summary>
+    private async Task WaitBehindNodeAsync(StartGate gate)
+    {
+        if (await gate.WaitForNodeAsync(CancellationToken.None).ConfigureAwait(false) is null)
+        {
+            await WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private async Task WaitAsync(CancellationToken token)
+    {
+        await _result.Task.WaitAsync(StartWait, client.Time, token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+        if (_result.TrySetResult())
+        {
+            LogUnfinished();
+        }
+
+        await _result.Task.WaitAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     [LoggerMessage(LogLevel.Warning, "The application starts before the cluster has its routes and schedules.")]

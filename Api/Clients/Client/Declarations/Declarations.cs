@@ -194,6 +194,7 @@ internal sealed class Declarations(
             return;
         }
 
+        client.Connection.Gate?.BeginDeclaring();
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {

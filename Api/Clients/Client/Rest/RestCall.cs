@@ -10,7 +10,6 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     /// <summary>The cluster remembers a key for a minute. The rest of that minute is left for the last try.</summary>
     private static readonly TimeSpan KeyLifetime = TimeSpan.FromSeconds(45);
 
-    private readonly long _begun = connection.Time.GetTimestamp();
     private readonly string? _key = request.IsChange && request.KeyUse != KeyUse.Never
         ? request.Options?.IdempotencyKey ?? Guid.NewGuid().ToString("N")
         : null;
@@ -24,6 +23,7 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     /// <summary>The error of the first try that may have taken effect.</summary>
     private RequestError? _uncertain;
 
+    private long _begun;
     private int _failureCount;
 
     private NodeAddresses Nodes => connection.Nodes;
@@ -32,6 +32,12 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
 
     public async Task<RestResponse> RunAsync(CancellationToken cancellationToken)
     {
+        if (connection.Gate is { IsOpen: false } gate)
+        {
+            await gate.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        _begun = connection.Time.GetTimestamp();
         for (var start = TimeSpan.Zero; ;)
         {
             // Repeats are sent alone, so that they do not depend on what made a gathering fail.

@@ -25,6 +25,7 @@ internal sealed class RestConnection : IDisposable
     public RestConnection(TimeMachineOptions options)
     {
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
+        Gate = options.Gate;
         Nodes = new NodeAddresses(options.Urls, Time);
         Repeats = [.. options.Urls.Select(_ => new RepeatSlots(_tryTimeout, Time))];
         _tokens = options is { BearerToken: null, TokenProvider: { } provider } ? new TokenCache(provider, Time) : null;
@@ -40,6 +41,9 @@ internal sealed class RestConnection : IDisposable
 
     /// <summary>Null if gathering is turned off.</summary>
     public Gatherer? Gatherer { get; }
+
+    /// <summary>Null without a local node.</summary>
+    public StartGate? Gate { get; }
 
     public TimeProvider Time { get; }
 

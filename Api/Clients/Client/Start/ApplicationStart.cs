@@ -72,6 +72,20 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
         await started.ConfigureAwait(false);
     }
 
+    /// <summary>Makes the host's start wait for some work. A stop ends the wait without an error, because the host
+    /// then stops its services, and lets their open requests end.</summary>
+    /// <param name="work">Its error fails the start.</param>
+    /// <param name="token">The token of the start.</param>
+    public async Task HoldAsync(Task work, CancellationToken token)
+    {
+        var wait = work.WaitAsync(token);
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!wait.IsCanceled || _lifetime is not { ApplicationStopping.IsCancellationRequested: true })
+        {
+            await wait.ConfigureAwait(false);
+        }
+    }
+
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         _ofHost = cancellationToken;

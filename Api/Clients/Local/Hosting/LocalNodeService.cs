@@ -9,7 +9,7 @@ using TimeMachine.Client;
 
 namespace TimeMachine.Local;
 
-/// <summary>Ties a local node to the application's host. The node starts before all other services, and stops after
+/// <summary>Ties a local node to the application's host. The node starts beside the other services, and stops after
 /// them, so that workers can report their last jobs.</summary>
 internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
@@ -48,6 +48,8 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
 
     public LocalNodeHandler Handler { get; }
 
+    public StartGate Gate { get; } = new();
+
     /// <summary>False if the settings name a cluster or a test server, or a tool inspects the program.</summary>
     public bool IsInUse => _services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Handler == Handler;
 
@@ -74,33 +76,28 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         }
 
         var status = Start();
-        var time = _services.GetService<TimeProvider>() ?? TimeProvider.System;
-        try
+        Gate.HoldForNode(WaitForNodeAsync(status));
+        if (await status.WaitForDirectoryAsync(cancellationToken).ConfigureAwait(false) is { } failure)
         {
-            var result = status.WaitForFirstResultAsync(StartWait, time, cancellationToken);
-            if (await result.ConfigureAwait(false) is { } failure)
-            {
-                await StopNodeAsync().ConfigureAwait(false);
-                throw new InvalidOperationException(failure);
-            }
-        }
-        catch (TimeoutException)
-        {
-            LogLate(_directory.FullPath, status.Problem);
+            await FailAsync(failure).ConfigureAwait(false);
         }
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken)
+    /// <summary>The web server already serves requests. The host counts as started only with its node, because
+    /// programs then read the node's address or health, and expect its failure as the error of the start.</summary>
+    public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        var isInspected = _services.GetRequiredService<ApplicationStart>().IsInspected;
-        if (!IsInUse && !isInspected && _temporary is null && _services.GetService<SteppedWorkers>() is null)
+        var start = _services.GetRequiredService<ApplicationStart>();
+        if (Gate.HasNode)
+        {
+            await start.HoldAsync(RequireNodeAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+        else if (!IsInUse && !start.IsInspected && _temporary is null && _services.GetService<SteppedWorkers>() is null)
         {
             _report = new LeftJobs(_directory, _log).ReportAsync(_stop.Token);
         }
-
-        return Task.CompletedTask;
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -120,6 +117,35 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         _stop.Cancel();
         Handler.Dispose();
+    }
+
+    /// <returns>Null if the node is up or only late, or else why it cannot start.</returns>
+    private async Task<string?> WaitForNodeAsync(NodeStatus status)
+    {
+        var time = _services.GetService<TimeProvider>() ?? TimeProvider.System;
+        try
+        {
+            return await status.WaitForFirstResultAsync(StartWait, time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            LogLate(_directory.FullPath, status.Problem);
+            return null;
+        }
+    }
+
+    private async Task RequireNodeAsync(CancellationToken token)
+    {
+        if (await Gate.WaitForNodeAsync(token).ConfigureAwait(false) is { } failure)
+        {
+            await FailAsync(failure).ConfigureAwait(false);
+        }
+    }
+
+    private async Task FailAsync(string failure)
+    {
+        await StopNodeAsync().ConfigureAwait(false);
+        throw new InvalidOperationException(failure);
     }
 
     private void BeginSupervision()

@@ -4,6 +4,7 @@ namespace TimeMachine.Local;
 /// </summary>
 internal sealed class NodeStatus
 {
+    private readonly TaskCompletionSource<string?> _directory = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<string?> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile TaskCompletionSource<NodeAccess> _up = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string _reason = "The node is starting.";
@@ -17,13 +18,23 @@ internal sealed class NodeStatus
     /// <summary>Why the node is down.</summary>
     public string Problem => _lastFailure ?? _starting?.Wait ?? _reason;
 
+    /// <summary>Returns null once a node's process runs on the directory, or another process has it. Otherwise it
+    /// returns why the directory cannot be used.</summary>
+    public Task<string?> WaitForDirectoryAsync(CancellationToken token) => _directory.Task.WaitAsync(token);
+
     /// <summary>Returns null once the node has been up, or the failure if it cannot start.</summary>
-    public Task<string?> WaitForFirstResultAsync(TimeSpan timeout, TimeProvider time, CancellationToken token) =>
-        _first.Task.WaitAsync(timeout, time, token);
+    public Task<string?> WaitForFirstResultAsync(TimeSpan timeout, TimeProvider time) =>
+        _first.Task.WaitAsync(timeout, time);
 
     public Task<NodeAccess> WaitAsync(TimeSpan timeout, CancellationToken token) => _up.Task.WaitAsync(timeout, token);
 
-    public void SetStarting(NodeRun run) => _starting = run;
+    public void AcceptDirectory() => _directory.TrySetResult(null);
+
+    public void SetStarting(NodeRun run)
+    {
+        _starting = run;
+        AcceptDirectory();
+    }
 
     public void SetUp(NodeAccess access)
     {
@@ -58,7 +69,20 @@ internal sealed class NodeStatus
         SetDown(failure);
         if (failsTheStart)
         {
-            _first.TrySetResult(failure);
+            EndStart(failure);
         }
+    }
+
+    public void SetStopped()
+    {
+        const string Stopped = "The application has stopped.";
+        SetDown(Stopped);
+        EndStart(Stopped);
+    }
+
+    private void EndStart(string failure)
+    {
+        _directory.TrySetResult(failure);
+        _first.TrySetResult(failure);
     }
 }

@@ -56,7 +56,7 @@ internal sealed partial class NodeSupervisor(
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            Status.SetDown("The application has stopped.");
+            Status.SetStopped();
         }
     }
 
@@ -64,6 +64,19 @@ internal sealed partial class NodeSupervisor(
     {
         var doubled = RestartPauseMin * Math.Pow(2, Math.Min(failureCount - 1, 16));
         return doubled < RestartPauseMax ? doubled : RestartPauseMax;
+    }
+
+    /// <summary>A starting node may already be sending jobs, so a stop does not kill it.</summary>
+    private static async Task<bool> WaitUntilUsableAsync(NodeRun run, CancellationToken stop)
+    {
+        try
+        {
+            return await run.WaitUntilUsableAsync(stop).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     /// <summary>A reservation ends the pause, because a repair may remove the cause of the failures.</summary>
@@ -98,6 +111,7 @@ internal sealed partial class NodeSupervisor(
                 return held;
             }
 
+            Status.AcceptDirectory();
             await ShareAsync(directory.ReadPublished(), stop).ConfigureAwait(false);
             await Task.Delay(LockPause, stop).ConfigureAwait(false);
         }
@@ -161,7 +175,7 @@ internal sealed partial class NodeSupervisor(
         {
             var age = Stopwatch.StartNew();
             Status.SetStarting(run);
-            if (await run.WaitUntilUsableAsync(stop).ConfigureAwait(false))
+            if (await WaitUntilUsableAsync(run, stop).ConfigureAwait(false))
             {
                 await ServeAsync(run, stop).ConfigureAwait(false);
             }

@@ -1,0 +1,52 @@
+namespace TimeMachine.Client;
+
+/// <summary>An application serves requests while its local node starts. This holds their calls until the node is up,
+/// and has the application's declarations. It is thread-safe.</summary>
+/// <remarks>Both waits have their own limit, so they do not count towards a call's <c>RetryFor</c>.</remarks>
+internal sealed class StartGate
+{
+    private readonly AsyncLocal<bool> _isDeclaring = new();
+    private volatile Task<string?>? _node;
+    private volatile Task _declarations = Task.CompletedTask;
+
+    /// <summary>Whether a host is starting the node, or has started it.</summary>
+    public bool HasNode => _node is not null;
+
+    /// <summary>Whether calls need not wait.</summary>
+    public bool IsOpen => _node is null or { IsCompletedSuccessfully: true, Result: null } && _declarations.IsCompleted;
+
+    /// <param name="node">Ends with null, or with the reason why the node cannot start.</param>
+    public void HoldForNode(Task<string?> node) => _node = node;
+
+    /// <param name="declarations">Fails if the node refuses a declaration.</param>
+    public void HoldForDeclarations(Task declarations) => _declarations = declarations;
+
+    /// <summary>Lets the calls of the calling asynchronous method apply the declarations.</summary>
+    public void BeginDeclaring() => _isDeclaring.Value = true;
+
+    /// <returns>Null, or the reason why the node cannot start.</returns>
+    public Task<string?> WaitForNodeAsync(CancellationToken token) => _node!.WaitAsync(token);
+
+    /// <exception cref="TimeMachineException">The node cannot start, or has refused a declaration.</exception>
+    public async Task WaitAsync(CancellationToken token)
+    {
+        if (await WaitForNodeAsync(token).ConfigureAwait(false) is { } failure)
+        {
+            throw new TimeMachineException(new RequestError { Message = failure });
+        }
+
+        if (_isDeclaring.Value)
+        {
+            return;
+        }
+
+        try
+        {
+            await _declarations.WaitAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception refusal) when (refusal is not OperationCanceledException)
+        {
+            throw new TimeMachineException(new RequestError { Message = refusal.Message, Cause = refusal });
+        }
+    }
+}
