@@ -127,7 +127,7 @@ install_test_programs() {
 }
 
 # Compilers, tests and nodes live for seconds in a check. Profiling their code and protecting it from writes only costs
-# time. They also optimize a method only after 3,000 calls, as a node does. That value is hexadecimal.
+# time. They also optimize a method only after 3,000 calls. That value is hexadecimal.
 tune_short_processes() {
     export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=BB8
 }

@@ -47,9 +47,6 @@ internal sealed class NodeRun : IAsyncDisposable
 
         var start = NodeProgram.CreateStart();
         NodeProgram.Remove(start, ApplicationVariables, except: MachineVariables);
-
-        // The default of .NET, 100 ms in hexadecimal. A node's own value suits a heavy load, and slows the start.
-        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "64";
         Process = NodeProcess.Start(start, purpose, settings, Take);
 
         // The node refuses a port that is no number, before anything connects.
