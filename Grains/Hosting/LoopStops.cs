@@ -63,7 +63,7 @@ internal static class LoopStops
         return host.AskLoopAsync(PlannedStop.TryReturnShares, until: isReturned => isReturned || isOver());
     }
 
-    /// <summary>Waits, for a limited time, until no job needs the log of a node that has the only copy.</summary>
+    /// <summary>Waits, for a limited time, until the log is ready for a stop.</summary>
     public static Task CoverLogAsync(this NodeHost host, TimeSpan limit, CancellationToken token)
     {
         var isOver = host.StartTimeLimit(limit, token);

@@ -16,7 +16,7 @@ namespace TimeMachine.Grains.Hosting;
 /// this class. Tasks are canceled if the node closes before it answers.</summary>
 public sealed partial class NodeHost : ILoopOutlets, IDisposable
 {
-    private const int WaitMsMax = 300;
+    private const int WaitMsMax = 1_000;
     private readonly IPeerLinks _peers;
     private readonly IAttemptSender _sender;
     private readonly TimeProvider _time;

@@ -47,7 +47,6 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private int _inlineWriteCount;
     private bool _hasTurned;
     private volatile bool _mayOutcomesWait;
-    private volatile bool _maySyncWait;
     private MonoMs _turnDueAt = MonoMs.Never;
     private long _pausedMs;
 
@@ -169,15 +168,11 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     {
         Interlocked.Increment(ref _syncCount);
         var syncedAt = _clock.Now;
-        _logInputs.Enqueue(loop =>
+        Post(_logInputs, loop =>
         {
             SlowSyncs.Add(loop.Core.Engine.UnsyncedMs(syncedAt));
             loop.OnSynced(batch, syncedAt);
         });
-        if (!_maySyncWait)
-        {
-            Watch.Set();
-        }
     }
 
     public void OnPrepared(int slot, bool isPrepared) =>
@@ -292,9 +287,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         var now = Loop.Now;
         var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, Math.Min(waitMsMax, _fetches.WakeWithinMs));
 
-        // The flags are set before the inputs are checked. An input that saw an old value is then already queued.
+        // The flag is set before the inputs are checked. An input that saw an old value is then already queued.
         _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
-        _maySyncWait = Loop.Core.Engine.MaySyncWait;
         Watch.Reset();
         if (HasInputs || Loop.HasWork)
         {

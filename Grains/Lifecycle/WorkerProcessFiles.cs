@@ -16,8 +16,8 @@ internal sealed partial class WorkerProcessFiles : IWorkerProcesses, IDisposable
     /// <summary>A process for which the node has not asked during so many rounds is no longer read.</summary>
     private const int IdleRoundsMax = 25;
 
-    private const int RoundsPerSweep = 300;
     private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
     private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
@@ -26,19 +26,21 @@ internal sealed partial class WorkerProcessFiles : IWorkerProcesses, IDisposable
     private readonly Lock _reading = new();
     private readonly string _folder;
     private readonly ILogger _log;
-    private readonly ITimer _timer;
+    private readonly ITimer _rounds;
+    private readonly ITimer _sweeps;
 
     /// <summary>The files at the last sweep. A new file is free until its process has locked it, so a
     /// sweep neither opens nor deletes a file that it sees for the first time.</summary>
     private HashSet<ulong> _listed = [];
-    private long _roundCount;
+    private bool _hasRounds;
     private bool _hasWarned;
 
     public WorkerProcessFiles(string folder, TimeProvider time, ILogger log)
     {
         _folder = folder;
         _log = log;
-        _timer = time.CreateTimer(_ => RunRound(), state: null, Round, Round);
+        _rounds = time.CreateTimer(_ => Run(ReadWatched), state: null, Timeout.InfiniteTimeSpan, Round);
+        _sweeps = time.CreateTimer(_ => Run(Sweep), state: null, SweepEvery, SweepEvery);
     }
 
     public ProcessReading? Read(ulong process)
@@ -51,28 +53,50 @@ internal sealed partial class WorkerProcessFiles : IWorkerProcesses, IDisposable
             }
 
             watched = _watched.GetOrAdd(process, static _ => new Watched());
+            StartRounds();
         }
 
         return watched.Take();
     }
 
-    public void Dispose() => _timer.Dispose();
-
-    private void RunRound()
+    public void Dispose()
     {
-        // Two rounds at once would see each other's locks.
-        if (!_reading.TryEnter())
+        _rounds.Dispose();
+        _sweeps.Dispose();
+    }
+
+    private void StartRounds()
+    {
+        if (!Interlocked.Exchange(ref _hasRounds, true))
+        {
+            _rounds.Change(Round, Round);
+        }
+    }
+
+    /// <summary>Lets an idle node sleep.</summary>
+    private void StopRounds()
+    {
+        _rounds.Change(Timeout.InfiniteTimeSpan, Round);
+        Interlocked.Exchange(ref _hasRounds, false);
+
+        // The node may have asked for a process meanwhile.
+        if (!_watched.IsEmpty)
+        {
+            StartRounds();
+        }
+    }
+
+    private void Run(Action reading)
+    {
+        // Two readings at once would see each other's locks.
+        if (!_reading.TryEnter(Round))
         {
             return;
         }
 
         try
         {
-            ReadWatched();
-            if (++_roundCount % RoundsPerSweep == 0)
-            {
-                Sweep();
-            }
+            reading();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -92,6 +116,11 @@ internal sealed partial class WorkerProcessFiles : IWorkerProcesses, IDisposable
             {
                 _watched.TryRemove(process, out _);
             }
+        }
+
+        if (_watched.IsEmpty)
+        {
+            StopRounds();
         }
     }
 

@@ -60,6 +60,7 @@ internal static class OrleansSetup
         silo.Configure<DeploymentLoadPublisherOptions>(
             load => load.DeploymentLoadPublisherRefreshTime = LoadPublishEvery);
         silo.Configure<StatelessWorkerOptions>(workers => workers.IdleWorkersInspectionPeriod = IdleWorkersEvery);
+        StallDetection.AddTo(silo.Services);
         SilentConnections.AddTo(silo.Services);
         PeerLimits.AddBeforeTls(silo.Services, settings.Listen);
         var links = new PeerLinkOptions { Port = settings.Listen.LinkPort };

@@ -23,7 +23,6 @@ public sealed partial class MultiRaft
     private bool _hasOpenRecords;
     private long _lastSealed;
     private long _lastSynced;
-    private long _lastMarker;
     private MonoMs _lastSealedAt;
 
     /// <summary>Called with the number of each batch as it is sealed. For the simulator's checkers.</summary>
@@ -32,11 +31,6 @@ public sealed partial class MultiRaft
     internal OpenSyncs Syncs { get; } = new();
 
     private bool HasUnsynced => _hasOpenRecords || _lastSealed > _lastSynced;
-
-    /// <summary>Whether the next completed sync need not wake the node's thread: it covers only an idle marker, and no
-    /// message waits for it.</summary>
-    public bool MaySyncWait =>
-        Syncs.BatchCount == 1 && _lastMarker == _lastSealed && !_linkOrder.Exists(static link => link.HasDeferred);
 
     /// <summary>How long the oldest unsynced batch has been waiting, in ms; 0 if all batches are synced.</summary>
     public long UnsyncedMs(MonoMs now) => Syncs.OldestMs(now) ?? 0;
@@ -205,7 +199,6 @@ public sealed partial class MultiRaft
         if (_sealed.Count == 0 && now >= _log.NextDeadline && _log.TrySealIdleMarker(now, out var marker))
         {
             Invariant.Require(marker is not null);
-            _lastMarker = marker.Number;
             OnSealed(marker, now);
         }
 

@@ -13,22 +13,23 @@ public sealed partial class MultiRaft
     /// <summary>After a few writes, a healthy group is quiet again within this many heartbeats.</summary>
     private const int SettlingBeatsMax = 10;
 
-    /// <summary>A node without peers takes fewer turns when it has written nothing for this long.</summary>
-    private const int RestAfterMs = 1_000;
+    private const int LonePauseMsMax = 1_000;
 
     private readonly RaftReady _ready = new();
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline => MonoMs.Min(
-        _linkOrder.Count > 0 ? _nextHeartbeat : _sealNow + LonePauseMs,
+        HasPeers ? _nextHeartbeat : _sealNow + LonePauseMs,
         _earliestDeadline,
         _log.NextDeadline,
         _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
 
-    /// <summary>The longest time between the turns of a node without peers. It has no heartbeats to send, but retries
-    /// and checks that have no timer need regular turns.</summary>
-    private int LonePauseMs =>
-        _sealNow - _lastSealedAt < RestAfterMs ? _options.Raft.HeartbeatMs : _options.Raft.ElectionMinMs;
+    /// <summary>Whether this node has exchanged messages with another one since its start.</summary>
+    public bool HasPeers => _linkOrder.Count > 0;
+
+    /// <summary>The longest time until the next turn of a node without peers. It has no heartbeats to send, but retries
+    /// and checks that have no timer need turns. They mostly follow a write, so the pauses double after each.</summary>
+    private long LonePauseMs => Math.Min(Math.Max(_sealNow - _lastSealedAt, _options.Raft.HeartbeatMs), LonePauseMsMax);
 
     /// <summary>Returns a one-line summary of the engine's pending work, for logs and traces.</summary>
     public string Describe()

@@ -7,8 +7,6 @@ internal sealed class OpenSyncs
     private MonoMs _lastEndedAt;
     private long? _longestMs;
 
-    public int BatchCount => _batches.Count;
-
     /// <summary>Returns the age of the oldest batch, in ms; null if there is none.</summary>
     public long? OldestMs(MonoMs now) => _batches.TryPeek(out var oldest) ? now - oldest.SealedAt : null;
 

@@ -37,9 +37,6 @@ internal sealed class PeerLink(NodeId peer)
 
     public long UnseenBytes => SentBytes - SeenByPeerBytes;
 
-    /// <summary>Whether messages wait for a sync.</summary>
-    public bool HasDeferred => _deferred.Count > 0;
-
     public bool HasOutgoing(long unseenBytesMax) =>
         Control.Length > DeferredBytes || Data.Length > 0 || (Waiting.Count > 0 && UnseenBytes < unseenBytesMax);
 

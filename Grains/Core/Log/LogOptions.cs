@@ -34,9 +34,9 @@ public sealed record LogOptions
     /// </summary>
     public long ReserveBytes { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>The delay between the last sync and an idle marker, in milliseconds: 0 to 20. The default is slightly
-    /// longer than one step of the claims, so steady triggering needs no markers.</summary>
-    public long IdleMarkerMs { get; init; } = 20;
+    /// <summary>The delay between the last sync and an idle marker, in milliseconds: 0 to 1,000. With the default, a
+    /// node that writes every second needs no markers.</summary>
+    public long IdleMarkerMs { get; init; } = 1_000;
 
     /// <summary>The maximum size of a batch. The segment size may limit it further.</summary>
     public int BatchBytesMax { get; init; } = 8 * 1024 * 1024;
@@ -73,7 +73,7 @@ public sealed record LogOptions
         Invariant.Require(SlotsMax is >= 4 and <= 65_536);
         Invariant.Require(FreeSlotsTarget >= 2 && FreeSlotsTarget <= SlotsMax - 2);
         Invariant.Require(ReserveBytes >= 0 && ReserveBytes <= (SlotsMax - 2L) * SegmentBytes);
-        Invariant.Require(IdleMarkerMs is >= 0 and <= 20);
+        Invariant.Require(IdleMarkerMs is >= 0 and <= 1_000);
         Invariant.Require(BatchBytesMax >= 4096);
         Invariant.Require(RewriteBytesMax > 0);
         Invariant.Require(DeadReplicasMax > 0);

@@ -44,7 +44,7 @@ public sealed partial class NodeLog
         if (!_slots.TryBeginWipe(out slot) && _slots.IsStale(_current!.Slot))
         {
             _current = null;
-            _isMarkerWanted = true;
+            RequestMarker();
         }
 
         return slot >= 0;

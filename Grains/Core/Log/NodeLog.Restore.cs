@@ -22,7 +22,7 @@ public sealed partial class NodeLog
         }
 
         // No batch records yet that the recovered tail is synced. The next marker or batch will.
-        _isMarkerWanted = _segments.Count > 0;
+        _markerDelayMs = _segments.Count > 0 ? PromptDelayMs : null;
     }
 
     private void RestoreSegments(in RestorePoint point)

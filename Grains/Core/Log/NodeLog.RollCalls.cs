@@ -9,7 +9,7 @@ public sealed partial class NodeLog
     private bool MayCallRoll =>
         Level >= RollCall.Level && !IsAtReserve && _ordered.Exists(static log => !log.IsDamaged);
 
-    private bool IsIdle => _open.RecordCount == 0 && _inFlight.Count == 0 && !_isMarkerWanted;
+    private bool IsIdle => IsSynced && _markerDelayMs is null;
 
     /// <summary>Ends the log with enough roll calls that one of them survives any damaged page. Call it after each
     /// turn of a node that is about to stop.</summary>
@@ -17,6 +17,7 @@ public sealed partial class NodeLog
     public bool TryClose()
     {
         _isClosing = true;
+        HastenMarker();
         return !MayCallRoll || (IsIdle && _rollCall.IsSpread);
     }
 

@@ -2,15 +2,6 @@ namespace TimeMachine.Core.Log;
 
 public sealed partial class NodeLog
 {
-    /// <summary>When an idle marker is due; <see cref="MonoMs.Never"/> if none is.</summary>
-    public MonoMs NextDeadline => IsMarkerPossible ? _lastSealedAt + _options.IdleMarkerMs : MonoMs.Never;
-
-    // A marker without room must not be due, or the node's loop would spin. After a start, a marker does not take the
-    // last slot, which recycling needs.
-    private bool IsMarkerPossible => _isMarkerWanted && _inFlight.Count == 0 && _open.RecordCount == 0
-        && HasRoomBesideFacts(_open.PaddedBytes, EndBytesReserved)
-        && HasRoomFor(_open.PaddedBytes, _current is null ? OrdinarySlotsReserved : RewriteSlotsReserved);
-
     /// <summary>Closes the open batch and assigns its position. Call it every turn, even if nothing was appended,
     /// because it also drives recycling.</summary>
     /// <returns>The batch to write and sync after all earlier ones; null if there is nothing to write.</returns>
@@ -28,7 +19,7 @@ public sealed partial class NodeLog
 
         if (hasNews)
         {
-            _isMarkerWanted = true;
+            _markerDelayMs = _options.IdleMarkerMs;
             _rollCall.Request(now, _ordered.Count);
         }
         else
@@ -38,28 +29,6 @@ public sealed partial class NodeLog
 
         _open.HasNews = hasNews;
         return SealOpen(now);
-    }
-
-    /// <summary>Makes an idle marker due, so that an idle log is synced once more.</summary>
-    public void RequestMarker() => _isMarkerWanted = true;
-
-    /// <summary>
-    /// Seals an empty batch once the log is idle. It records that the previous batch is synced, so that recovery can
-    /// distinguish damage in that batch from a torn write. A marker makes no further one due.
-    /// </summary>
-    /// <returns>Whether there is a marker. Write and sync it like any batch.</returns>
-    public bool TrySealIdleMarker(MonoMs now, out LogBatch? batch)
-    {
-        batch = null;
-        if (now < NextDeadline)
-        {
-            return false;
-        }
-
-        _isMarkerWanted = false;
-        _rollCall.Request(now, _ordered.Count);
-        batch = SealOpen(now);
-        return true;
     }
 
     /// <summary>Reports that all batches up to this one are durable. Their buffers are reused from now on.</summary>

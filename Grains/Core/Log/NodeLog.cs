@@ -28,7 +28,6 @@ public sealed partial class NodeLog
     private uint _lastEpoch;
     private uint _oldestEpoch;
     private MonoMs _lastSealedAt;
-    private bool _isMarkerWanted;
 
     internal NodeLog(LogOptions options)
     {
@@ -61,7 +60,7 @@ public sealed partial class NodeLog
         if (level > Level)
         {
             Level = level;
-            _isMarkerWanted = true;
+            RequestMarker();
         }
     }
 

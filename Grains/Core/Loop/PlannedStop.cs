@@ -45,7 +45,8 @@ public static class PlannedStop
     }
 
     /// <summary>Checkpoints the groups that have no other copy, and then closes the log. Damage to the log of the
-    /// stopped node then costs no job. Call it after each turn, for a limited time.</summary>
+    /// stopped node then costs no job. With copies elsewhere, the log only gets its marker. Call it after each turn,
+    /// for a limited time.</summary>
     /// <returns>Whether that is complete.</returns>
     public static bool TryCoverLog(NodeLoop loop)
     {
@@ -56,7 +57,8 @@ public static class PlannedStop
             loop.Core.HastenCheckpoint(raft.Group, raft.AppliedIndex);
         }
 
-        return alone.Count == 0 || (behind.Count == 0 && loop.Core.Engine.Log.TryClose());
+        var log = loop.Core.Engine.Log;
+        return alone.Count == 0 ? log.TryMarkEnd() : behind.Count == 0 && log.TryClose();
     }
 
     private static bool HasSpareRecord(NodeCore core, PermitBook book) => book.Routes.Any(route =>

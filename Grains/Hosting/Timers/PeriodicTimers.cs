@@ -7,10 +7,10 @@ namespace TimeMachine.Grains.Hosting;
 internal sealed class PeriodicTimers(TimeProvider time, Action wake)
 {
     private static readonly TimeSpan SlowPeriodMin = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan SlowSlack = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SlowSlack = TimeSpan.FromMilliseconds(420);
 
-    /// <summary>Orleans detects stalls with a timer of 100 ms. If that timer were late by a quarter of its period,
-    /// Orleans would assume a local stall, and ignore failed probes of other silos.</summary>
+    /// <summary>Orleans detects stalls with a fast timer. If that timer were often late, Orleans would assume a local
+    /// stall, and ignore failed probes of other silos.</summary>
     private static readonly TimeSpan FastSlack = TimeSpan.FromMilliseconds(2);
 
     /// <summary>Tolerance for a timer that is reset with a rounded due time, so that it causes no wake-up.</summary>

@@ -122,43 +122,6 @@ public sealed class QuietTests
         Assert.True(_cluster[3].UnrestCount > before);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_sync_of_an_idle_marker_is_urgent_only_if_an_entry_or_a_response_waits_behind_it(bool isEntry)
-    {
-        _cluster[1].Propose(Group, [1], out _);
-        _cluster.Run(5);
-        var append = _cluster.Sent.First(batch => batch.To == 2).Bytes;
-        _cluster.HoldSyncs(2);
-        _cluster.Run(20);
-        Assert.True(_cluster[2].MaySyncWait);
-
-        if (isEntry)
-        {
-            _cluster[1].Propose(Group, [2], out _);
-        }
-        else
-        {
-            _cluster.Deliver(2, append);
-        }
-
-        _cluster.Run(2);
-
-        Assert.False(_cluster[2].MaySyncWait);
-    }
-
-    [Fact]
-    public void The_sync_of_a_leaders_entry_is_urgent()
-    {
-        _cluster.HoldSyncs(1);
-
-        _cluster[1].Propose(Group, [1], out _);
-        _cluster.Run(1);
-
-        Assert.False(_cluster[1].MaySyncWait);
-    }
-
     [Fact]
     public void A_follower_that_missed_the_last_write_gets_it()
     {

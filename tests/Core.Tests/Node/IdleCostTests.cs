@@ -46,7 +46,7 @@ public sealed class IdleCostTests
     }
 
     [Fact]
-    public void An_idle_node_without_peers_sends_nothing_and_wakes_a_few_times_a_second()
+    public void An_idle_node_without_peers_sends_nothing_and_wakes_about_once_a_second()
     {
         var node = new TestNode(1, NodeWorld.Options);
         node.Create(GroupId.System, replica: 1, NodeWorld.OnlyOn(1, 1));
@@ -62,10 +62,12 @@ public sealed class IdleCostTests
                 Assert.Empty(node.Turn(now));
             }
             while (node.Core.HasWork(now));
+
+            Assert.True(now < idleFrom || node.Core.Gate.IsConfirmed(node.Core.NextDeadline(now)));
         }
 
         Assert.True(node.Leads(NodeWorld.VNode(0)));
-        Assert.InRange(wakeCount / Seconds, 3, 8);
+        Assert.InRange(wakeCount / Seconds, 1, 2);
     }
 
     /// <summary>Lets the nodes sleep from now on. The list gets an item whenever one of them wakes.</summary>

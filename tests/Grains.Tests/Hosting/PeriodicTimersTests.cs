@@ -17,7 +17,7 @@ public sealed class PeriodicTimersTests
     [Fact]
     public void Slow_timers_use_the_wake_ups_of_a_fast_one_and_keep_their_rates()
     {
-        var fast = RecordLateness(dueMs: 100, periodMs: 100);
+        var fast = RecordLateness(dueMs: 420, periodMs: 420);
         var slow = RecordLateness(dueMs: 537, periodMs: 500);
         var slower = RecordLateness(dueMs: 2_071, periodMs: 2_000);
         RunDue();
@@ -28,9 +28,9 @@ public sealed class PeriodicTimersTests
             RunDue();
         }
 
-        Assert.Equal((101, 20, 5), (fast.Count, slow.Count, slower.Count));
+        Assert.Equal((101, 84, 21), (fast.Count, slow.Count, slower.Count));
         Assert.All(fast, lateMs => Assert.InRange(lateMs, 0, 2));
-        Assert.All(slow.Concat(slower), lateMs => Assert.InRange(lateMs, 0, 100));
+        Assert.All(slow.Concat(slower), lateMs => Assert.InRange(lateMs, 0, 420));
     }
 
     [Fact]

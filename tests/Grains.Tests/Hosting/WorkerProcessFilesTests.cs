@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Win32.SafeHandles;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Lifecycle;
+using TimeMachine.Grains.Tests.Delivery;
 
 namespace TimeMachine.Grains.Tests.Hosting;
 
@@ -9,7 +10,7 @@ namespace TimeMachine.Grains.Tests.Hosting;
 public sealed class WorkerProcessFilesTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("time-machine-workers-").FullName;
-    private readonly RoundClock _time = new();
+    private readonly ManualTime _time = new();
     private readonly WorkerProcessFiles _files;
 
     public WorkerProcessFilesTests() => _files = new(_folder, _time, NullLogger.Instance);
@@ -50,6 +51,23 @@ public sealed class WorkerProcessFilesTests : IDisposable
         Assert.Equal(["1", "3", "notes"], Directory.GetFiles(_folder).Select(Path.GetFileName).Order());
     }
 
+    [Fact]
+    public void A_node_without_leases_wakes_only_for_the_sweeps_and_reads_again_when_it_asks()
+    {
+        using var living = Lock(1);
+        Read(1);
+        for (var round = 0; round < 30; round++)
+        {
+            _time.RunTimersWithin(TimeSpan.FromHours(1));
+        }
+
+        var before = _time.GetTimestamp();
+        _time.RunTimersWithin(TimeSpan.FromHours(1));
+
+        Assert.Equal(TimeSpan.FromMinutes(1), _time.GetElapsedTime(before));
+        Assert.False(Read(1)!.Value.HasEnded);
+    }
+
     public void Dispose()
     {
         _files.Dispose();
@@ -63,19 +81,7 @@ public sealed class WorkerProcessFilesTests : IDisposable
     private ProcessReading? Read(ulong process)
     {
         _files.Read(process);
-        _time.RunRound();
+        _time.Advance(TimeSpan.FromMilliseconds(200));
         return _files.Read(process);
-    }
-
-    /// <summary>Its timer fires only when the test says so.</summary>
-    private sealed class RoundClock : TimeProvider
-    {
-        public Action RunRound { get; private set; } = null!;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            RunRound = () => callback(state);
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
     }
 }

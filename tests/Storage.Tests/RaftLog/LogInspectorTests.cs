@@ -226,7 +226,7 @@ public sealed class LogInspectorTests
 
         log.EndGroup(new GroupId(5));
         Write(directory, log, log.Seal(new MonoMs(2))!);
-        Assert.True(log.TrySealIdleMarker(new MonoMs(100), out var marker));
+        Assert.True(log.TrySealIdleMarker(log.NextDeadline, out var marker));
         Write(directory, log, marker!);
         return files;
     }

@@ -64,7 +64,7 @@ internal sealed class RecordedLog
 
         if (isMarked)
         {
-            Assert.True(log.TrySealIdleMarker(new MonoMs(1_000), out var marker));
+            Assert.True(log.TrySealIdleMarker(log.NextDeadline, out var marker));
             recorded.Write(directory, log, marker!);
         }
 

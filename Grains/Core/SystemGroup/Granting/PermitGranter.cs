@@ -15,7 +15,7 @@ public sealed partial class PermitGranter
     private const int ProposeAgainMs = 1_000;
     private const int DeafMs = 3_000;
     private const int ForgetMs = 60_000;
-    private const int IdleMs = PermitTiming.RequestEveryMs;
+    private const int IdleMs = PermitTiming.PermitMs;
 
     private readonly SystemStateMachine _machine;
     private readonly RouteTable _routes;

@@ -15,6 +15,9 @@ internal sealed class DueSweep(
     /// <summary>The interval after a page that had only jobs of overflows. Their routes read them anyway.</summary>
     private const int OverflowPageMs = 400;
 
+    /// <summary>Passes begin at this many moments of each interval, so that the groups share turns and syncs.</summary>
+    private const int StepsPerSweep = 2;
+
     private TriggerOptions Options => context.Options;
 
     /// <summary>Lowers the watermark to a waiting job. A running pass must not raise it above that job again.</summary>
@@ -38,7 +41,7 @@ internal sealed class DueSweep(
         var isPaused = group.Sweep is { IsInPass: true, Cursor.IsScanning: false };
         if (!isPaused)
         {
-            group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, context.Now + Options.SweepMs);
+            group.Sweep.NextAt = MonoMs.Min(group.Sweep.NextAt, StepWithin(Options.SweepMs));
         }
     }
 
@@ -64,7 +67,7 @@ internal sealed class DueSweep(
             return sweep.NextAt;
         }
 
-        sweep.NextAt = context.Now + Options.SweepMs;
+        sweep.NextAt = StepWithin(Options.SweepMs);
         if (sweep.IsInPass || TryBeginPass(group))
         {
             ReadPage(group);
@@ -90,6 +93,13 @@ internal sealed class DueSweep(
             Floor = group.Clock.Now - Options.FinishedRetentionMs,
             DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
         });
+    }
+
+    /// <summary>Returns the last moment for passes that is at most an interval away.</summary>
+    private MonoMs StepWithin(int intervalMs)
+    {
+        var latest = context.Now + intervalMs;
+        return latest - (latest.Value % Math.Max(1, Options.SweepMs / StepsPerSweep));
     }
 
     private bool TryBeginPass(LedGroup group)
@@ -193,7 +203,7 @@ internal sealed class DueSweep(
         var lowered = sweep.Lowered ?? lagging;
         group.Watermark = UnixMs.Min(seen, UnixMs.Min(lagging, lowered));
         sweep.KnownThrough = sweep.AsOf ?? sweep.KnownThrough;
-        sweep.NextAt = context.Now + (sweep.IsCalm && !sweep.HasChanged ? Options.QuietSweepMs : Options.SweepMs);
+        sweep.NextAt = StepWithin(sweep.IsCalm && !sweep.HasChanged ? Options.QuietSweepMs : Options.SweepMs);
         MoveDueFloor(group);
     }
 
