@@ -26,7 +26,7 @@ internal sealed class LocalProduct(string name, string title, int port) : IDispo
     public double DiskMib => _directory.EnumerateFiles("*", SearchOption.AllDirectories)
         .Sum(static file => file.Exists ? file.Length : 0) / Mib;
 
-    /// <summary>Runs a step, unless a start or a request has failed. The other products go on after a failure.</summary>
+    /// <summary>Runs a step, unless a start or a request has failed. The other products go on regardless.</summary>
     public async Task TryAsync(Func<Task> step)
     {
         if (_hasFailed)

@@ -56,7 +56,7 @@ public sealed class NodeLogDamageTests
             world.Turn();
         }
 
-        world.Now += 100;
+        world.Now += world.Options.IdleMarkerMs;
         world.Sync(world.Marker()!.Number);
         for (var slot = 0; slot < world.Disk.SlotCount; slot++)
         {
@@ -169,7 +169,7 @@ public sealed class NodeLogDamageTests
     public void A_segment_file_cut_at_any_block_is_noticed_or_lost_nothing()
     {
         var world = ALogOfSeveralSegments();
-        world.Now += 100;
+        world.Now += world.Options.IdleMarkerMs;
         world.Sync(world.Marker()!.Number);
         var noticed = 0;
         var begun = world.Disk.Slots.Where(slot => SegmentHeader.TryRead(world.Disk.Bytes(slot), out _)).ToList();
@@ -247,7 +247,7 @@ public sealed class NodeLogDamageTests
 
         world.End(Three);
         Seal(world, sync);
-        world.Now += 100;
+        world.Now += world.Options.IdleMarkerMs;
         if (!sync)
         {
             world.Disk.Sync(world.Log.SealedBatch);

@@ -143,6 +143,7 @@ public sealed class NodeLogHistoryTests
     {
         if (random.Chance(1, 4))
         {
+            world.Now += world.Options.IdleMarkerMs;
             world.Marker();
         }
         else if (random.Chance(1, 3))

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Permits;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -53,10 +54,17 @@ public sealed class IdleCostTests
         node.Create(NodeWorld.VNode(0), replica: 2, NodeWorld.OnlyOn(1, 2));
         var idleFrom = new MonoMs(5_000);
         var wakeCount = 0;
+        var isAdmitted = false;
 
         for (var now = new MonoMs(1); now < idleFrom + (Seconds * 1_000); now = node.Core.NextDeadline(now))
         {
             wakeCount += now >= idleFrom ? 1 : 0;
+            if (!isAdmitted && node.Leads(GroupId.System))
+            {
+                isAdmitted = true;
+                node.Core.Call(1, GroupId.System, new SystemCall(NodeWorld.Admission(node.Id)), now, node.Output);
+            }
+
             do
             {
                 Assert.Empty(node.Turn(now));

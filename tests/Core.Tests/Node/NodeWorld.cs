@@ -214,7 +214,7 @@ internal sealed class NodeWorld
     private static Member VoterOn(int node) =>
         new(new ReplicaId((ulong)node), new NodeId(node), MemberKind.Voter);
 
-    private static AdmitNode Admission(NodeId node) => new()
+    public static AdmitNode Admission(NodeId node) => new()
     {
         Name = $"n{node}",
         Node = node,

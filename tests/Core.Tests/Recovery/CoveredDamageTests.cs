@@ -9,6 +9,7 @@ namespace TimeMachine.Core.Tests.Recovery;
 public sealed class CoveredDamageTests
 {
     private const int JobCount = 6;
+    private const int UntilMarkedMs = 1_100;
     private const int PageBytes = 4_096;
     private static readonly GroupId Quiet = NodeWorld.VNode(1);
 
@@ -91,7 +92,7 @@ public sealed class CoveredDamageTests
         {
             cluster.Start(1, disk);
             Assert.True(cluster.Create($"{JobCount + start}").IsOk);
-            cluster.Run(100);
+            cluster.Run(UntilMarkedMs);
             cluster.Kill(1);
         }
 
@@ -153,7 +154,7 @@ public sealed class CoveredDamageTests
         var cluster = AClusterAtRest(nodeCount: 1);
         cluster.Running[1].HeldKind = BackgroundKind.Checkpoints;
         var lost = PlaceOf(cluster, cluster.Create("lost").Version.Index);
-        cluster.Run(100);
+        cluster.Run(UntilMarkedMs);
         var disk = cluster.Kill(1);
         disk.Log.Flip(lost.Slot, lost.Offset + 30, 1);
 

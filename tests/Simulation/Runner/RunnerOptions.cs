@@ -16,7 +16,7 @@ public sealed record RunnerOptions
           --mutants --sample N         the same for N of them, which --first-seed draws at random
           --mutants --rule PREFIXES    the same for those whose rules begin with one of these, with commas between
           --mutants --part K/N         the same for the K-th of N parts
-          --sizes                      count messages, bytes and syncs in clusters of 3 to 64 nodes, idle and with timers
+          --sizes                      count messages, bytes and syncs in clusters of 3 to 64 nodes, idle and under load
           --kernel                     run the kernel's own toy cluster instead of the real one
           --mixed                      begin every run with nodes of two versions; else one run in four does
           --routines                   let an operator perform a routine in every run; else one run in six has one
