@@ -35,6 +35,11 @@ public sealed partial class RaftCore
         PersistedIndex = Log.LastIndex;
         BeginReady(start.HardState);
         ResetElection(now);
+        if (Configuration.IsOnlyVoter(Self))
+        {
+            // No other replica can lead, so there is no leader to wait for.
+            _electionAt = now;
+        }
     }
 
     public GroupId Group { get; }
