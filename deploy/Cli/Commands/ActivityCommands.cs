@@ -76,7 +76,8 @@ internal sealed class ActivityCommands(Session session)
             var at = Cells.TextOfTime(change.GetProperty("at").GetInt64());
             var job = $"{change.GetProperty("collection")}/{change.GetProperty("id")}";
             var route = change.GetProperty("route");
-            session.Output.WriteResult($"{at,-24}  {Words.OfState(state),-9}  {route}  {job}", change);
+            var word = session.Output.WordOf("state", state);
+            session.Output.WriteResult($"{at,-24}  {word,-9}  {route}  {job}", change);
         }
     }
 

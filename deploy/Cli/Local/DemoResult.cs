@@ -45,7 +45,7 @@ internal sealed record DemoResult
     /// <summary>Prints it.</summary>
     public void Print(TextWriter output)
     {
-        Line(output, $"{OnceCount:N0} of {JobCount:N0} arrived once");
+        Line(output, $"{OnceCount:N0} of {JobCount:N0} delivered once");
         if (!IsGood)
         {
             Line(output, $"missing {MissingCount:N0}, repeated {RepeatedCount:N0}, early {EarlyCount:N0}");

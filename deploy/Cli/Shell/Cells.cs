@@ -17,14 +17,14 @@ internal static class Cells
             { Value.ValueKind: JsonValueKind.Array } when field.Value.GetArrayLength() > 0
                 && field.Value[0].ValueKind == JsonValueKind.Object => field.Value.EnumerateArray()
                     .SelectMany(item => RowsOf(prefix + field.Name, item)),
-            _ => [[prefix + field.Name, TextOf(prefix + field.Name, field.Value)]],
+            _ => [[prefix + field.Name, TextOf(field.Name, field.Value)]],
         });
 
     public static string Of(JsonElement item, string column) =>
         column == Output.LastError ? LastErrorOf(item) ?? Absent
         : Find(item, column) is not { } value ? Absent
         : column is "meta" or "progress" ? Output.Printable(value.GetRawText())
-        : TextOf(IsOfMeta(column) ? "" : column, value);
+        : TextOf(IsOfMeta(column) ? "" : column.Split('.')[^1], value);
 
     /// <summary>The fields of a meta or a progress belong to the user, so their names do not make them times or
     /// durations.</summary>
@@ -80,15 +80,14 @@ internal static class Cells
 
     private static string Spaced(string[] row) => string.Join(' ', row);
 
-    private static string TextOf(string path, JsonElement value) => Output.Printable(value.ValueKind switch
+    private static string TextOf(string name, JsonElement value) => Output.Printable(value.ValueKind switch
     {
         JsonValueKind.Null => Absent,
-        JsonValueKind.Number when Output.IsTime(path.Split('.')[^1]) => TextOfTime(value.GetInt64()),
-        JsonValueKind.Number when path is [.., '_', 'm', 's'] && value.GetInt64() is >= 1_000 and var ms =>
+        JsonValueKind.Number when Output.IsTime(name) => TextOfTime(value.GetInt64()),
+        JsonValueKind.Number when name is [.., '_', 'm', 's'] && value.GetInt64() is >= 1_000 and var ms =>
             $"{ms} ({Values.TextOfDuration(ms)})",
         JsonValueKind.Array when value.GetArrayLength() == 0 => Absent,
-        JsonValueKind.Array => string.Join(',', value.EnumerateArray().Select(item => TextOf(path, item))),
-        JsonValueKind.String when Words.IsState(path) => Words.OfState(value.GetString()!),
+        JsonValueKind.Array => string.Join(',', value.EnumerateArray().Select(item => TextOf(name, item))),
         JsonValueKind.String => value.GetString()!,
         _ => value.GetRawText(),
     });

@@ -1,7 +1,7 @@
 namespace TimeMachine.Cli.Shell;
 
 /// <summary>Translates between the names of the REST interface and the words that people read, as in the console.
-/// JSON, CSV and files keep the names of the REST interface, and options accept both.</summary>
+/// JSON, CSV, pipes and files keep the names of the REST interface, and options accept both.</summary>
 internal static class Words
 {
     private static readonly Dictionary<string, string> States = new()
@@ -26,6 +26,8 @@ internal static class Words
 
     public static string OfState(string state) => States.GetValueOrDefault(state, state);
 
+    public static string OfStates(string states) => string.Join(',', states.Split(',').Select(OfState));
+
     public static string OfField(string path) => Translate(Fields, path);
 
     /// <summary>Converts states with commas between.</summary>
@@ -34,9 +36,11 @@ internal static class Words
 
     public static string ToRestField(string path) => Translate(RestFields, path);
 
-    /// <summary>Whether a field has a state, or a list of them. A user's tag may have the same name.</summary>
+    /// <summary>Whether a field has a state, or a list of them. A user's tag or data may have the same name.
+    /// </summary>
     public static bool IsState(string path) =>
-        path.Split('.') is [.. var parents, "state" or "states"] && !parents.Contains("tags");
+        path.Split('.') is [.. var parents, "state" or "states"]
+        && !parents.Any(static parent => parent is "tags" or "meta" or "progress");
 
     private static string Translate(Dictionary<string, string> names, string path) =>
         path.Split('.', 2) is [var first, var rest] && names.TryGetValue(first, out var name)

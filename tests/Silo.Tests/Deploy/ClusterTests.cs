@@ -27,7 +27,7 @@ public sealed class ClusterTests : IDisposable
             File.Delete(saved);
             AssertSays("3 nodes are ready:", created);
             var demo = await RunAsync("demo.sh", 0, "--jobs", "200", "--within-seconds", "4");
-            AssertSays("200 of 200 arrived once", demo);
+            AssertSays("200 of 200 delivered once", demo);
             await PasteCommandsAsync(demo);
             AssertSays("0 without a leader", await RunAsync("check-health.sh", 0, "3"));
             await BackUpAndRestoreAsync();

@@ -17,7 +17,7 @@ public sealed class DemoTests
         Assert.True(result.IsGood);
         Assert.Equal([0, 1, 7], result.LatenessMs);
         Assert.Equal(
-            "3 of 3 arrived once\nlateness p50 1 ms, p99 7 ms, most 7 ms\n", Printed(result));
+            "3 of 3 delivered once\nlateness p50 1 ms, p99 7 ms, most 7 ms\n", Printed(result));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class DemoTests
 
         Assert.False(result.IsGood);
         Assert.StartsWith(
-            "1 of 3 arrived once\nmissing 1, repeated 1, early 1\n", Printed(result), StringComparison.Ordinal);
+            "1 of 3 delivered once\nmissing 1, repeated 1, early 1\n", Printed(result), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace TimeMachine.Client;
 
 /// <summary>The result of a cancel. Only <see cref="Won"/> guarantees that the recipient never gets the job.</summary>
@@ -14,13 +12,8 @@ public enum CancelOutcome
     /// <summary>A request may have been sent, and may still arrive. There will be no further one.</summary>
     Stopped,
 
-    /// <summary>The released name of <see cref="Succeeded"/>. It comes first, so that the value keeps its text.
-    /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
+    /// <summary>The cancel was too late: the job has succeeded.</summary>
     Delivered,
-
-    /// <summary>The cancel was too late: the job has succeeded. As text, it is <c>Delivered</c>.</summary>
-    Succeeded = Delivered,
 
     /// <summary>An earlier call has cancelled the job. That call may have been too late.</summary>
     AlreadyCancelled,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace TimeMachine.Client;
 
 /// <summary>The state of a job. The first three are unfinished.</summary>
@@ -9,22 +7,14 @@ public enum JobState
     /// <summary>The job waits for its trigger time.</summary>
     Scheduled,
 
-    /// <summary>The released name of <see cref="Running"/>. It comes first, so that the value keeps its text.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
+    /// <summary>An attempt is under way. The console and the manual say <i>running</i>.</summary>
     Claimed,
-
-    /// <summary>An attempt is under way. As text, it is <c>Claimed</c>.</summary>
-    Running = Claimed,
 
     /// <summary>An attempt has failed, and the job waits for the next one.</summary>
     Retrying,
 
-    /// <summary>The released name of <see cref="Succeeded"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
+    /// <summary>The job is done. The console and the manual say <i>succeeded</i>.</summary>
     Delivered,
-
-    /// <summary>The handler or the recipient has done the job. As text, it is <c>Delivered</c>.</summary>
-    Succeeded = Delivered,
 
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead,
