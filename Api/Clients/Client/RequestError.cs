@@ -36,12 +36,16 @@ public sealed record RequestError
     public bool MayHaveTakenEffect { get; init; }
 
     /// <summary>Whether the same request may succeed later.</summary>
-    public bool IsTransient => Status is null or 408 or 429 or 502 or 503 or 504 || Code == RouteBeingDeleted;
+    public bool IsTransient =>
+        !IsFinal && (Status is null or 408 or 429 or 502 or 503 or 504 || Code == RouteBeingDeleted);
 
     /// <summary>Whether <see cref="TimeMachineOptions.TokenProvider"/> has supplied no valid token in time.</summary>
     public bool LacksToken { get; init; }
 
     internal Exception? Cause { get; init; }
+
+    /// <summary>Whether the application's start has failed, so that no call of this process can succeed.</summary>
+    internal bool IsFinal { get; init; }
 
     /// <summary>The node's whole response, with the details that this version does not know; null without one.
     /// </summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
@@ -12,7 +11,7 @@ internal sealed class OutboxService<TContext>(
     OutboxRelay<TContext> relay,
     OutboxWatch watch,
     ILogger<OutboxRelay<TContext>> log,
-    IServiceProvider services) : BackgroundService, ISteppedOutbox
+    IServiceProvider services) : ApplicationService, ISteppedOutbox
     where TContext : DbContext
 {
     private const string ListFailure = "The tenants of the outbox could not be listed. The last list stays in use.";
@@ -65,7 +64,7 @@ internal sealed class OutboxService<TContext>(
         return waits.Min();
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task RunAsync(CancellationToken stoppingToken)
     {
         await Start.WaitAsync("The outbox", watch.WaitForSaveAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
         var loops = new Dictionary<OutboxDatabase, Task>();

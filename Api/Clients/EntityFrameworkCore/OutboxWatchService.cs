@@ -1,10 +1,9 @@
-using Microsoft.Extensions.Hosting;
-
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Looks for stranded entries each minute, also in a process that does not flush its outbox.</summary>
 internal sealed class OutboxWatchService(
-    OutboxWatch watch, ApplicationStart start, TimeProvider time, SteppedWorkers? testServer = null) : BackgroundService
+    OutboxWatch watch, ApplicationStart start, TimeProvider time, SteppedWorkers? testServer = null)
+    : ApplicationService
 {
     public override Task StartAsync(CancellationToken cancellationToken) =>
         testServer is null ? base.StartAsync(cancellationToken) : Task.CompletedTask;
@@ -16,7 +15,7 @@ internal sealed class OutboxWatchService(
         await watch.ReportUnknownAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task RunAsync(CancellationToken stoppingToken)
     {
         await start.WaitAsync(stoppingToken).ConfigureAwait(false);
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);

@@ -77,6 +77,40 @@ public sealed class EarlyServiceTests : IDisposable
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => start);
         Assert.Contains("AllowLoopbak", failure.Message, StringComparison.OrdinalIgnoreCase);
         Assert.Equal(refusal.Message, failure.Message);
+        Assert.False(failure.Error.IsTransient);
+    }
+
+    [Fact]
+    public async Task The_start_fails_even_if_a_service_stops_the_host_because_its_call_has_failed()
+    {
+        await using var application = Create("LocalNode:Webhooks:AllowLoopbak=true");
+        var start = application.StartAsync();
+        await _last.WaitForStartAsync();
+        var route = application.Client.Routes().GetAsync("greeting", Token);
+        await _lock.DisposeAsync();
+
+        await Assert.ThrowsAsync<TimeMachineException>(() => route);
+        application.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => start);
+    }
+
+    [Fact]
+    public async Task A_failed_start_reports_no_failure_of_the_packages_services()
+    {
+        await using var application = Create("LocalNode:Webhooks:AllowLoopbak=true");
+        var services = application.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
+        var start = application.StartAsync();
+        await _last.WaitForStartAsync();
+        await _lock.DisposeAsync();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => start);
+
+        // This is all that the disposal of a host does with them.
+        services.ForEach(static service => service.Dispose());
+
+        Assert.NotEmpty(services);
+        await Task.WhenAll(services.Select(static service => service.ExecuteTask!));
+        Assert.DoesNotContain("keeps trying", application.Log.All);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ internal sealed partial class DeclarationService(
     TimeMachineClient client,
     ApplicationStart start,
     ILogger<DeclarationService> log,
-    SteppedWorkers? testServer = null) : BackgroundService, IHostedLifecycleService
+    SteppedWorkers? testServer = null) : ApplicationService, IHostedLifecycleService
 {
     /// <summary>A refusal within this time fails the start. A later one stops the running host.</summary>
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(5);
@@ -50,7 +50,7 @@ internal sealed partial class DeclarationService(
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
@@ -78,6 +78,11 @@ internal sealed partial class DeclarationService(
             try
             {
                 await declarations.ApplyAllAsync(token).ConfigureAwait(false);
+                return;
+            }
+            catch (Exception) when (client.Connection.Gate?.NodeFailure is not null)
+            {
+                // The node's failure fails the host's start itself.
                 return;
             }
             catch (TimeMachineException failure)

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.Client;
@@ -10,7 +9,7 @@ internal sealed partial class StrandedJobs(
     JobTypes types,
     IEnumerable<RegisteredWorker> workers,
     ILogger<StrandedJobs> log,
-    SteppedWorkers? testServer = null) : BackgroundService
+    SteppedWorkers? testServer = null) : ApplicationService
 {
     /// <summary>Each costs a request. Further routes are reported when these have no jobs any more.</summary>
     private const int RoutesMax = 100;
@@ -22,7 +21,7 @@ internal sealed partial class StrandedJobs(
     /// <summary>A rolling deployment may take longer, and a schedule may create its next job much later.</summary>
     private static readonly TimeSpan LaterPause = TimeSpan.FromMinutes(15);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task RunAsync(CancellationToken stoppingToken)
     {
         if (testServer is not null)
         {

@@ -80,6 +80,12 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
     {
         var wait = work.WaitAsync(token);
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (work.IsFaulted)
+        {
+            // The failure may be the cause of the stop.
+            await work.ConfigureAwait(false);
+        }
+
         if (!wait.IsCanceled || _lifetime is not { ApplicationStopping.IsCancellationRequested: true })
         {
             await wait.ConfigureAwait(false);

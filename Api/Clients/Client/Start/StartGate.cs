@@ -15,6 +15,9 @@ internal sealed class StartGate
     /// <summary>Whether calls need not wait.</summary>
     public bool IsOpen => _node is null or { IsCompletedSuccessfully: true, Result: null } && _declarations.IsCompleted;
 
+    /// <summary>Why the node cannot start; null if it is up, or still starts.</summary>
+    public string? NodeFailure => _node is { IsCompletedSuccessfully: true, Result: var failure } ? failure : null;
+
     /// <param name="node">Ends with null, or with the reason why the node cannot start.</param>
     public void HoldForNode(Task<string?> node) => _node = node;
 
@@ -32,7 +35,7 @@ internal sealed class StartGate
     {
         if (await WaitForNodeAsync(token).ConfigureAwait(false) is { } failure)
         {
-            throw new TimeMachineException(new RequestError { Message = failure });
+            throw new TimeMachineException(new RequestError { Message = failure, IsFinal = true });
         }
 
         if (_isDeclaring.Value)
@@ -46,7 +49,8 @@ internal sealed class StartGate
         }
         catch (Exception refusal) when (refusal is not OperationCanceledException)
         {
-            throw new TimeMachineException(new RequestError { Message = refusal.Message, Cause = refusal });
+            var error = new RequestError { Message = refusal.Message, Cause = refusal, IsFinal = true };
+            throw new TimeMachineException(error);
         }
     }
 }

@@ -92,7 +92,12 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         var start = _services.GetRequiredService<ApplicationStart>();
         if (Gate.HasNode)
         {
-            await start.HoldAsync(RequireNodeAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            await start.HoldAsync(Gate.WaitForNodeAsync(CancellationToken.None), cancellationToken)
+                .ConfigureAwait(false);
+            if (Gate.NodeFailure is { } failure)
+            {
+                await FailAsync(failure).ConfigureAwait(false);
+            }
         }
         else if (!IsInUse && !start.IsInspected && _temporary is null && _services.GetService<SteppedWorkers>() is null)
         {
@@ -131,14 +136,6 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         {
             LogLate(_directory.FullPath, status.Problem);
             return null;
-        }
-    }
-
-    private async Task RequireNodeAsync(CancellationToken token)
-    {
-        if (await Gate.WaitForNodeAsync(token).ConfigureAwait(false) is { } failure)
-        {
-            await FailAsync(failure).ConfigureAwait(false);
         }
     }
 
