@@ -121,7 +121,7 @@ public sealed class CoveredDamageTests
     [Fact]
     public void A_lost_sector_with_a_needed_entry_stops_only_its_vnode_and_the_later_entries_stay()
     {
-        var cluster = AClusterAtRest(nodeCount: 1, new LogOptions { RetainMs = 1 });
+        var cluster = AClusterAtRest(nodeCount: 1, new LogOptions { RetainMs = 0 });
         cluster.Running[1].HeldKind = BackgroundKind.Checkpoints;
         var lost = PlaceOf(cluster, cluster.Create("lost").Version.Index);
         var kept = cluster.Create("kept").Version.Index;
