@@ -49,7 +49,7 @@ measure triggers load idle-1024 idle first-jobs steady herd schedules-herd webho
     --out "$out/triggers"
 measure comparison schedulers --out "$out"
 run local local --rounds 3
-measure light light --rounds 3
+measure light light --warm-up 120 --seconds 15 --rounds 3
 measure timeouts timeouts --jobs 2000000 --seconds 20 --warm-up 15 --operations 20000
 measure growth growth --jobs 5000000
 
