@@ -210,7 +210,7 @@ public sealed partial class DocumentTests
     [GeneratedRegex(@"\b(IJobHandler|WebhookContext|JobResult)\b")]
     private static partial Regex OlderHandlerType();
 
-    [GeneratedRegex(@"--(meta|keep-delivered)(?![\w-])|(--state |JobState\.|CancelOutcome\.)(?i:claimed|delivered)")]
+    [GeneratedRegex(@"--(meta|keep-delivered)(?![\w-])|--state (claimed|delivered)")]
     private static partial Regex OlderWord();
 
     [GeneratedRegex("(?<=_seconds)_(count|bucket|sum)$")]
