@@ -1,5 +1,3 @@
-using TimeMachine.Core.Log;
-
 namespace TimeMachine.Core.Tests.Log;
 
 public sealed class NodeLogMarkerTests

@@ -44,7 +44,8 @@ internal sealed partial class DeclarationService(
         await WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public Task StartedAsync(CancellationToken cancellationToken) => start.HoldAsync(_wait, cancellationToken);
+    public Task StartedAsync(CancellationToken cancellationToken) =>
+        start.HoldAsync(_wait.WaitAsync(CancellationToken.None), cancellationToken);
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

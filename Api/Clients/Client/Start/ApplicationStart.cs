@@ -83,7 +83,7 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
         if (work.IsFaulted)
         {
             // The failure may be the cause of the stop.
-            await work.ConfigureAwait(false);
+            await work.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
         if (!wait.IsCanceled || _lifetime is not { ApplicationStopping.IsCancellationRequested: true })
