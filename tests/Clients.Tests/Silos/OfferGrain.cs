@@ -6,7 +6,7 @@ public sealed record OfferEnd(int Offer);
 
 public interface IOffer : IGrainWithIntegerKey
 {
-    Task CloseAsync();
+    public Task CloseAsync();
 }
 
 /// <summary>A grain that knows nothing about jobs.</summary>

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using TimeMachine.Chaos.Tests;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
 
