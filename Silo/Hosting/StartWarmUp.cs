@@ -26,7 +26,7 @@ internal static class StartWarmUp
         TimeMachineApi.PrepareJson();
     }
 
-    /// <summary>The first serializer of Orleans loads the types of all grains and messages.</summary>
+    /// <summary>Creating the first Orleans serializer loads the types of all grains and messages.</summary>
     private static void CopyPlanAsMessage()
     {
         using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();

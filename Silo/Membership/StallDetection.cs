@@ -2,8 +2,8 @@ using System.Reflection;
 
 namespace TimeMachine.Silo.Membership;
 
-/// <summary>Gives Orleans a slower detector for stalls of the thread pool. Its own ticks ten times a second, which is a
-/// large part of an idle node's work.</summary>
+/// <summary>Gives Orleans a slower detector for stalls of the thread pool. The default detector ticks ten times a
+/// second, which is a large part of an idle node's work.</summary>
 /// <remarks>Orleans has no option for the period. A test fails if a new version lacks the members.</remarks>
 internal static class StallDetection
 {

@@ -4,7 +4,7 @@ namespace TimeMachine.Core.Log;
 /// distinguish damage in that batch from a torn write.</content>
 public sealed partial class NodeLog
 {
-    /// <summary>The delay of a marker that somebody waits for. It is slightly longer than one step of the claims, so
+    /// <summary>The delay of a marker that was requested. It is slightly longer than one step of the claims, so
     /// steady triggering needs no markers.</summary>
     private const long PromptMarkerMs = 20;
 

@@ -32,8 +32,7 @@ public sealed partial class RouteGate
     /// <summary>When the first response of the newest known term arrived.</summary>
     public MonoMs GranterSince { get; private set; }
 
-    /// <summary>Whether the next request only renews the confirmation: nobody waits for it, and no share depends on it.
-    /// </summary>
+    /// <summary>Whether the next request only renews the confirmation. No call or share then depends on it.</summary>
     public bool IsResting => _hasSent && !_isUrgent && _shared.Count == 0 && ConfirmedRequest == _sequence;
 
     /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>

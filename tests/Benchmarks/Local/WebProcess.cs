@@ -32,7 +32,7 @@ internal sealed class WebProcess : IDisposable
     public static string ProgramFile =>
         Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "local", "TimeMachine.BenchmarkWeb.dll");
 
-    /// <summary>When each job started, by its number, in us since 1970.</summary>
+    /// <summary>Maps a job's number to its start time, in microseconds since 1970.</summary>
     public ConcurrentDictionary<long, long> StartsUs { get; } = new();
 
     /// <summary>The product's versions. It fails if the application ends during its start.</summary>

@@ -26,8 +26,7 @@ public sealed record LoadCounts
     /// <summary>The turns of all nodes for each operation.</summary>
     public required double Turns { get; init; }
 
-    /// <summary>The messages that the busiest node sends and receives, as a multiple of the mean of all nodes.
-    /// </summary>
+    /// <summary>The busiest node's count of sent and received messages, divided by the mean count.</summary>
     public required double Busiest { get; init; }
 
     /// <summary>The requests and responses of the system group in a second. Its leader handles all of them.</summary>

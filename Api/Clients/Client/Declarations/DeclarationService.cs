@@ -17,7 +17,7 @@ internal sealed partial class DeclarationService(
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The result for the host's start, which is a success once that no longer waits.</summary>
+    /// <summary>Fails if a declaration is refused while the host's start waits. Otherwise it succeeds.</summary>
     private readonly TaskCompletionSource _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _wait = Task.CompletedTask;

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Client;
 
-/// <summary>Background work that ends quietly. A host whose start has failed cancels its services without a stop, and
-/// would log each cancellation as a critical error beside the real cause.</summary>
+/// <summary>Treats the cancellation of a background service as a normal end. After a failed start, a host cancels its
+/// services without stopping them, and would log each cancellation as a critical error.</summary>
 internal abstract class ApplicationService : BackgroundService
 {
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)

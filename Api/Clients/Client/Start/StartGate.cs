@@ -1,7 +1,7 @@
 namespace TimeMachine.Client;
 
-/// <summary>An application serves requests while its local node starts. This holds their calls until the node is up,
-/// and has the application's declarations. It is thread-safe.</summary>
+/// <summary>Makes the client's calls wait until the local node is up, and the application's declarations are
+/// applied. It is thread-safe.</summary>
 /// <remarks>Both waits have their own limit, so they do not count towards a call's <c>RetryFor</c>.</remarks>
 internal sealed class StartGate
 {
@@ -24,7 +24,7 @@ internal sealed class StartGate
     /// <param name="declarations">Fails if the node refuses a declaration.</param>
     public void HoldForDeclarations(Task declarations) => _declarations = declarations;
 
-    /// <summary>Lets the calls of the calling asynchronous method apply the declarations.</summary>
+    /// <summary>Exempts the current asynchronous method from the wait for the declarations.</summary>
     public void BeginDeclaring() => _isDeclaring.Value = true;
 
     /// <returns>Null, or the reason why the node cannot start.</returns>
