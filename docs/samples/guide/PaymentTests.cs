@@ -23,6 +23,7 @@ public class PaymentTests
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(15), CancellationToken.None);
 
         Assert.Equal("order-42", Assert.Single(cluster.Deliveries).JobId);
+        Assert.Equal("paid", payments.StateOf(41));
         Assert.Equal("closed", payments.StateOf(42));
     }
 }

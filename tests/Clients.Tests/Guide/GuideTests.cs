@@ -28,9 +28,9 @@ public sealed partial class GuideTests(GuideShop shop) : IClassFixture<GuideShop
     [Fact]
     public async Task Only_the_unpaid_order_is_closed()
     {
-        await SendAsync("POST", "/orders/41");
+        await FollowAsync("payment-timeout.md", request: 2);
         await FollowAsync("payment-timeout.md", request: 0);
-        await SendAsync("POST", "/orders/41/pay");
+        Assert.Equal("paid", await FollowAsync("payment-timeout.md", request: 3));
 
         await shop.Cluster.AdvanceAsync(TimeSpan.FromMinutes(15));
 
