@@ -17,20 +17,23 @@ internal static partial class ManualPages
     /// <summary>The folders of <c>docs</c> that are not a part of the user manual.</summary>
     private static readonly string[] OtherFolders = ["adr", "develop", "formats", "samples", "site"];
 
-    /// <summary>Returns the commands of the README, and then those of the pages in the order of its table.</summary>
+    /// <summary>Returns the commands of the README, and then those of the pages in the order of the index.</summary>
     /// <exception cref="InvalidDataException">A command is in a place where it would not be run.</exception>
     public static List<ManualCommand> Read(string root)
     {
-        var readme = File.ReadAllText(Path.Combine(root, "README.md"));
+        var index = File.ReadAllText(Path.Combine(root, "docs", "README.md"));
         var pages = Directory.GetFiles(Path.Combine(root, "docs"), "*.md", SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/'))
             .Where(static page => !OtherFolders.Contains(page.Split('/')[1]))
             .Except(ForOtherRuns)
             .Concat(["deploy/Cli/README.md", "CHANGELOG.md", "SECURITY.md"])
-            .OrderBy(page => readme.LastIndexOf($"({page})", StringComparison.Ordinal))
+            .OrderBy(page => index.IndexOf($"({LinkFromIndex(page)})", StringComparison.Ordinal))
             .ThenBy(static page => page, StringComparer.Ordinal).Prepend("README.md");
         return [.. pages.SelectMany(page => CommandsOf(page, File.ReadAllText(Path.Combine(root, page))))];
     }
+
+    private static string LinkFromIndex(string page) =>
+        page.StartsWith("docs/", StringComparison.Ordinal) ? page["docs/".Length..] : $"../{page}";
 
     private static IEnumerable<ManualCommand> CommandsOf(string page, string text)
     {

@@ -40,11 +40,12 @@ export async function startCluster(port) {
   return { url, key, stop, send: sender(url, key) };
 }
 
-/** Starts one node with the settings of the section `Api`. It uses the three ports from `port` on. */
-export function startNode(port, Api) {
+/** Starts one node with the settings of two sections. It uses the three ports from `port` on. */
+export function startNode(port, Api, Webhooks) {
   const directory = mkdtempSync(join(tmpdir(), "time-machine-node-"));
   const Listen = { RestPort: port, SiloPort: port + 1, GatewayPort: port + 2 };
-  writeFileSync(join(directory, "node.json"), JSON.stringify({ TimeMachine: { Node: { Replicas: 1 }, Listen, Api } }));
+  const TimeMachine = { Node: { Replicas: 1 }, Listen, Api, Webhooks };
+  writeFileSync(join(directory, "node.json"), JSON.stringify({ TimeMachine }));
   const program = join(root, "artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll");
   const stdio = ["ignore", "ignore", "inherit"];
   const node = spawn("dotnet", [program, "--config", "node.json"], { cwd: directory, stdio });

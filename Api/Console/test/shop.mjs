@@ -15,14 +15,7 @@ export async function fillShop(send, recipientUrl) {
   await route("reports", "/reports");
   await route("sms", "/v1/sms", { attempts_max: 3, backoff_initial_ms: 50, backoff_max_ms: 200, keep_responses: true });
 
-  // Most reminders are due in the next hours, with a peak every quarter of an hour.
-  await send("POST", "/job/shop/reminders/batch", range(9_000).map((n) => ({
-    id: `cart-${10_000 + n}`,
-    route: "email",
-    delay_ms: n % 9 === 0 ? (1 + (n % 4)) * 15 * minute : 10 * minute + Math.round(24 * hour * (n / 9_000) ** 2),
-    tags: { customer: String(n % 50) },
-    meta: { cart: 10_000 + n },
-  })));
+  await addReminders(send);
   await send("POST", "/job/shop/shipments/batch", range(deadCount).map((n) => ({
     id: `parcel-${4_000 + n}`,
     route: "sms",
@@ -30,12 +23,26 @@ export async function fillShop(send, recipientUrl) {
     tags: { customer: String(n % 50), region: "eu" },
     meta: { phone: `+49 30 5550${100 + n}`, text: `Your parcel ${4_000 + n} is on its way.` },
   })));
+  await addSchedules(send);
+  await send("POST", "/key", { name: "checkout", scopes: ["read:shop", "write:shop"] });
+}
 
+/** Most reminders are due in the next hours, with a peak every quarter of an hour. */
+export async function addReminders(send) {
+  await send("POST", "/job/shop/reminders/batch", range(9_000).map((n) => ({
+    id: `cart-${10_000 + n}`,
+    route: "email",
+    delay_ms: n % 9 === 0 ? (1 + (n % 4)) * 15 * minute : 10 * minute + Math.round(24 * hour * (n / 9_000) ** 2),
+    tags: { customer: String(n % 50) },
+    meta: { cart: 10_000 + n },
+  })));
+}
+
+export async function addSchedules(send) {
   const schedule = (path, timing) => send("PUT", `/schedule/shop/${path}`, { ...timing, route: "reports", meta: {} });
   await schedule("reports/daily-sales", { cron: "30 9 * * MON-FRI", time_zone: "America/New_York" });
   await schedule("reports/monthly-invoices", { cron: "0 2 1 * *", time_zone: "Asia/Tokyo" });
   await schedule("upkeep/sync-stock", { every_ms: 10_000 });
-  await send("POST", "/key", { name: "checkout", scopes: ["read:shop", "write:shop"] });
 }
 
 /** A database whose names are long, and contain characters that have a meaning in addresses and in HTML. */
