@@ -17,7 +17,8 @@ internal static class LocalRecorder
         builder.Configuration["TimeMachine:RetryFor"] = "00:05:00";
         builder.Configuration["TimeMachine:LocalNode:Webhooks:AllowLoopback"] = "true";
         builder.Configuration["TimeMachine:LocalNode:DatabaseDefaults:JobsMax"] = "777777";
-        builder.Services.AddTimeMachine().UseLocalNode(args[0]).AddJobType((Greeting job) => { });
+        builder.Services.AddTimeMachine().UseLocalNode(args[0])
+            .AddJobType<Greeting>((Greeting job) => { }, new() { Retries = RetryPlan.None });
         using var host = builder.Build();
         await host.StartAsync();
 

@@ -9,7 +9,8 @@ database, and expected.json with the responses of that release. Ports from TIME_
 
 The nodes differ on purpose: node1 makes checkpoints, node2 has everything in its log, and node3 lags. From feature
 level 5, node4 is forgotten. If the commit has TimeMachine.Local, a third archive holds the directory of a local node.
-With --local, it records only that archive, as tests/Releases/COMMIT-local.tar.gz.
+If it has tm node repair, a fourth one holds that directory after a loss, a repair and a fill.
+With --local, it records only the third archive, as tests/Releases/COMMIT-local.tar.gz.
 """
 
 import base64
@@ -42,6 +43,7 @@ SECRETS = ["whsec_" + base64.b64encode(secret).decode() for secret in SECRET_BYT
 TEST_KEY = "ThisIsOnlyATestKeyOfARecordedRelease0000000="
 SET_TEST_KEYS = f"UPDATE TimeMachineSecrets SET Value = '{TEST_KEY}' WHERE Name IN ('nodes', 'routes')"
 LOCAL_PROJECT = "Api/Clients/Local"
+REPAIR_FORMAT = "docs/formats/repair.md"
 HOUR_MS = 3_600_000
 YEAR_2100_MS = 4_102_444_800_000
 REASON = b"the recipient's reason"
@@ -360,6 +362,17 @@ def write_level_5() -> dict[str, Any]:
     return {"upgraded": both | write_lane_replay(), "restored": both}
 
 
+def write_level_6() -> dict[str, Any]:
+    """Writes what version 0.4.0 does not have. Returns the expected reads after an upgrade and after a restore."""
+    schedule, running = "/schedule/shop/watched/replacing", "/job/shop/orders/endless"
+    timing = {"every_ms": 24 * HOUR_MS, "start_at": YEAR_2100_MS}
+    call("PUT", schedule, {**timing, "route": "paused", "meta": 1, "replace_retries": True})
+    call("PUT", "/route/shop/endless", {"type": "pull", "lease_ms": HOUR_MS, "timeout_ms": -1})
+    held = lease("endless", "endless")
+    both = read_fields(schedule, "replace_retries") | read_fields("/route/shop/endless", "timeout_ms")
+    return {"upgraded": both | read_fields(running, "state", "started_at"), "restored": both, "lease": held}
+
+
 def write_repeats() -> list[dict[str, Any]]:
     """Sends requests with idempotency keys, whose repeats must get the same versions after an upgrade."""
     job = {"id": "keyed", "trigger_time": YEAR_2100_MS, "route": "paused", "meta": 1}
@@ -451,6 +464,8 @@ def record_cluster(
         more = [] if commit == FORMAT_1 else write_format_2()
         if has_level(3):
             more += write_level_3(expected)
+        if has_level(6):
+            expected["level_6"] = write_level_6()
         # Level 4 comes last, because it records the list of all lanes.
         if has_level(5):
             expected["level_5"] = write_level_5()
@@ -538,6 +553,19 @@ def record_local(checkout: Path, programs: Path, project: Path, directory: Path)
     subprocess.run([*application, directory, "write"], check=True)
 
 
+def repair_and_fill(programs: Path, directory: Path) -> None:
+    """Destroys the rows and the log of a local node, so that the fill puts its job in doubt."""
+    tm = ["dotnet", str(programs / "TimeMachine.Cli.dll")]
+    local = ["--local", "."]
+    subprocess.run([*tm, "backup", "create", "backup", *local], cwd=directory, check=True)
+    for file in [*directory.glob("node1/raft/*.log"), *directory.glob("node1/data/store/*/*/*.data.z")]:
+        file.write_bytes(bytes(file.stat().st_size))
+    subprocess.run([*tm, "node", "repair", *local], cwd=directory, check=True)
+    for damaged in list(directory.glob("node1/*/repair-1")):
+        shutil.rmtree(damaged)
+    subprocess.run([*tm, "backup", "restore", "backup", "--fill", *local], cwd=directory, check=True)
+
+
 def pack(directory: Path, target: Path) -> None:
     for path in directory.rglob("*"):
         if path.is_file() and directory.parent.name.encode() in path.read_bytes():
@@ -568,6 +596,9 @@ def main(commit: str, built: str = "") -> None:
         if (checkout / LOCAL_PROJECT).exists():
             record_local(checkout, programs, recorder, local)
             pack(local, target / "local.tar.gz")
+        if (checkout / REPAIR_FORMAT).exists():
+            repair_and_fill(programs, local)
+            pack(local, target / "repaired.tar.gz")
         sql = ["--Sql:ConnectionString=Data Source=cluster.db"]
         record_cluster(commit, programs, sqlite, sql, partial(set_sqlite_keys, sqlite))
         pack(sqlite, target / "sqlite.tar.gz")
