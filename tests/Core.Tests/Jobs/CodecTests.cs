@@ -31,6 +31,16 @@ public sealed class CodecTests
     }
 
     [Fact]
+    public void The_bytes_of_the_end_of_a_job_whose_route_was_replaced_are_pinned()
+    {
+        var batch = new CommandBatch { Level = FeatureLevel.ReplacedRoutes };
+
+        batch.TryAdd(OfVersion(new EndJobWithoutRoute { RouteCreated = new CommandNumber(8) }));
+
+        Assert.Equal("0401000000" + "0900D00F056400630069808008" + "10", Convert.ToHexString(batch.Payload));
+    }
+
+    [Fact]
     public void Every_command_is_read_as_it_was_written()
     {
         foreach (var command in Samples())

@@ -38,6 +38,15 @@ public sealed class NodeBackupsTests : IDisposable
     }
 
     [Fact]
+    public async Task The_name_of_a_series_is_pinned_so_that_a_later_version_goes_on_with_it()
+    {
+        await CheckAsync();
+
+        var file = Assert.Single(Directory.GetFiles(Folder, "*.backup"));
+        Assert.Equal("cluster-b864e9ce-000001-20300101T090000Z.backup", Path.GetFileName(file));
+    }
+
+    [Fact]
     public async Task An_application_that_restarts_each_hour_of_its_working_day_gets_one_backup_a_day()
     {
         for (var day = 0; day < 3; day++)
