@@ -9,8 +9,8 @@ internal static class OlderTools
 
     private static readonly Version Newest = new(0, 3, 2);
 
-    /// <summary>Released builds of <c>tm</c> refuse to import a listed job with a field of feature level 6. Their
-    /// version number does not tell them from newer ones.</summary>
+    /// <summary>Up to 0.4, <c>tm</c> refuses to import a listed job with a field of feature level 6. So no version of
+    /// it gets such a field.</summary>
     public static bool IsTm(HttpRequest request) =>
         request.Headers.UserAgent.ToString().StartsWith("time-machine-tm/", StringComparison.Ordinal);
 
