@@ -1,2 +1,2 @@
 // `npm version` writes this file.
-export const version = '0.4.1-dev';
+export const version = '0.5.0';
