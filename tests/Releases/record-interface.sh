@@ -116,15 +116,18 @@ tm_commands() {
 
 # Starts the node with a certificate, and lets a job fail at the node's own port, so that all metrics have a value.
 record_metrics() {
-    local port=${TIME_MACHINE_REST_PORT:-8001} url
+    local port=${TIME_MACHINE_REST_PORT:-8001} url backups=()
     url=http://127.0.0.1:$port
+    if grep -q '^Backup:Directory' "$out/settings.txt"; then
+        backups=("--Backup:Directory=$tree/backups")
+    fi
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=node -keyout node.key -out node.pem \
         2> openssl.log
     dotnet artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll --Api:AllowAnonymous=true \
         --Webhooks:AllowLoopback=true --Node:VNodes=4 --Log:SegmentMib=4 --Log:ReserveMib=8 --Log:RetainMib=8 \
         --Tls:CertificateFile=node.pem --Tls:KeyFile=node.key --Tls:AuthorityFile=node.pem "--Listen:RestPort=$port" \
         "--Listen:SiloPort=${TIME_MACHINE_SILO_PORT:-11111}" "--Listen:GatewayPort=${TIME_MACHINE_GATEWAY_PORT:-30001}" \
-        > node.log 2>&1 &
+        "${backups[@]}" > node.log 2>&1 &
     node=$!
     # This line proves that the port is this node's.
     wait_for_line 'Node node1 of cluster' cat node.log

@@ -9,9 +9,10 @@ internal static class UnpackedDirectory
     public const string OfVersion040 = "0d175f1c/data/local.tar.gz";
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Releases");
 
-    public static IEnumerable<string> Archives => Directory
-        .GetFiles(Folder, "*local.tar.gz", SearchOption.AllDirectories)
-        .Select(static path => Path.GetRelativePath(Folder, path)).Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Archives => Find("*local.tar.gz");
+
+    /// <summary>The directories after a loss, a repair and a fill. Each contains the file 'backup'.</summary>
+    public static IEnumerable<string> RepairedArchives => Find("repaired.tar.gz");
 
     /// <returns>The new directory 'jobs' in the parent.</returns>
     public static string Create(string archive, string parent)
@@ -21,4 +22,8 @@ internal static class UnpackedDirectory
         TarFile.ExtractToDirectory(tar, directory, overwriteFiles: false);
         return directory;
     }
+
+    private static IEnumerable<string> Find(string pattern) => Directory
+        .GetFiles(Folder, pattern, SearchOption.AllDirectories)
+        .Select(static path => Path.GetRelativePath(Folder, path)).Order(StringComparer.Ordinal);
 }

@@ -10,7 +10,8 @@ public sealed partial class NameGuardTests
     public void Every_release_is_recorded()
     {
         var names = Release.Names.Select(row => row.Data).ToHashSet();
-        HashSet<string> released = ["0b0856d", "d12d3968", "27c42cc3", "8c554e31", "7c2eaab7", "89c2d865", "0d175f1c"];
+        HashSet<string> released =
+            ["0b0856d", "d12d3968", "27c42cc3", "8c554e31", "7c2eaab7", "89c2d865", "0d175f1c", "92d50e15"];
 
         Assert.Superset(released, names);
     }

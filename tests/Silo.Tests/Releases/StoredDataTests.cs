@@ -54,6 +54,11 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
             await AssertForgottenAsync(cluster);
         }
 
+        if (cluster.Expected["level_6"] is { } level6)
+        {
+            await AssertLevel6Async(level6, cluster.Nodes[2]);
+        }
+
         // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
         await RedirectAsync(cluster.Nodes[0], recipient.Url, "later", "silent");
         Assert.Equal((string)cluster.Expected["open_webhook_id"]!, (await WebhookOfAsync("open")).Id);
@@ -111,6 +116,11 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
         if (cluster.Expected["level_5"] is { } level5)
         {
             await AssertLevel5Async(level5["restored"]!, node);
+        }
+
+        if (cluster.Expected["level_6"] is { } level6)
+        {
+            await AssertFieldsAsync(level6["restored"]!, node);
         }
 
         await RedirectAsync(node, recipient.Url, "paused");
@@ -197,6 +207,17 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
 
         var lane = await SendAsync(node, HttpMethod.Delete, "/lane/shop/flow/fixed", null);
         Assert.Equal(3, (int)lane["concurrency"]!);
+    }
+
+    /// <summary>The attempt without a time limit goes on, and its worker can end it.</summary>
+    private static async Task AssertLevel6Async(JsonNode expected, RunningNode node)
+    {
+        await AssertFieldsAsync(expected["upgraded"]!, node);
+
+        var report = $$"""{"jobs":[{"lease":"{{expected["lease"]}}","outcome":"done"}]}""";
+        await node.Probe.PostAsWorkerAsync("/route/shop/endless/settle", report);
+        var job = await SendAsync(node, HttpMethod.Get, "/job/shop/orders/endless", null);
+        Assert.Equal("delivered", (string?)job["state"]);
     }
 
     private static async Task AssertForgottenAsync(RecordedCluster cluster)
