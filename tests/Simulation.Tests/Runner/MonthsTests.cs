@@ -1,5 +1,6 @@
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Simulation.Months;
+using TimeMachine.Simulation.Nodes;
 using TimeMachine.Simulation.Runner;
 
 namespace TimeMachine.Simulation.Tests.Runner;
@@ -16,8 +17,20 @@ public sealed class MonthsTests
         Assert.True(result.VirtualUs >= 180 * TimeSpan.MicrosecondsPerDay);
         Assert.True(CountOf("bits flipped in cold files") >= 3);
         Assert.Equal(120, CountOf("jobs that arrived after months"));
+        Assert.True(CountOf("replicas found without leftovers") > 0);
+        Assert.True(CountOf("command ForgetLeftovers") > 0);
 
         long CountOf(string name) => result.Counters[CounterCatalog.All.Single(counter => counter.Name == name)];
+    }
+
+    [Fact]
+    public void Each_run_that_must_execute_all_commands_has_a_seed_that_spans_months()
+    {
+        var setup = new NodeSetup();
+
+        var seeds = Enumerable.Range(1, 5_000).Where(seed => setup.ForSeed((ulong)seed) is MonthsSetup).ToList();
+
+        Assert.InRange(seeds.Zip(seeds.Skip(1)).Max(pair => pair.Second - pair.First), 1, ReportTable.SeedsForReach);
     }
 
     [Fact]

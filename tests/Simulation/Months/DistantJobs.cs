@@ -13,7 +13,7 @@ namespace TimeMachine.Simulation.Months;
 
 /// <summary>The client and the recipient of jobs that are due months after their creation. Checks that none arrives
 /// early, and that each is still listed as delivered at the end.</summary>
-internal sealed class DistantJobs : ISimProcess
+internal sealed class DistantJobs
 {
     private const int JobCount = 120;
 
@@ -25,18 +25,14 @@ internal sealed class DistantJobs : ISimProcess
     private static readonly Counter Arrived = Counter.Total("jobs that arrived after months");
     private static readonly Route Hook = WebhookKinds.Hook("distant");
     private readonly SimRun _run;
-    private readonly SimHost _host;
-    private readonly SimRouter _router;
+    private readonly MonthsClient _client;
     private readonly List<Job> _jobs = [];
-    private readonly Dictionary<ulong, Action<JobAnswer>> _open = [];
-    private ulong _sequence;
 
-    public DistantJobs(SimRun run, ClusterPlan plan)
+    public DistantJobs(SimRun run, MonthsClient client)
     {
         var draws = run.World.Draws.Workload;
         _run = run;
-        _router = new SimRouter(run, plan, draws.Next());
-        _host = run.AddOutsider(NodeSetup.FirstClient, this);
+        _client = client;
         var timesMs = Enumerable.Range(0, TimeCount)
             .Select(_ => draws.Between(DelayUsMin, DelayUsMax) / 1_000).ToList();
         for (var i = 0; i < JobCount; i++)
@@ -45,21 +41,12 @@ internal sealed class DistantJobs : ISimProcess
         }
     }
 
-    /// <summary>Whether each request has its response.</summary>
-    public bool IsIdle => _open.Count == 0;
-
     /// <summary>The true time of the first job that has not arrived; <see cref="long.MaxValue"/> if all have.</summary>
     public long NextDueUs => _jobs.Min(static job => job.HasArrived ? long.MaxValue : job.DueUs);
 
     private World World => _run.World;
 
-    public void CreateRoute()
-    {
-        var put = new PutRoute { Route = Hook, RequestId = NextId() };
-        _open.Add(_sequence, answer => CheckOk(answer, $"the route {Hook.Key}"));
-        _router.Submit(_host, GroupId.System, new SystemCall(put), _sequence);
-        Step();
-    }
+    public void CreateRoute() => _client.Submit(new PutRoute { Route = Hook });
 
     public void CreateAll() => _jobs.ForEach(Create);
 
@@ -79,16 +66,6 @@ internal sealed class DistantJobs : ISimProcess
         return new RecipientPlan { AfterMs = 1, Saw = SenderSaw.Status, Status = 200, IsRead = true };
     }
 
-    public void Start(in ProcessStart start) => Step();
-
-    public void OnTimer() => Step();
-
-    public void OnMessage(in SimMessage message)
-    {
-        _router.OnMessage(_host, message);
-        Step();
-    }
-
     private void Create(Job job)
     {
         World.Count(NodeCounters.Jobs);
@@ -96,48 +73,20 @@ internal sealed class DistantJobs : ISimProcess
         {
             Kind = JobRequestKind.Create,
             Key = job.Key,
-            RequestId = NextId(),
+            RequestId = _client.NextId(),
             TriggerTime = new UnixMs(SimClock.EpochMs + (job.DueUs / 1_000)),
             Content = new JobContent { Route = Hook.Key, Meta = new byte[100] },
         };
-        Submit(request, answer => CheckOk(answer, $"the job {job.Key}"));
+        _client.Submit(request, _client.MustSucceed($"the job {job.Key}"));
     }
 
-    private void Read(Job job) => Submit(new GetJob { Key = job.Key }, answer =>
+    private void Read(Job job) => _client.Submit(new GetJob { Key = job.Key }, answer =>
     {
         if (!answer.IsOk || answer.State != JobState.Delivered)
         {
             World.Violate("not-retained", $"{job.Key} has arrived, but a read returns {answer.Code} {answer.State}");
         }
     });
-
-    private void CheckOk(JobAnswer answer, string subject)
-    {
-        if (!answer.IsOk)
-        {
-            World.Violate("refused-in-calm", $"{subject} is refused with {answer.Code}");
-        }
-    }
-
-    private RequestId NextId() => RequestId.Drawn(World.Seed, ++_sequence);
-
-    private void Submit(KeyedCall call, Action<JobAnswer> then)
-    {
-        _open.Add(++_sequence, then);
-        _router.Submit(_host, call, _sequence);
-        Step();
-    }
-
-    private void Step()
-    {
-        foreach (var result in _router.Advance(_host))
-        {
-            _open.Remove(result.Token, out var then);
-            then!(result.Answer);
-        }
-
-        _router.SetTimer(_host, long.MaxValue);
-    }
 
     private sealed record Job(JobKey Key, long DueUs)
     {

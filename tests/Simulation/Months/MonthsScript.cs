@@ -7,7 +7,8 @@ namespace TimeMachine.Simulation.Months;
 
 /// <summary>Lets months pass. The nodes run until they are healthy and idle. Then all are frozen, and time skips to the
 /// next job, fault or step of a scrub or an erasure.</summary>
-internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> nodes, DistantJobs jobs) : IEventTarget
+internal sealed class MonthsScript(
+    SimRun run, ClusterPlan plan, List<SimNode> nodes, MonthsClient client, DistantJobs jobs) : IEventTarget
 {
     private const long PollUs = 250_000;
     private const long WaitUsMax = 120_000_000;
@@ -19,6 +20,7 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
 
     private const long LateUsMax = 30_000_000;
     private readonly MonthsFaults _faults = new(run, nodes);
+    private readonly LeftoverRows _leftovers = new(run.World, client, nodes, run.Swarm.VNodeCount);
     private IEnumerator<Wait> _waits = null!;
     private long _waitingSinceUs;
 
@@ -61,9 +63,12 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
     {
         yield return [Healthy()];
         jobs.CreateRoute();
+        _leftovers.CreateRoute();
         yield return [Responses()];
         jobs.CreateAll();
+        _leftovers.Leave();
         yield return [Responses()];
+        yield return _leftovers.AwaitFences();
         while (World.NowUs < MonthsSetup.SpanUs)
         {
             yield return [IdleStores()];
@@ -76,9 +81,14 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
 
             yield return [new("the due jobs", () => jobs.NextDueUs > World.NowUs + LeadUs)];
             nodes.ForEach(CheckErasure);
+            if (_leftovers.IsDue)
+            {
+                yield return _leftovers.AwaitOperations();
+            }
         }
 
         jobs.ReadAll();
+        _leftovers.StartAgain();
         yield return [Responses()];
     }
 
@@ -112,7 +122,7 @@ internal sealed class MonthsScript(SimRun run, ClusterPlan plan, List<SimNode> n
     /// </summary>
     private Wait IdleStores() => new("idle stores", () => !nodes.Exists(static node => node.Background.WritesStores));
 
-    private Wait Responses() => new("the responses", () => jobs.IsIdle);
+    private Wait Responses() => new("the responses", () => client.IsIdle);
 
     private Wait Healthy() => new("a healthy cluster", () => nodes.TrueForAll(static node => node.Core is not null)
         && ClusterHealth.Of(plan.ForKeeper, new(nodes.Select(static node => node.Report()))).Status

@@ -9,6 +9,9 @@ namespace TimeMachine.Simulation.Months;
 /// erasures. See "Runs that span months" in CONTRIBUTING.md.</summary>
 public sealed class MonthsSetup : ISimulationSetup
 {
+    /// <summary>One ordinary seed in this many has this kind of run. No shorter run executes all commands.</summary>
+    internal const int Every = 499;
+
     internal const long DayUs = TimeSpan.MicrosecondsPerDay;
     internal const long SpanUs = 180 * DayUs;
 
@@ -44,10 +47,11 @@ public sealed class MonthsSetup : ISimulationSetup
         run.World.ReplayOptions = " --months";
         var plan = new ClusterPlan(run);
         var (nodes, observer) = PlainNodes.Start(run, () => plan);
-        var jobs = new DistantJobs(run, plan);
+        var client = new MonthsClient(run, plan);
+        var jobs = new DistantJobs(run, client);
         observer.Recipients.Calm();
         observer.Recipients.Application = jobs.Receive;
-        new MonthsScript(run, plan, nodes, jobs).Begin();
+        new MonthsScript(run, plan, nodes, client, jobs).Begin();
         return new ClusterDriver(run, plan, nodes);
     }
 }

@@ -13,6 +13,7 @@ public static class MutantTable
         .. DeletionMutants.All,
         .. RepairMutants.All,
         .. ScrubMutants.All,
+        .. LeftoverMutants.All,
         .. JobMutants.All,
         .. TriggerMutants.All,
         .. ClockMutants.All,

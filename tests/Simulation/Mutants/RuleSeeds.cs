@@ -30,6 +30,7 @@ internal static class RuleSeeds
             ["front", ..] or ["level", "call"] => kind is FrontSetup,
             ["late", "beside", "lanes"] => kind is LanesSetup,
             ["late", ..] or ["attempt", "wasted"] or ["fault", "unreported"] => kind is LatenessSetup,
+            ["forget", ..] => kind is Months.MonthsSetup,
             ["slow", "disk", ..] => kind is SlowDisks.SlowDiskSetup,
             ["loss" or "plan", ..] or ["version", "reused"] => kind is DisasterSetup,
             ["restart", "early"] or ["old", "replica", "leads"] => kind is DisasterSetup,
@@ -44,7 +45,7 @@ internal static class RuleSeeds
             ["unsafe", "step"] => kind is LatenessSetup || HasRoutine(kind, seed),
             ["routine", "stuck"] => kind is FrontSetup or LatenessSetup or DisasterSetup || HasRoutine(kind, seed),
             ["job" or "schedule" or "operation" or "search" or "counts" or "write", ..] => kind is NodeSetup,
-            _ => kind is not (TogetherSetup or SlowDisks.SlowDiskSetup),
+            _ => kind is not (TogetherSetup or SlowDisks.SlowDiskSetup or Months.MonthsSetup),
         };
     }
 

@@ -38,6 +38,7 @@ public sealed class NodeSetup(
     /// <inheritdoc/>
     public ISimulationSetup ForSeed(ulong seed) => ReplayOptions switch
     {
+        "" when seed % Months.MonthsSetup.Every == 0 => new Months.MonthsSetup(),
         "" when seed % DisasterSetup.Every == 0 => new DisasterSetup(),
         "" when seed % Lateness.LatenessSetup.Every == 0 => new Lateness.LatenessSetup(),
         "" when Front.FrontSetup.IsFor(seed) => new Front.FrontSetup(),

@@ -1,0 +1,121 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Operations;
+using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.SystemGroup;
+using TimeMachine.Simulation.Clocks;
+using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Lateness;
+using TimeMachine.Simulation.Nodes;
+
+namespace TimeMachine.Simulation.Months;
+
+/// <summary>Leaves a finished bulk operation and the fence of a deleted route on each vnode, and checks that all
+/// replicas forget them in time, although nothing else happens there.</summary>
+internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNode> nodes, int vnodeCount)
+{
+    private const long MinuteUs = TimeSpan.MicrosecondsPerMinute;
+    private const long FenceUsMax = 30 * MinuteUs;
+
+    /// <summary>Skipped time looks like a stop, so the brake of the retention must end first. That takes two hours.
+    /// </summary>
+    private const long OperationUsMax = 180 * MinuteUs;
+
+    private static readonly long KeptUs = new ScrubOptions().CopyMs * 1_000;
+    private static readonly Route Gone = WebhookKinds.Hook("gone");
+    private static readonly Counter Checked = Counter.Total("replicas found without leftovers");
+    private OperationSpec _spec = null!;
+    private long _dueUs = long.MaxValue;
+
+    private IEnumerable<GroupId> Groups =>
+        Enumerable.Range(0, vnodeCount).Select(static number => GroupId.Of(new VNodeId(number)));
+
+    /// <summary>Whether the operation's time is over, and <see cref="AwaitOperations"/> has not run yet.</summary>
+    public bool IsDue => world.NowUs >= _dueUs;
+
+    public void CreateRoute() => client.Submit(new PutRoute { Route = Gone });
+
+    public void Leave()
+    {
+        _dueUs = world.NowUs + KeptUs;
+        _spec = new OperationSpec
+        {
+            Id = 1,
+            Action = BulkAction.Cancel,
+            Filter = new JobFilter { Database = Gone.Key.Database, IdPrefix = "gone-", States = StateSet.Unfinished },
+            CreatedAt = new UnixMs(SimClock.EpochMs + (world.NowUs / 1_000)),
+        };
+        client.Submit(new MarkRouteDeleting { Key = Gone.Key });
+        Start(client.MustSucceed("the bulk operation"));
+    }
+
+    /// <summary>Keeps the nodes awake until the fences must be gone. The operation must outlast them.</summary>
+    public IEnumerable<Wait> AwaitFences()
+    {
+        // A vnode forgets a fence by raising its floor above it.
+        var floor = Replicas().Max(static jobs => jobs.RouteFloor);
+        foreach (var wait in Minutes(FenceUsMax))
+        {
+            yield return wait;
+        }
+
+        RequireOfAll(jobs => jobs.RouteFloor > floor, "forget-late", "still has the fence");
+        RequireOfAll(static jobs => jobs.AllOperations.Any(), "forget-early", "has forgotten the operation");
+    }
+
+    /// <summary>Keeps the nodes awake until the operation is gone.</summary>
+    public IEnumerable<Wait> AwaitOperations()
+    {
+        _dueUs = long.MaxValue;
+        foreach (var wait in Minutes(OperationUsMax).TakeWhile(_ => !Replicas().All(IsWithoutOperation)))
+        {
+            yield return wait;
+        }
+
+        RequireOfAll(IsWithoutOperation, "forget-late", "still has the operation");
+        world.Count(Checked, Replicas().Count());
+    }
+
+    /// <summary>Repeats the start of the forgotten operation, as a delayed request would.</summary>
+    public void StartAgain() => Start(answer =>
+    {
+        if (answer.IsOk)
+        {
+            world.Violate("forget-repeats", "a forgotten operation starts again");
+        }
+    });
+
+    private void Start(Action<JobAnswer> then)
+    {
+        foreach (var group in Groups)
+        {
+            client.Submit(group, new ChangeOperation(_spec), then);
+        }
+    }
+
+    private static bool IsWithoutOperation(JobStateMachine jobs) => !jobs.AllOperations.Any();
+
+    /// <summary>The script takes a single long wait for a stuck one.</summary>
+    private IEnumerable<Wait> Minutes(long spanUs)
+    {
+        for (var passedUs = 0L; passedUs < spanUs; passedUs += MinuteUs)
+        {
+            var endUs = world.NowUs + MinuteUs;
+            yield return new Wait("a minute", () => world.NowUs >= endUs);
+        }
+    }
+
+    private void RequireOfAll(Func<JobStateMachine, bool> holds, string rule, string otherwise)
+    {
+        if (!Replicas().All(holds))
+        {
+            world.Violate(rule, $"a replica {otherwise}");
+        }
+    }
+
+    /// <summary>A damaged replica is missing until the keeper has replaced it.</summary>
+    private IEnumerable<JobStateMachine> Replicas() =>
+        nodes.SelectMany(node => Groups.Select(group => node.Core?.Find(group)?.Machine)).OfType<JobStateMachine>();
+}
