@@ -17,14 +17,15 @@ public sealed class MonthsTests
         Assert.True(result.VirtualUs >= 180 * TimeSpan.MicrosecondsPerDay);
         Assert.True(CountOf("bits flipped in cold files") >= 3);
         Assert.Equal(120, CountOf("jobs that arrived after months"));
-        Assert.True(CountOf("replicas found without leftovers") > 0);
+        Assert.True(CountOf("judged: forget-early") > 0);
+        Assert.True(CountOf("judged: forget-late") > 0);
         Assert.True(CountOf("command ForgetLeftovers") > 0);
 
         long CountOf(string name) => result.Counters[CounterCatalog.All.Single(counter => counter.Name == name)];
     }
 
     [Fact]
-    public void Each_run_that_must_execute_all_commands_has_a_seed_that_spans_months()
+    public void Any_thousand_ordinary_seeds_include_one_that_spans_months()
     {
         var setup = new NodeSetup();
 

@@ -13,7 +13,7 @@ using TimeMachine.Simulation.Nodes;
 namespace TimeMachine.Simulation.Months;
 
 /// <summary>Leaves a finished bulk operation and the fence of a deleted route on each vnode, and checks that all
-/// replicas forget them in time, although nothing else happens there.</summary>
+/// replicas forget them in time, without another operation or deletion.</summary>
 internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNode> nodes, int vnodeCount)
 {
     private const long MinuteUs = TimeSpan.MicrosecondsPerMinute;
@@ -25,19 +25,21 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
 
     private static readonly long KeptUs = new ScrubOptions().CopyMs * 1_000;
     private static readonly Route Gone = WebhookKinds.Hook("gone");
-    private static readonly Counter Checked = Counter.Total("replicas found without leftovers");
+    private static readonly Counter JudgedEarly = Counter.Judged("forget-early");
+    private static readonly Counter JudgedLate = Counter.Judged("forget-late");
+    private static readonly Counter JudgedRepeats = Counter.Judged("forget-repeats");
     private OperationSpec _spec = null!;
     private long _dueUs = long.MaxValue;
-
-    private IEnumerable<GroupId> Groups =>
-        Enumerable.Range(0, vnodeCount).Select(static number => GroupId.Of(new VNodeId(number)));
 
     /// <summary>Whether the operation's time is over, and <see cref="AwaitOperations"/> has not run yet.</summary>
     public bool IsDue => world.NowUs >= _dueUs;
 
+    private IEnumerable<GroupId> Groups =>
+        Enumerable.Range(0, vnodeCount).Select(static number => GroupId.Of(new VNodeId(number)));
+
     public void CreateRoute() => client.Submit(new PutRoute { Route = Gone });
 
-    public void Leave()
+    public void CreateLeftovers()
     {
         _dueUs = world.NowUs + KeptUs;
         _spec = new OperationSpec
@@ -51,7 +53,7 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
         Start(client.MustSucceed("the bulk operation"));
     }
 
-    /// <summary>Keeps the nodes awake until the fences must be gone. The operation must outlast them.</summary>
+    /// <summary>Keeps the nodes awake until the fences must be gone.</summary>
     public IEnumerable<Wait> AwaitFences()
     {
         // A vnode forgets a fence by raising its floor above it.
@@ -61,8 +63,23 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
             yield return wait;
         }
 
-        RequireOfAll(jobs => jobs.RouteFloor > floor, "forget-late", "still has the fence");
-        RequireOfAll(static jobs => jobs.AllOperations.Any(), "forget-early", "has forgotten the operation");
+        RequireForgotten(jobs => jobs.RouteFloor > floor, "the fence");
+    }
+
+    /// <summary>Checks that no vnode has forgotten the operation before its time. A rebuilt replica may lack it.
+    /// </summary>
+    public void CheckKept()
+    {
+        if (_dueUs == long.MaxValue || world.NowUs > _dueUs - MinuteUs)
+        {
+            return;
+        }
+
+        world.Count(JudgedEarly);
+        foreach (var group in Groups.Where(group => ReplicasOf(group).All(IsWithoutOperation)))
+        {
+            world.Violate("forget-early", $"group {group} has forgotten the operation");
+        }
     }
 
     /// <summary>Keeps the nodes awake until the operation is gone.</summary>
@@ -74,16 +91,16 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
             yield return wait;
         }
 
-        RequireOfAll(IsWithoutOperation, "forget-late", "still has the operation");
-        world.Count(Checked, Replicas().Count());
+        RequireForgotten(IsWithoutOperation, "the operation");
     }
 
     /// <summary>Repeats the start of the forgotten operation, as a delayed request would.</summary>
     public void StartAgain() => Start(answer =>
     {
-        if (answer.IsOk)
+        world.Count(JudgedRepeats);
+        if (answer.Code != ErrorCode.TooManyOperations)
         {
-            world.Violate("forget-repeats", "a forgotten operation starts again");
+            world.Violate("forget-repeats", $"the start of a forgotten operation ends with {answer.Code}");
         }
     });
 
@@ -97,7 +114,7 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
 
     private static bool IsWithoutOperation(JobStateMachine jobs) => !jobs.AllOperations.Any();
 
-    /// <summary>The script takes a single long wait for a stuck one.</summary>
+    /// <summary>Waits in steps of a minute, because the script reports a longer wait as stuck.</summary>
     private IEnumerable<Wait> Minutes(long spanUs)
     {
         for (var passedUs = 0L; passedUs < spanUs; passedUs += MinuteUs)
@@ -107,15 +124,18 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
         }
     }
 
-    private void RequireOfAll(Func<JobStateMachine, bool> holds, string rule, string otherwise)
+    private void RequireForgotten(Func<JobStateMachine, bool> hasForgotten, string subject)
     {
-        if (!Replicas().All(holds))
+        world.Count(JudgedLate, Replicas().Count());
+        if (!Replicas().All(hasForgotten))
         {
-            world.Violate(rule, $"a replica {otherwise}");
+            world.Violate("forget-late", $"a replica still has {subject}");
         }
     }
 
+    private IEnumerable<JobStateMachine> Replicas() => Groups.SelectMany(ReplicasOf);
+
     /// <summary>A damaged replica is missing until the keeper has replaced it.</summary>
-    private IEnumerable<JobStateMachine> Replicas() =>
-        nodes.SelectMany(node => Groups.Select(group => node.Core?.Find(group)?.Machine)).OfType<JobStateMachine>();
+    private IEnumerable<JobStateMachine> ReplicasOf(GroupId group) =>
+        nodes.Select(node => node.Core?.Find(group)?.Machine).OfType<JobStateMachine>();
 }

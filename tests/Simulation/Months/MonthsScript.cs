@@ -6,7 +6,7 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Months;
 
 /// <summary>Lets months pass. The nodes run until they are healthy and idle. Then all are frozen, and time skips to the
-/// next job, fault or step of a scrub or an erasure.</summary>
+/// next job, fault or step of a scrub or an erasure. Only <see cref="LeftoverRows"/> keeps idle nodes awake.</summary>
 internal sealed class MonthsScript(
     SimRun run, ClusterPlan plan, List<SimNode> nodes, MonthsClient client, DistantJobs jobs) : IEventTarget
 {
@@ -66,7 +66,7 @@ internal sealed class MonthsScript(
         _leftovers.CreateRoute();
         yield return [Responses()];
         jobs.CreateAll();
-        _leftovers.Leave();
+        _leftovers.CreateLeftovers();
         yield return [Responses()];
         yield return _leftovers.AwaitFences();
         while (World.NowUs < MonthsSetup.SpanUs)
@@ -81,9 +81,11 @@ internal sealed class MonthsScript(
 
             yield return [new("the due jobs", () => jobs.NextDueUs > World.NowUs + LeadUs)];
             nodes.ForEach(CheckErasure);
+            _leftovers.CheckKept();
             if (_leftovers.IsDue)
             {
                 yield return _leftovers.AwaitOperations();
+                yield return [Healthy()];
             }
         }
 
@@ -101,6 +103,7 @@ internal sealed class MonthsScript(
         nodes.ForEach(node => node.Cold.Age(node.Core!, skipUs, isCalm: true));
         nodes.ForEach(static node => node.Host.Freeze());
         World.Skip(skipUs);
+        World.Count(RunFigures.SkippedUs, skipUs);
 
         // The periodic checks must find the nodes frozen, or they would count the skipped time against them.
         yield return new Wait("the overdue events", static () => true);

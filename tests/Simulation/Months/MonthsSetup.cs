@@ -9,7 +9,7 @@ namespace TimeMachine.Simulation.Months;
 /// erasures. See "Runs that span months" in CONTRIBUTING.md.</summary>
 public sealed class MonthsSetup : ISimulationSetup
 {
-    /// <summary>One ordinary seed in this many has this kind of run. No shorter run executes all commands.</summary>
+    /// <summary>One ordinary seed in this many has this kind of run. No other kind forgets leftovers.</summary>
     internal const int Every = 499;
 
     internal const long DayUs = TimeSpan.MicrosecondsPerDay;

@@ -26,6 +26,8 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
     private static IEnumerable<Counter> Rows =>
         CounterCatalog.All.Where(static counter => counter.Kind != CounterKind.Pair);
 
+    private double VirtualHours => (totals.VirtualUs - totals.Counters[RunFigures.SkippedUs]) / 3.6e9;
+
     /// <summary>A violation, and how to repeat it, in one line.</summary>
     public static string Line(Violation violation)
     {
@@ -43,7 +45,7 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
         yield return Row("events per seed, mean", totals.SeedCount == 0 ? 0 : totals.EventCount / totals.SeedCount);
         yield return Row("events per seed, most", totals.EventCountMost);
         yield return Row("events/s per core", (long)totals.EventsPerCoreSecond);
-        yield return Text($"{"virtual hours",-48} {totals.VirtualUs / 3.6e9,14:F1}");
+        yield return Text($"{"virtual hours",-48} {VirtualHours,14:F1}");
         yield return Text($"{"seconds",-48} {wallSeconds,14:F1}");
         foreach (var counter in Rows)
         {
@@ -87,7 +89,7 @@ public sealed class ReportTable(RunTotals totals, double wallSeconds, bool isOrd
         [
             Text($"{verdict}: {totals.SeedCount} seeds"),
             Text($"{totals.EventCount} events"),
-            Text($"{totals.VirtualUs / 3.6e9:F1} virtual hours"),
+            Text($"{VirtualHours:F1} virtual hours"),
             Text($"{figures[RunFigures.Jobs]} jobs"),
             Text($"{figures[RunFigures.Elections]} elections"),
             Text($"{figures[RunFigures.Snapshots]} snapshots"),
