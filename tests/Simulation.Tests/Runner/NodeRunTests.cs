@@ -39,6 +39,17 @@ public sealed class NodeRunTests
         Assert.InRange(count, 980, 1_020);
     }
 
+    [Fact]
+    public void The_ordinary_seeds_have_each_kind_of_bad_lane()
+    {
+        var setup = new NodeSetup();
+
+        var seeds = Enumerable.Range(1, 2_000).Select(seed => (ulong)seed);
+        var cases = seeds.Where(seed => setup.ForSeed(seed) is LanesSetup).Select(LanesSetup.CaseNumberOf);
+
+        Assert.Equal(LanesSetup.CaseCount, cases.Distinct().Count());
+    }
+
     [Fact, Long]
     public void A_run_with_lossy_links_judges_the_lateness_of_leases_and_lanes()
     {

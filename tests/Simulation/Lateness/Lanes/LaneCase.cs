@@ -15,7 +15,7 @@ internal sealed record LaneCase(int BadCount, LaneTrouble Trouble, bool IsPull)
     /// </summary>
     public static IReadOnlyList<LaneCase> All { get; } =
     [
-        .. from isPull in (bool[])[true, false]
+        .. from isPull in (bool[])[false, true]
            from badCount in (int[])[100, 12, 1]
            from trouble in Enum.GetValues<LaneTrouble>()
            select new LaneCase(badCount, trouble, isPull),

@@ -11,8 +11,12 @@ public sealed class LanesSetup : ISimulationSetup
     /// <summary>One ordinary seed in this many has bad lanes, unless it belongs to another kind of run.</summary>
     public const int Every = 21;
 
-    /// <summary>Consecutive seeds have different cases, so this many have all.</summary>
+    /// <summary>The seeds from 1 to this number have all cases.</summary>
     public static int CaseCount => LaneCase.All.Count;
+
+    /// <summary>Returns the case of a seed. The ordinary seeds are multiples of <see cref="Every"/>, and would
+    /// otherwise have only some cases.</summary>
+    public static int CaseNumberOf(ulong seed) => (int)((seed % Every == 0 ? seed / Every : seed) % (ulong)CaseCount);
 
     /// <inheritdoc/>
     public SwarmConfig Adjust(SwarmConfig drawn) =>
@@ -23,7 +27,7 @@ public sealed class LanesSetup : ISimulationSetup
     {
         ArgumentNullException.ThrowIfNull(run);
         run.World.ReplayOptions = " --lanes";
-        var laneCase = LaneCase.All[(int)(run.World.Seed % (ulong)CaseCount)];
+        var laneCase = LaneCase.All[CaseNumberOf(run.World.Seed)];
         var plan = new ClusterPlan(run);
         var (nodes, observer) = PlainNodes.Start(run, () => plan);
         observer.Recipients.Calm();
