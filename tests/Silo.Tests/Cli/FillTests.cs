@@ -106,19 +106,21 @@ public sealed class FillTests : IAsyncDisposable
         Start();
         await Task.WhenAll(_nodes.Select(static node => node.Probe.WaitForAsync("/livez", static () => false, "")));
         var poll = new Poll();
-        while (!await HasOneLeaderlessVNodeAsync())
+        while (!await HasFinalReportAsync())
         {
-            await poll.PauseAsync("The recovery does not name exactly one vnode.");
+            await poll.PauseAsync("The recovery misses a node, or does not name exactly one vnode.");
         }
 
         var recovery = await Tm.RunAsync("cluster recover", typed: "recover\n");
         Assert.True(recovery.Status == 0, recovery.ToString());
     }
 
-    private async Task<bool> HasOneLeaderlessVNodeAsync()
+    /// <summary>A node that joins later changes the report, and so its confirmation.</summary>
+    private async Task<bool> HasFinalReportAsync()
     {
-        var report = await Tm.RunAsync("cluster recover -o json");
-        return report.Output.Length > 0 && JsonNode.Parse(report.Output)!["groups"]!.AsArray().Count == 1;
+        var result = await Tm.RunAsync("cluster recover -o json");
+        var report = result.Output.Length > 0 ? JsonNode.Parse(result.Output) : null;
+        return report?["groups"] is JsonArray { Count: 1 } && report["absent_nodes"] is JsonArray { Count: 0 };
     }
 
     private async Task DecideAsync()
