@@ -115,7 +115,7 @@ public sealed class FillTests : IAsyncDisposable
         Assert.True(recovery.Status == 0, recovery.ToString());
     }
 
-    /// <summary>A node that joins later changes the report, and so its confirmation.</summary>
+    /// <summary>If a node joins later, the report changes and its confirmation becomes invalid.</summary>
     private async Task<bool> HasFinalReportAsync()
     {
         var result = await Tm.RunAsync("cluster recover -o json");

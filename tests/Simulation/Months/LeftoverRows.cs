@@ -19,8 +19,7 @@ internal sealed class LeftoverRows(World world, MonthsClient client, List<SimNod
     private const long MinuteUs = TimeSpan.MicrosecondsPerMinute;
     private const long FenceUsMax = 30 * MinuteUs;
 
-    /// <summary>Skipped time looks like a stop, so the brake of the retention must end first. That takes two hours.
-    /// </summary>
+    /// <summary>Skipped time looks like a stop, after which a vnode delays the expiry for two hours.</summary>
     private const long OperationUsMax = 180 * MinuteUs;
 
     private static readonly long KeptUs = new ScrubOptions().CopyMs * 1_000;

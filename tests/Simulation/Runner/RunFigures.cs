@@ -8,7 +8,7 @@ public static class RunFigures
     /// <summary>Jobs that clients asked for.</summary>
     public static readonly Counter Jobs = Counter.Total("jobs");
 
-    /// <summary>Virtual time in which all nodes were frozen, and that passed without events.</summary>
+    /// <summary>Virtual time that was skipped while all nodes were frozen.</summary>
     public static readonly Counter SkippedUs = Counter.Total("skipped microseconds");
 
     /// <summary>Elections won.</summary>
