@@ -66,7 +66,7 @@ internal sealed class OutboxService<TContext>(
 
     protected override async Task RunAsync(CancellationToken stoppingToken)
     {
-        await Start.WaitAsync("The outbox", watch.WaitForSaveAsync(stoppingToken), stoppingToken).ConfigureAwait(false);
+        await Start.WaitAsync(stoppingToken).ConfigureAwait(false);
         var loops = new Dictionary<OutboxDatabase, Task>();
         try
         {

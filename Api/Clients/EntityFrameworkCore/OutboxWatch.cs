@@ -16,7 +16,6 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
 
     private static readonly ConditionalWeakTable<JobTypes, OutboxWatch> OfApplications = [];
 
-    private readonly TaskCompletionSource _firstSave = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<OutboxAddress, Table> _tables = new();
 
     /// <summary>An application can create an outbox without <c>AddOutbox</c>, so this need not be a service.</summary>
@@ -24,12 +23,8 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
         [.. services.GetServices<IOutboxDatabases>()],
         services.GetService<ILogger<JobOutboxFactory>>() ?? NullLogger<JobOutboxFactory>.Instance));
 
-    /// <summary>Completes when this process has saved an entry.</summary>
-    public Task WaitForSaveAsync(CancellationToken token) => _firstSave.Task.WaitAsync(token);
-
     public void OnSaved(DbContext context)
     {
-        _firstSave.TrySetResult();
         var address = OutboxAddress.Of(context);
         if (!_tables.TryGetValue(address, out var table))
         {
