@@ -11,47 +11,51 @@ public sealed partial class ChangedTypeTests
     [Fact]
     public void A_renamed_member_is_an_error_whatever_its_type()
     {
-        Assert.Contains("lacks 'orderId'", Assert.Throws<JsonException>(() => TypeOf<ById>().Read(WithExtra)).Message);
-        Assert.Throws<JsonException>(() => TypeOf<Unannotated>().Read("""{"mail":"a@example.com"}"""));
-        Assert.Throws<JsonException>(() => TypeOf<Checked>().Read("""{"label":"a"}"""));
-        Assert.Throws<JsonException>(() => TypeOf<Blank>().Read("""{"mail":"a@example.com"}"""));
+        var error = Assert.Throws<JsonException>(() => Contract.Of<ById>().Read(WithExtra));
+
+        Assert.Contains("lacks 'orderId'", error.Message);
+        Assert.Throws<JsonException>(() => Contract.Of<Unannotated>().Read("""{"mail":"a@example.com"}"""));
+        Assert.Throws<JsonException>(() => Contract.Of<Checked>().Read("""{"label":"a"}"""));
+        Assert.Throws<JsonException>(() => Contract.Of<Blank>().Read("""{"mail":"a@example.com"}"""));
     }
 
     [Fact]
     public void A_member_with_an_initializer_is_optional()
     {
-        Assert.Equal(3, TypeOf<Settings>().Read(WithExtra).Retries);
-        Assert.Equal(3, TypeOf<Checked>().Read("""{"title":"a","customer":7}""").Retries);
-        Assert.Null(TypeOf<Noted>().Read(WithExtra).Note);
+        Assert.Equal(3, Contract.Of<Settings>().Read("""{"order":42}""").Retries);
+        Assert.Equal(3, Contract.Of<Checked>().Read("""{"title":"a"}""").Retries);
+        Assert.Null(Contract.Of<Noted>().Read("""{"order":42}""").Note);
     }
 
     [Fact]
     public void A_member_with_an_initializer_is_optional_in_a_generated_contract()
     {
-        var type = TypeOf<Settings>(builder => builder.AddJob("jobs", "work", Generated.Default.Settings));
+        var type = Contract.Of(Generated.Default.Settings);
 
-        Assert.Equal(42, type.Read(WithExtra).Order);
+        Assert.Equal(new Settings { Order = 42 }, type.Read("""{"order":42}"""));
     }
 
     [Fact]
-    public void An_application_that_refuses_losses_also_needs_its_optional_members()
+    public void An_optional_member_beside_an_unknown_one_is_an_error_even_if_losses_are_accepted()
     {
-        Assert.Throws<JsonException>(() => StrictTypeOf<Settings>().Read(WithExtra));
-        Assert.Throws<JsonException>(() => StrictTypeOf<Noted>().Read(WithExtra));
+        Assert.Throws<JsonException>(() => Contract.Of<Settings>().Read(WithExtra));
+        Assert.Throws<JsonException>(() => Contract.Of<Noted>(Accepting).Read(WithExtra));
+
+        static void Accepting(TimeMachineBuilder builder) => builder.RefuseLossyJobs(false).AddJob<Noted>("a", "work");
     }
 
     [Fact]
-    public void A_member_that_was_only_added_or_only_removed_is_no_error()
+    public void A_member_that_was_only_removed_is_no_error_but_a_new_one_must_be_optional()
     {
-        Assert.Equal(3, StrictTypeOf<Settings>().Read("""{"order":42}""").Retries);
-        Assert.Equal(Guid.Empty, StrictTypeOf<ById>().Read("{}").OrderId);
-        Assert.Equal(42, StrictTypeOf<PaymentTimeout>().Read(WithExtra).Order);
+        Assert.Equal(3, Contract.Of<Settings>().Read("""{"order":42}""").Retries);
+        Assert.Throws<JsonException>(() => Contract.Of<ById>().Read("{}"));
+        Assert.Equal(42, Contract.Of<PaymentTimeout>().Read(WithExtra).Order);
     }
 
     [Fact]
     public void A_derived_object_in_a_set_is_reported()
     {
-        var type = StrictTypeOf<Basket>();
+        var type = Contract.Of<Basket>();
 
         var refusal = Assert.Throws<InvalidOperationException>(() => type.SpecOf(new Basket([new Gift(1, "a")], null)));
 
@@ -64,21 +68,9 @@ public sealed partial class ChangedTypeTests
     [InlineData("""{"items":[null],"groups":{"":null,"a":[]}}""")]
     public void Null_and_empty_collections_stay_as_they_are(string meta)
     {
-        var type = StrictTypeOf<Basket>();
+        var type = Contract.Of<Basket>();
 
         Assert.Equal(meta, type.SpecOf(type.Read(meta)).Meta);
-    }
-
-    private static JobType<T> StrictTypeOf<T>() =>
-        TypeOf<T>(static builder => builder.RefuseLossyJobs().AddJob<T>("jobs", "work"));
-
-    private static JobType<T> TypeOf<T>(Action<TimeMachineBuilder>? register = null)
-    {
-        var services = new ServiceCollection();
-        register ??= static builder => builder.AddJob<T>("jobs", "work");
-        register(services.AddTimeMachine(static _ => { }));
-        using var provider = services.BuildServiceProvider();
-        return provider.GetRequiredService<JobTypes>().Of<T>();
     }
 
     private sealed record ById(Guid OrderId);

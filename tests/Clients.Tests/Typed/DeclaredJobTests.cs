@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace TimeMachine.Clients.Tests.Typed;
@@ -39,9 +40,9 @@ public sealed class DeclaredJobTests
 
         await using var app = await DeployAsync(server, builder => builder
             .AddJobType(() => { }, OfReports)
-            .UseJson(json => json.Converters.Add(new JsonStringEnumConverter())));
+            .UseJson(UseLowerCase));
 
-        Assert.Contains("\"Csv\"", (await server.Client.Schedules("report").GetAsync("report"))!.Meta);
+        Assert.Contains("\"csv\"", (await server.Client.Schedules("report").GetAsync("report"))!.Meta);
     }
 
     [Theory]
@@ -67,12 +68,12 @@ public sealed class DeclaredJobTests
                 builder.AddSchedule(job, Hourly, name);
             }
 
-            _ = hasLaterOptions ? builder.UseJson(json => json.Converters.Add(new JsonStringEnumConverter())) : builder;
+            _ = hasLaterOptions ? builder.UseJson(UseLowerCase) : builder;
         });
         await server.AdvanceAsync(TimeSpan.FromHours(1));
 
         Assert.Equal(["east", "west"], inbox.Cast<string>().Order());
-        Assert.Equal(hasLaterOptions, (await server.Client.Schedules("survey").GetAsync("east"))!.Meta.Contains("Pdf"));
+        Assert.Equal(hasLaterOptions, (await server.Client.Schedules("survey").GetAsync("east"))!.Meta.Contains("pdf"));
     }
 
     [Fact]
@@ -118,6 +119,9 @@ public sealed class DeclaredJobTests
 
         Assert.Contains("cannot be read as a Digest", refusal.Message);
     }
+
+    private static void UseLowerCase(JsonSerializerOptions json) =>
+        json.Converters.Add(new JsonStringEnumConverter(JsonNamingPolicy.CamelCase));
 
     private static async Task<ServiceProvider> DeployAsync(
         TimeMachineTestServer server, Action<TimeMachineBuilder> configure)

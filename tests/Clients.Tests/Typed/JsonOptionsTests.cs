@@ -33,7 +33,6 @@ public sealed class JsonOptionsTests
                 () => builder.AddJobType((Notice job) => inbox.Enqueue(job)).AddJob<Kind>("kinds", "notice"),
             ];
             Array.ForEach(comesFirst ? calls : [calls[1], calls[0]], call => call());
-            builder.RefuseLossyJobs();
         });
         var types = app.Services.GetRequiredService<JobTypes>();
 
@@ -47,13 +46,11 @@ public sealed class JsonOptionsTests
     }
 
     [Fact]
-    public void A_refusal_that_comes_before_the_options_names_the_order()
+    public void A_type_is_judged_with_the_options_whatever_the_order_of_the_calls()
     {
-        var builder = new ServiceCollection().AddTimeMachine(_ => { }).RefuseLossyJobs();
+        var type = Contract.Of<Notice>(builder => UseConverters(builder.RefuseLossyJobs().AddJob<Notice>("a", "work")));
 
-        var refusal = Assert.Throws<ArgumentException>(() => builder.AddJob<Notice>("notices", "work"));
-
-        Assert.Contains("call UseJson before RefuseLossyJobs", refusal.Message);
+        Assert.Empty(type.Losses);
     }
 
     [Fact]
@@ -121,11 +118,7 @@ public sealed class JsonOptionsTests
 
     private static void UseConverters(TimeMachineBuilder timeMachine)
     {
-        timeMachine.UseJson(json =>
-        {
-            json.Converters.Add(new JsonStringEnumConverter());
-            json.Converters.Add(new InstantConverter());
-        });
+        timeMachine.UseJson(json => json.Converters.Add(new InstantConverter()));
     }
 
     private static JobType<T> TypeOf<T>(
@@ -134,7 +127,7 @@ public sealed class JsonOptionsTests
         var builder = new ServiceCollection().AddTimeMachine(static _ => { });
         register ??= static builder => builder.AddJobType<T>(() => { }, new() { Name = "jobs" });
         register(builder);
-        using var provider = builder.UseJson(configure).RefuseLossyJobs().Services.BuildServiceProvider();
+        using var provider = builder.UseJson(configure).Services.BuildServiceProvider();
         return provider.GetRequiredService<JobTypes>().Of<T>();
     }
 

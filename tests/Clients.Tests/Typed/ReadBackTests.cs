@@ -66,8 +66,6 @@ public sealed class ReadBackTests
         ["a derived type"] = Member<Shape>(new Book([1])),
         ["a null"] = Member<ReadOnlyCollection<string>?>(null),
         ["a converter of a class without Equals"] = Member(new Label("a")),
-        ["half a surrogate pair"] = Member($"a{"😀"[..1]}…"),
-        ["half a surrogate pair in a key"] = Member(new Dictionary<string, int> { ["😀"[..1]] = 1 }),
         ["an immutable array that is not set"] = Job(new Sparse<ImmutableArray<string>>()),
         ["a segment that is not set"] = Job(new Sparse<ArraySegment<int>>()),
     };
@@ -211,7 +209,7 @@ public sealed class ReadBackTests
         var builder = services.AddTimeMachine(static _ => { }).AddJob<T>("jobs", "work");
         log.AddTo(builder);
         _ = hasHandler ? builder.AddHandler<T, InboxHandler<T>>() : builder;
-        _ = refusesLosses ? builder.RefuseLossyJobs() : builder;
+        _ = refusesLosses ? builder : builder.RefuseLossyJobs(false);
         using var provider = services.BuildServiceProvider();
         var type = provider.GetRequiredService<JobTypes>().Of<T>();
         return (Record.Exception(() => (type.SpecOf(job), type.SpecOf(job))), [.. log]);

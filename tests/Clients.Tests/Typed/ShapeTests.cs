@@ -26,7 +26,7 @@ public sealed class ShapeTests
         foreach (var sample in samples.Except(refused).ToList())
         {
             var error = await Record.ExceptionAsync(() => sample.ScheduleAsync(writer.GetService<IJobScheduler>()!));
-            Note<InvalidOperationException>(sample, error);
+            Note(sample, error);
         }
 
         await server.AdvanceAsync(TimeSpan.Zero);
@@ -39,23 +39,25 @@ public sealed class ShapeTests
         ServiceProvider Build(bool hasContract)
         {
             var services = new ServiceCollection().AddSingleton(inbox);
-            var builder = services.AddTimeMachine(_ => { }).RefuseLossyJobs().AddWorker("work");
+            var builder = services.AddTimeMachine(_ => { }).AddWorker("work");
             foreach (var (index, sample) in samples.Index())
             {
-                var error = Record.Exception(() => sample.AddJob(builder, $"{index}", hasContract));
-                Note<ArgumentException>(sample, error);
+                Note(sample, Record.Exception(() => StartAlone(sample, hasContract)));
+                if (!refused.Contains(sample))
+                {
+                    sample.AddJob(builder, $"{index}", hasContract);
+                }
             }
 
             server.AddTo(services);
             return services.BuildServiceProvider();
         }
 
-        void Note<TError>(Sample sample, Exception? error)
-            where TError : Exception
+        void Note(Sample sample, Exception? error)
         {
             if (error is not null)
             {
-                Assert.Contains("would lose data", Assert.IsType<TError>(error).Message);
+                Assert.Contains("would lose data", Assert.IsType<InvalidOperationException>(error).Message);
                 refused.Add(sample);
             }
         }
@@ -70,7 +72,7 @@ public sealed class ShapeTests
         {
             foreach (var (index, sample) in samples.Index())
             {
-                sample.AddGrainJob(builder.RefuseLossyJobs(), $"{index}");
+                sample.AddGrainJob(builder, $"{index}");
             }
         });
 
@@ -81,11 +83,11 @@ public sealed class ShapeTests
     }
 
     [Fact]
-    public async Task By_default_a_lossy_type_works_as_before_and_the_log_names_its_member_once()
+    public async Task If_the_risk_is_accepted_a_lossy_type_is_scheduled_and_the_log_names_its_member_once()
     {
         var log = new Warnings();
         await using var app = await TestApplication.StartAsync(builder => builder
-            .AddJob<WithPrivateSetter<int>>("a", "work").AddJob<Payment>("b", "work")
+            .AddJob<WithPrivateSetter<int>>("a", "work").AddJob<Payment>("b", "work").RefuseLossyJobs(false)
             .Services.AddSingleton<ILogger<JobTypes>>(log));
         var atStart = Assert.Single(log);
 
@@ -98,11 +100,19 @@ public sealed class ShapeTests
     }
 
     [Fact]
-    public void Lossy_types_are_also_refused_after_their_registration()
+    public void A_lossy_type_is_refused_when_the_types_are_first_used()
     {
-        var builder = new ServiceCollection().AddTimeMachine(_ => { }).AddJob<WithField<int>>("a", "work");
+        var refusal = Assert.Throws<InvalidOperationException>(Contract.Of<WithField<int>>);
 
-        Assert.Contains("WithField.Value is not", Assert.Throws<ArgumentException>(builder.RefuseLossyJobs).Message);
+        Assert.Contains("WithField.Value is not", refusal.Message);
+    }
+
+    private static void StartAlone(Sample sample, bool hasContract)
+    {
+        var services = new ServiceCollection();
+        sample.AddJob(services.AddTimeMachine(_ => { }), "alone", hasContract);
+        using var provider = services.BuildServiceProvider();
+        _ = provider.GetRequiredService<JobTypes>();
     }
 
     private sealed class Warnings : List<string>, ILogger<JobTypes>

@@ -30,10 +30,10 @@ public sealed class StoredDataTests
     }
 
     [Theory]
-    [InlineData("""{"order":42}""", 0)]
-    [InlineData("""{"order":42,"count":2,"removed":true}""", 2)]
-    [InlineData("""{"order":42,"$schema":"x","empty":null}""", 0)]
-    public async Task A_member_may_be_added_or_removed(string meta, int count)
+    [InlineData("""{"order":42,"count":0}""", 0)]
+    [InlineData("""{"order":42,"count":2,"note":null,"priority":5,"removed":true}""", 2)]
+    [InlineData("""{"order":42,"count":0,"$schema":"x","empty":null}""", 0)]
+    public async Task An_optional_member_may_be_added_and_any_member_removed(string meta, int count)
     {
         var (arrived, _) = await DeliverAsync<Grown>(meta);
 
@@ -103,6 +103,18 @@ public sealed class StoredDataTests
     }
 
     [Fact]
+    public async Task A_job_with_an_unknown_enum_value_is_listed_without_its_data()
+    {
+        await using var app = await TestApplication.StartAsync(builder =>
+            builder.AddJob<Settable<DayOfWeek>>("jobs", "work").AddRoute("work", RouteSpec.ForWorkers));
+        var newer = new JobSpec { Route = "work", Meta = """{"value":"Holiday"}""", Delay = TimeSpan.FromDays(1) };
+
+        await app.Cluster.Client.Jobs("jobs").CreateAsync(newer);
+
+        Assert.Null(Assert.Single(await app.Jobs.ListAsync<Settable<DayOfWeek>>().ToListAsync()).Data);
+    }
+
+    [Fact]
     public void A_former_collection_belongs_to_one_type()
     {
         var builder = new ServiceCollection().AddTimeMachine(_ => { }).AddJob<Refund>("a", "work");
@@ -133,7 +145,7 @@ public sealed class StoredDataTests
     }
 
     [RemovedMember("Coupon")]
-    private sealed record Refund([FormerName("Order")] int OrderId, int Cents);
+    private sealed record Refund([FormerName("Order")] int OrderId, int Cents = 0);
 
     private sealed record Renamed(int OrderId);
 

@@ -64,7 +64,7 @@ internal sealed class DeclaredJob<T>
     {
         try
         {
-            return JsonSerializer.Serialize(_job, _type.Json);
+            return _type.Format.Serialize(_job);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

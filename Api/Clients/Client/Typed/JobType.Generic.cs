@@ -51,8 +51,8 @@ public sealed class JobType<T> : JobType
 
     /// <summary>Returns a job with this type's route, tags and lane, and the object as its meta. It has no id and no
     /// time. <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
-    /// <exception cref="InvalidOperationException">The job cannot be read back, or would lose data in an application
-    /// that refuses that.</exception>
+    /// <exception cref="ArgumentException">The job is larger than 256 KiB as JSON.</exception>
+    /// <exception cref="InvalidOperationException">The job cannot be read back, or would lose data.</exception>
     public JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
@@ -94,14 +94,27 @@ public sealed class JobType<T> : JobType
         }
     }
 
+    /// <param name="meta">The stored JSON.</param>
+    /// <param name="requireFit">If false, a job that cannot be read gives the default, so that it does not end a list.
+    /// </param>
+    internal T? ReadStored(string meta, bool requireFit)
+    {
+        try
+        {
+            return Format.Read(meta, requireFit);
+        }
+        catch (JsonException) when (!requireFit)
+        {
+            return default;
+        }
+    }
+
+    internal override IEnumerable<string> OtherFormsOf(string meta) => Format.FormsOf(meta).Except([meta]);
+
     internal override JobType With(JsonSerializerOptions options)
     {
         var contract = ContractIn(options);
-        return new JobType<T>(Collection, Route, contract, _tags)
-        {
-            Losses = TypeLosses.Find(contract),
-            RequiresMembers = RequiresMembers,
-        };
+        return new JobType<T>(Collection, Route, contract, _tags) { Losses = TypeLosses.Find(contract) };
     }
 
     internal override bool SharesMemberWith(string meta)
@@ -116,26 +129,23 @@ public sealed class JobType<T> : JobType
     internal override JobType BindTo(IServiceProvider services)
     {
         var log = services.GetService<ILogger<JobTypes>>();
-        var report = new JobDataReport(Collection, log, services.GetService<LossyJobsRefused>() is not null)
+        var report = new JobDataReport(Collection, log, services.GetService<LossyJobs>()?.AreRefused ?? true)
         {
-            RequiresMembers = RequiresMembers,
             HasHandler = IsHandledBy(services),
             TypeLosses = Losses,
         };
-        foreach (var loss in Losses)
-        {
-            report.OnLoss(loss);
-        }
+        var format = FormatOf?.Invoke(services, report) ?? PlainFormat(services, report);
+        var losses = Losses.Count > 0 && format.KeepsAllMembers ? [] : Losses;
+        report.OnLosses(losses);
 
         var formers = services.GetServices<FormerCollection>().Where(static former => former.DataType == typeof(T));
         return new JobType<T>(Collection, Route, Json, _tags)
         {
-            Losses = Losses,
-            RequiresMembers = RequiresMembers,
+            Losses = losses,
             FormerCollections = [.. formers.Select(static former => former.Name)],
             Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
             LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,
-            Format = FormatOf?.Invoke(services, report) ?? PlainFormat(services, report),
+            Format = format,
             Report = report,
             DeclaredJobs = [.. services.GetServices<DeclaredJob<T>>()],
             Services = services,

@@ -14,15 +14,12 @@ public abstract class JobType
     /// <summary>The type of the objects.</summary>
     public abstract Type DataType { get; }
 
-    /// <summary>One sentence for each member that would not arrive as it was scheduled. The application logs them as
-    /// warnings when it starts. See <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
+    /// <summary>One sentence for each member that would not arrive as it was scheduled. Such a type fails the
+    /// application's start: see <see cref="TimeMachineBuilder.RefuseLossyJobs(bool)"/>.</summary>
     public IReadOnlyList<string> Losses { get; internal init; } = [];
 
     /// <summary>The services of the application; null during the registration.</summary>
     internal IServiceProvider? Services { get; private protected init; }
-
-    /// <summary>Whether a job that lacks a member without a default value cannot be read.</summary>
-    internal bool RequiresMembers { get; init; }
 
     /// <summary>The collections that may still have waiting jobs of this type.</summary>
     internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
@@ -48,10 +45,15 @@ public abstract class JobType
     /// <summary>Returns whether an object of this type would get any value from a JSON object.</summary>
     internal abstract bool SharesMemberWith(string meta);
 
+    /// <summary>Returns the other metas with which the same job may be stored. They are computed on demand.</summary>
+    internal abstract IEnumerable<string> OtherFormsOf(string meta);
+
     /// <summary>Returns this registration with the application's JSON options.</summary>
     internal abstract JobType With(JsonSerializerOptions options);
 
-    /// <summary>Returns a copy of this registration that uses an application's services, and logs its losses.</summary>
+    /// <summary>Returns a copy of this registration that uses an application's services.</summary>
+    /// <exception cref="InvalidOperationException">The type has <see cref="Losses"/>, which are not accepted.
+    /// </exception>
     internal abstract JobType BindTo(IServiceProvider services);
 }
 
@@ -68,5 +70,5 @@ internal sealed record FormerCollection(Type DataType, string Name);
 /// <summary>Registered by <see cref="TimeMachineBuilder.AddLane"/>.</summary>
 internal sealed record DeclaredLane<T>(Func<T, JobLane?> LaneOf);
 
-/// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs"/>.</summary>
-internal sealed record LossyJobsRefused;
+/// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs(bool)"/>.</summary>
+internal sealed record LossyJobs(bool AreRefused);

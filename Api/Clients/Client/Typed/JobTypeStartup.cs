@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Client;
 
-/// <summary>Creates the job types when the host starts, so that their losses are logged before the first job.</summary>
+/// <summary>Creates the job types when the host starts, so that their losses show before the first job.</summary>
 internal sealed class JobTypeStartup(IServiceProvider services) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)

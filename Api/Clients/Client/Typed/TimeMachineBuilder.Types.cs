@@ -62,17 +62,15 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
-    /// <summary>Turns the warnings about jobs that would lose data into exceptions. It applies to all types, also to
-    /// those that are registered later. A value that your own converter changes is still only logged.</summary>
-    /// <exception cref="ArgumentException">A type has <see cref="JobType.Losses"/>.</exception>
-    public TimeMachineBuilder RefuseLossyJobs()
-    {
-        foreach (var type in Registered<JobType>())
-        {
-            RequireNoLoss(type);
-        }
+    /// <summary>Refuses jobs that would lose data, as an application does without this call.</summary>
+    public TimeMachineBuilder RefuseLossyJobs() => RefuseLossyJobs(refuse: true);
 
-        Services.AddSingleton(new LossyJobsRefused());
+    /// <summary>Decides about all jobs that would lose or change data, whether their types are registered before or
+    /// after this call. By default, such a type fails the start, and such a job is not scheduled.</summary>
+    /// <param name="refuse">False accepts the risk: the jobs are scheduled, and each cause is logged once.</param>
+    public TimeMachineBuilder RefuseLossyJobs(bool refuse)
+    {
+        Services.AddSingleton(new LossyJobs(refuse));
         return this;
     }
 
@@ -85,14 +83,9 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
-    /// <summary>Refuses a type with losses, or has them logged at the start.</summary>
+    /// <summary>Has the losses of a type judged at the start, when all registrations are known.</summary>
     private JobType Admit(JobType type)
     {
-        if (Registered<LossyJobsRefused>().Any())
-        {
-            RequireNoLoss(type);
-        }
-
         if (type.Losses.Count > 0)
         {
             Services.AddHostedService<JobTypeStartup>();
@@ -121,16 +114,6 @@ public sealed partial class TimeMachineBuilder
             throw new ArgumentException(
                 $"{taken.DataType.Name} is already registered with the collection '{taken.Name}'. "
                 + "Each job type needs exactly one collection, which it does not share.");
-        }
-    }
-
-    private static void RequireNoLoss(JobType type)
-    {
-        if (type.Losses.Count > 0)
-        {
-            throw new ArgumentException(
-                $"Jobs of the collection '{type.Collection}' would lose data. {string.Join(' ', type.Losses)} "
-                + "If a converter stores these members, call UseJson before RefuseLossyJobs.");
         }
     }
 }

@@ -8,9 +8,7 @@ internal static class Contracts
 {
     /// <summary>Returns the contract of a type that occurs in another one; null if there is none.</summary>
     public static JsonTypeInfo? Of(Type? type, JsonSerializerOptions options) =>
-        type is not null && options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var contract)
-            ? contract
-            : null;
+        type is not null && options.TryGetTypeInfo(type, out var contract) ? OfValues(contract) : null;
 
     /// <summary>Returns the contract of a member's value; null if a converter of the member decides its form.</summary>
     public static JsonTypeInfo? Of(JsonPropertyInfo member) =>
@@ -20,7 +18,9 @@ internal static class Contracts
 
     /// <summary>Returns the contract of a type's values, which for <c>int?</c> is that of <c>int</c>.</summary>
     public static JsonTypeInfo? OfValues(JsonTypeInfo contract) =>
-        Nullable.GetUnderlyingType(contract.Type) is null ? contract : Of(contract.Type, contract.Options);
+        Nullable.GetUnderlyingType(contract.Type) is { } inner && !IsOwn(contract.Converter)
+            ? Of(inner, contract.Options)
+            : contract;
 
     /// <summary>Returns whether a converter is the application's, and not a part of the serializer.</summary>
     public static bool IsOwn(JsonConverter converter) => converter.GetType().Assembly != typeof(JsonConverter).Assembly;

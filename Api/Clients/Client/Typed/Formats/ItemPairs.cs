@@ -58,7 +58,7 @@ internal static class ItemPairs
             {
                 pairs.Add((value, copy));
             }
-            else if (key is string text && !byKey.Contains(key) && !byKey.Contains(PublicState.AsStored(text)))
+            else if (key is string && !byKey.Contains(key))
             {
                 // Only a missing string key proves a loss, because other key types may not override Equals.
                 return null;

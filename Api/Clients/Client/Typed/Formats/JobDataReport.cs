@@ -10,42 +10,40 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
 {
     private readonly ConcurrentDictionary<string, bool> _causes = new();
 
-    public bool RefusesLosses => refusesLosses;
-
-    /// <inheritdoc cref="JobType.RequiresMembers"/>
-    public bool RequiresMembers { get; init; }
-
-    /// <summary>Whether a stored member that the type lacks is always an error.</summary>
-    public bool RefusesUnknownMembers { get; init; }
-
     /// <summary>Whether this application has the handler of the jobs. Another program may read them differently.
     /// </summary>
     public bool HasHandler { get; init; }
 
-    /// <summary>The <see cref="JobType.Losses"/>, which are logged at the start. Each begins with its member.</summary>
+    /// <summary>The <see cref="JobType.Losses"/>, which are reported at the start. Each begins with its member.
+    /// </summary>
     public IReadOnlyList<string> TypeLosses { get; init; } = [];
 
-    /// <exception cref="InvalidOperationException">The application refuses such jobs.</exception>
-    public void OnLoss(string text)
+    /// <exception cref="InvalidOperationException">The application does not accept the risk.</exception>
+    public void OnLosses(IReadOnlyList<string> texts)
     {
-        if (refusesLosses)
+        if (refusesLosses && texts.Count > 0)
         {
-            throw new InvalidOperationException($"A job of the collection '{collection}' would lose data. {text}");
+            throw new InvalidOperationException(
+                $"A job of the collection '{collection}' would lose data. {string.Join(' ', texts)} "
+                + "To accept such losses, call RefuseLossyJobs(false).");
         }
 
-        Warn(text, text);
+        foreach (var text in texts)
+        {
+            Warn(text);
+        }
     }
 
-    /// <inheritdoc cref="OnLoss(string)"/>
+    /// <inheritdoc cref="OnLosses"/>
     public void OnLoss(ValueLoss loss)
     {
         if (loss.IsUnproven)
         {
-            Warn(loss.Text, loss.Text);
+            Warn(loss.Text);
         }
         else if (loss.Member is null || !TypeLosses.Any(known => IsAbout(known, loss.Member)))
         {
-            OnLoss(loss.Text);
+            OnLosses([loss.Text]);
         }
     }
 
@@ -69,21 +67,20 @@ internal sealed partial class JobDataReport(string collection, ILogger? log, boo
         }
     }
 
-    /// <param name="cause">Names a part of a type, and no stored data. That limits the number of causes.</param>
-    /// <param name="text">The description.</param>
-    public void Warn(string cause, string text)
-    {
-        if (log is not null && _causes.TryAdd(cause, true))
-        {
-            LogLoss(log, collection, text);
-        }
-    }
-
     public void OnDeclaredJobUsed(string schedule, Exception error)
     {
         if (log is not null && _causes.TryAdd($"schedule {schedule}", true))
         {
             LogDeclaredJobUsed(log, schedule, collection, error.Message);
+        }
+    }
+
+    /// <param name="text">Names a part of a type, and no stored data. That limits the number of causes.</param>
+    private void Warn(string text)
+    {
+        if (log is not null && _causes.TryAdd(text, true))
+        {
+            LogLoss(log, collection, text);
         }
     }
 

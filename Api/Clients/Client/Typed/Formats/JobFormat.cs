@@ -6,22 +6,30 @@ namespace TimeMachine.Client;
 /// </summary>
 internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
 {
+    private bool? _hasEnums;
+
     /// <summary>The service whose jobs this process schedules and runs; null if jobs have no owner.</summary>
     public virtual string? Owner => null;
 
     /// <summary>Returns the contract from before <c>UseJson</c>; null if the type has always had this one.</summary>
     public Func<JsonTypeInfo<T>>? FormerJson { get; init; }
 
+    /// <summary>Whether jobs also keep the members that their JSON loses.</summary>
+    public virtual bool KeepsAllMembers => false;
+
     protected JsonTypeInfo<T> Json => json;
+
+    protected JobDataReport Report => report;
 
     /// <summary>Returns the meta of a job. It reads the meta back as a handler would, and compares the result.
     /// </summary>
+    /// <exception cref="ArgumentException">The job is too large.</exception>
     /// <exception cref="InvalidOperationException">The <see cref="JobDataReport"/> refuses the job.</exception>
     public virtual string Write(T data)
     {
-        var meta = JsonSerializer.Serialize(data, json);
+        var meta = Serialize(data);
         var isRead = TryReadBack(meta, out var copy);
-        foreach (var loss in isRead ? ValueLosses.Find(data, copy, json) : ValueLosses.FindDerived(data, json))
+        foreach (var loss in isRead ? ValueLosses.Find(data, copy, json) : ValueLosses.FindInJob(data, json))
         {
             report.OnLoss(loss);
         }
@@ -29,14 +37,23 @@ internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
         return meta;
     }
 
+    /// <summary>Returns the plain JSON of a job, without checking it for losses.</summary>
+    /// <exception cref="ArgumentException">The job is too large.</exception>
+    public string Serialize(T data)
+    {
+        var text = MetaText.Serialize(data, json);
+        _hasEnums ??= EnumForms.OccurIn(json);
+        return MetaText.Fit(_hasEnums.Value ? EnumForms.ToStored(text, json) : text);
+    }
+
     /// <param name="meta">The stored JSON.</param>
-    /// <param name="requireFit">Whether a member that seems to be renamed is an error.</param>
+    /// <param name="requireFit">Whether a member that is missing, or seems to be renamed, is an error.</param>
     /// <exception cref="JsonException">The data does not fit the type.</exception>
     public virtual T? Read(string meta, bool requireFit)
     {
         try
         {
-            return StoredJson.Read(meta, json, requireFit ? report : null);
+            return StoredJson.Read(meta, json, requireFit ? Fit.Whole : Fit.Any);
         }
         catch (Exception error) when (error is not OutOfMemoryException && FormerJson is not null)
         {
@@ -52,12 +69,16 @@ internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
     /// <summary>Returns the service that owns a job, if it is not <see cref="Owner"/>; otherwise null.</summary>
     public virtual string? FindOtherOwner(string? meta) => null;
 
-    /// <summary>Returns a meta without added members, as the release 0.2.0 and processes without an owner write it.
+    /// <summary>Returns the metas with which other releases and processes store the same job. They may repeat.
     /// </summary>
-    public virtual string ToPlain(string meta) => meta;
+    public virtual IEnumerable<string> FormsOf(string meta)
+    {
+        yield return EnumForms.ToNumbers(meta, json);
+        yield return EnumForms.ToNames(meta, json);
+    }
 
     /// <returns>False if the job cannot be read here, but another program may be able to read it.</returns>
-    /// <inheritdoc cref="Write" path="/exception"/>
+    /// <exception cref="InvalidOperationException">The <see cref="JobDataReport"/> refuses the job.</exception>
     protected bool TryReadBack(string meta, out T? copy)
     {
         try
@@ -77,14 +98,9 @@ internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
     /// what only the application's options can read.</summary>
     private bool TryReadFormer(string meta, out T? data)
     {
-        var strict = new JobDataReport(collection: "", log: null, refusesLosses: true)
-        {
-            RequiresMembers = report.RequiresMembers,
-            RefusesUnknownMembers = true,
-        };
         try
         {
-            data = StoredJson.Read(meta, FormerJson!(), strict);
+            data = StoredJson.Read(meta, FormerJson!(), Fit.Exact);
             return true;
         }
         catch (Exception error) when (error is not OutOfMemoryException)

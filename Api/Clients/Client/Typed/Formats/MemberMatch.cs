@@ -6,72 +6,85 @@ namespace TimeMachine.Client;
 /// <summary>Matches the members of one stored object with those of today's type.</summary>
 internal sealed class MemberMatch
 {
-    private readonly JsonTypeInfo _contract;
     private readonly Dictionary<string, JsonElement> _unknown = [];
     private readonly Dictionary<string, JsonPropertyInfo> _known = [];
-    private readonly List<JsonPropertyInfo> _missing = [];
+    private readonly JsonDerivedType? _derived;
 
-    public MemberMatch(JsonElement stored, JsonTypeInfo contract)
+    public MemberMatch(JsonElement stored, JsonTypeInfo declared)
     {
-        _contract = contract;
+        Stored = stored;
+        Declared = declared;
+        _derived = FindDerived();
+        Contract = Contracts.Of(_derived?.DerivedType, declared.Options) ?? declared;
         foreach (var member in stored.EnumerateObject())
         {
             _unknown[member.Name] = member.Value;
         }
 
-        _missing.AddRange(contract.Properties.Where(static member => !member.IsExtensionData));
-        _missing.RemoveAll(member => TryMatch(member, member.Name));
-        _missing.RemoveAll(member => TryMatch(member, FindAlike([member.Name])));
-        _missing.RemoveAll(member => TryMatch(member, FindAlike(FormerNamesOf(member))));
+        Missing.AddRange(Contract.Properties.Where(static member => !member.IsExtensionData));
+        Missing.RemoveAll(member => TryMatch(member, member.Name));
+        Missing.RemoveAll(member => TryMatch(member, FindAlike([member.Name])));
+        Missing.RemoveAll(member => TryMatch(member, FindAlike(FormerNamesOf(member))));
+        Missing.RemoveAll(member => member.Get is null || !Contracts.IsRead(member, Contract));
+        if (_unknown.Count > 0 && !Contract.Properties.Any(static member => member.IsExtensionData))
+        {
+            Stray = _unknown.FirstOrDefault(member => IsData(member.Key, member.Value)).Key;
+        }
     }
+
+    public JsonElement Stored { get; }
+
+    public JsonTypeInfo Declared { get; }
+
+    /// <summary>The contract of the object's own type, which may be derived from the declared one.</summary>
+    public JsonTypeInfo Contract { get; }
+
+    /// <summary>The members that the type stores and reads, but that the object lacks.</summary>
+    public List<JsonPropertyInfo> Missing { get; } = [];
+
+    /// <summary>The name of the first stored value that the type has no use for; null if there is none.</summary>
+    public string? Stray { get; }
+
+    private string? DiscriminatorName => Declared.PolymorphismOptions?.TypeDiscriminatorPropertyName;
+
+    private string TypeName => Contracts.NameOf(Contract.Type);
 
     /// <summary>Returns the member that gets a stored value; null if there is none.</summary>
     public JsonPropertyInfo? Find(string storedName) => _known.GetValueOrDefault(storedName);
 
-    /// <summary>Looks for the sign of a rename: the object lacks one member, and has an unknown one. Either of the two
-    /// alone is only an added or a removed member.</summary>
-    /// <param name="discriminator">The name of the member that holds the object's type; null for none.</param>
-    /// <param name="report">Gets a rename that is only possible.</param>
-    /// <param name="read">Reads the object without this check.</param>
-    /// <exception cref="JsonException">The missing member is not optional, or the application refuses losses.
-    /// </exception>
-    public void RequireFit(string? discriminator, JobDataReport report, Func<object?> read)
+    /// <summary>Returns today's discriminator if a stored member is a former one; otherwise null.</summary>
+    public string? FindNewDiscriminator(JsonProperty stored) =>
+        _derived?.TypeDiscriminator is string name && stored.Name == DiscriminatorName
+        && name != stored.Value.ToString()
+            ? name
+            : null;
+
+    public string DescribeRequired(JsonPropertyInfo member) =>
+        $"The stored job lacks '{member.Name}' of {TypeName}. If the member is optional, declare it with ? or give it "
+        + "a default value in the constructor.";
+
+    public string DescribeRename() =>
+        $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{Stray}'. After a "
+        + $"rename, put [FormerName(\"{Stray}\")] on {Contracts.NameOf(Missing[0])}. "
+        + $"Otherwise put [RemovedMember(\"{Stray}\")] on the type.";
+
+    public string DescribeMove(MemberMatch other) =>
+        $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{other.Stray}' in "
+        + $"{other.TypeName}. After a move, keep the old member until its jobs have run. "
+        + $"Otherwise put [RemovedMember(\"{other.Stray}\")] on {other.TypeName}.";
+
+    private JsonDerivedType? FindDerived()
     {
-        if (_unknown.Count == 0 || _contract.Properties.Any(static member => member.IsExtensionData))
+        if (DiscriminatorName is null || !Stored.TryGetProperty(DiscriminatorName, out var value))
         {
-            return;
+            return null;
         }
 
-        var strays = _unknown.Where(stray => stray.Key != discriminator && IsData(stray.Key, stray.Value)).ToList();
-        if (report.RefusesUnknownMembers && strays.Count > 0)
-        {
-            throw new JsonException($"The stored job has the unknown member '{strays[0].Key}'.");
-        }
-
-        foreach (var member in _missing.Where(member => strays.Count > 0 && Contracts.IsAssigned(member)))
-        {
-            var text = Describe(member, strays[0].Key);
-            if (report.RefusesLosses || !OptionalMembers.IsOptional(member, _contract, read))
-            {
-                throw new JsonException(text);
-            }
-
-            report.Warn($"{_contract.Type}.{member.Name}", text);
-        }
-    }
-
-    /// <param name="read">Reads the object without this check.</param>
-    /// <exception cref="JsonException">The object lacks a member that is not optional.</exception>
-    public void RequireMembers(Func<object?> read)
-    {
-        // A member without a getter is never stored.
-        var stored = _missing.Where(static member => member.Get is not null && Contracts.IsAssigned(member));
-        if (stored.FirstOrDefault(member => !OptionalMembers.IsOptional(member, _contract, read)) is { } required)
-        {
-            throw new JsonException(
-                $"The stored job lacks '{required.Name}' of {Contracts.NameOf(_contract.Type)}. If the member is "
-                + "optional, declare it with ? or give it a default value in the constructor.");
-        }
+        var name = value.ToString();
+        var types = Declared.PolymorphismOptions!.DerivedTypes;
+        var current = types.Where(type => type.TypeDiscriminator?.ToString() == name);
+        var former = types.Where(type => Contracts.FormerNamesOf(type.DerivedType).Contains(name));
+        return current.Concat(former).Select(static type => (JsonDerivedType?)type).FirstOrDefault();
     }
 
     private bool TryMatch(JsonPropertyInfo member, string? storedName) =>
@@ -86,12 +99,8 @@ internal sealed class MemberMatch
 
     private bool IsData(string name, JsonElement value) =>
         value.ValueKind != JsonValueKind.Null
+        && name != DiscriminatorName
         && !name.StartsWith('$')
-        && !_contract.Type.GetCustomAttributes<RemovedMemberAttribute>()
+        && !Contract.Type.GetCustomAttributes<RemovedMemberAttribute>()
             .Any(gone => Contracts.AreAlike(gone.Name, name));
-
-    private string Describe(JsonPropertyInfo member, string stray) =>
-        $"The stored job lacks '{member.Name}' of {Contracts.NameOf(_contract.Type)}, and has the unknown member "
-        + $"'{stray}'. After a rename, put [FormerName(\"{stray}\")] on {Contracts.NameOf(member)}. "
-        + $"Otherwise put [RemovedMember(\"{stray}\")] on the type.";
 }

@@ -6,20 +6,42 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Client;
 
-/// <summary>Decides whether a type is prepared for a stored job that lacks one of its members.</summary>
-internal static class OptionalMembers
+/// <summary>The members that a stored object may lack.</summary>
+/// <param name="owner">The object's type.</param>
+/// <param name="read">Reads the stored object without any check.</param>
+internal sealed class OptionalMembers(JsonTypeInfo owner, Func<object?> read)
 {
     /// <summary>A member is optional if it is declared as nullable, has a default value or an initializer, or if the
     /// serializer itself may leave it out.</summary>
-    /// <param name="member">The missing member.</param>
-    /// <param name="owner">The type with that member.</param>
-    /// <param name="read">Reads the stored object that lacks the member.</param>
-    public static bool IsOptional(JsonPropertyInfo member, JsonTypeInfo owner, Func<object?> read) =>
+    public bool Has(JsonPropertyInfo member) =>
         (member.IsSetNullable && !LacksAnnotations(member))
         || member.AssociatedParameter is { HasDefaultValue: true }
-        || member.ShouldSerialize is not null
+        || !Contracts.IsAssigned(member)
+        || MayBeLeftOut(member)
+        || (FindInitialValue(member) is { } value && !IsBlank(value) && CanKeepInitialValue(member));
+
+    /// <summary>Returns the initial value of a member if the serializer would overwrite it; otherwise null.</summary>
+    public string? FindOverwrittenJson(JsonPropertyInfo member) =>
+        IsOverwritten(member) && !MayBeLeftOut(member)
+        && Contracts.Of(member) is { } contract && FindInitialValue(member) is { } value
+            ? JsonSerializer.Serialize(value, contract)
+            : null;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "An object of this value type exists.")]
+    public static bool IsZero(object value) =>
+        value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
+
+    /// <summary>A generated contract sets each init-only property, also one that the JSON lacks.</summary>
+    private static bool IsOverwritten(JsonPropertyInfo member) =>
+        member.AssociatedParameter is { IsMemberInitializer: true };
+
+    private static bool CanKeepInitialValue(JsonPropertyInfo member) =>
+        !IsOverwritten(member) || Contracts.Of(member) is not null;
+
+    private static bool MayBeLeftOut(JsonPropertyInfo member) =>
+        member.ShouldSerialize is not null
         || member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault
-        || HasInitializer(member, owner, read);
+        || (member.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingNull && member.IsSetNullable);
 
     /// <summary>Without nullable annotations, the serializer takes each reference type for nullable.</summary>
     private static bool LacksAnnotations(JsonPropertyInfo member) => member.AttributeProvider switch
@@ -30,29 +52,30 @@ internal static class OptionalMembers
     };
 
     /// <summary>Only an object shows an initializer: its member has a value, although none was stored.</summary>
-    private static bool HasInitializer(JsonPropertyInfo member, JsonTypeInfo owner, Func<object?> read)
+    private object? FindInitialValue(JsonPropertyInfo member)
     {
         try
         {
-            // A generated contract overwrites the initial value of an init-only property.
-            var sample = member.AssociatedParameter is { IsMemberInitializer: true } ? Construct(owner) : read();
-            return sample is not null && member.Get?.Invoke(sample) is { } value && !IsBlank(value);
+            var sample = IsOverwritten(member) ? ConstructLike(read()!) : read();
+            return sample is null ? null : member.Get!(sample);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // The type cannot be created without the member. The caller reports that with the member's name.
-            return false;
+            return null;
         }
     }
 
-    private static object? Construct(JsonTypeInfo owner) => owner.ConstructorAttributeProvider is ConstructorInfo known
-        ? known.Invoke(new object?[known.GetParameters().Length])
-        : null;
+    /// <summary>An initializer may use the parameters of the constructor, so they get their stored values.</summary>
+    private object? ConstructLike(object stored)
+    {
+        var arguments = owner.Properties
+            .Where(static member => member.AssociatedParameter is { IsMemberInitializer: false })
+            .OrderBy(static member => member.AssociatedParameter!.Position)
+            .Select(member => member.Get?.Invoke(stored));
+        return (owner.ConstructorAttributeProvider as ConstructorInfo)?.Invoke([.. arguments]);
+    }
 
     /// <summary>An empty text or list usually only silences the compiler's warning about null.</summary>
     private static bool IsBlank(object value) => value is "" or ICollection { Count: 0 } || IsZero(value);
-
-    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "An object of this value type exists.")]
-    public static bool IsZero(object value) =>
-        value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 }

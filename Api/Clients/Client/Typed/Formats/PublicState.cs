@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Text;
 
 namespace TimeMachine.Client;
 
@@ -37,12 +36,8 @@ internal static class PublicState
     {
         (DateTime time, DateTime other) => time == other || time.ToUniversalTime() == other.ToUniversalTime(),
         (byte[] bytes, byte[] other) => bytes.AsSpan().SequenceEqual(other),
-        (string text, string other) => text == other || AsStored(text) == other,
         _ => value.Equals(copy),
     };
-
-    /// <summary>Half a surrogate pair is no character, so nothing is lost if U+FFFD takes its place.</summary>
-    public static string AsStored(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Returns whether <c>Equals</c> is the only way to compare a value, as for a number or a time.</summary>
     public static bool IsOneValue(object value) => value is IComparable or Uri && MembersOf(value.GetType()) is [];

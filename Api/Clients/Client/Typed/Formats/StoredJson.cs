@@ -1,136 +1,111 @@
-using System.Buffers;
-using System.Runtime.InteropServices;
 using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Client;
 
-/// <summary>Gives stored JSON the names of today's type, and then lets the type's own contract read it.</summary>
-/// <remarks>Other options of the serializer would not do: a contract may be generated, or changed by hand.</remarks>
-internal sealed class StoredJson(Utf8JsonWriter writer, JobDataReport? report)
+/// <summary>Gives stored JSON the form of today's type, and then lets the type's own contract read it.</summary>
+internal sealed class StoredJson(Fit fit) : JsonWalk
 {
-    private bool _hasChanged;
+    private MemberMatch? _withMissing;
+    private MemberMatch? _withStray;
 
-    /// <param name="meta">The stored JSON.</param>
-    /// <param name="contract">Today's type.</param>
-    /// <param name="report">Null to read the data even if a member seems to be renamed.</param>
     /// <exception cref="JsonException">The data does not fit the type.</exception>
-    public static T? Read<T>(string meta, JsonTypeInfo<T> contract, JobDataReport? report)
+    public static T? Read<T>(string meta, JsonTypeInfo<T> contract, Fit fit)
     {
-        using var stored = JsonDocument.Parse(meta, new JsonDocumentOptions { MaxDepth = contract.Options.MaxDepth });
-        var renamed = new ArrayBufferWriter<byte>();
-        using var writer = new Utf8JsonWriter(renamed);
-        var copier = new StoredJson(writer, report);
-        copier.Copy(stored.RootElement, Contracts.OfValues(contract));
-        writer.Flush();
-        return copier._hasChanged
-            ? JsonSerializer.Deserialize(renamed.WrittenSpan, contract)
-            : JsonSerializer.Deserialize(meta, contract);
+        var walk = new StoredJson(fit);
+        var json = walk.Walk(meta, contract);
+        return walk is { _withMissing: { } missing, _withStray: { } stray }
+            ? throw new JsonException(missing.DescribeMove(stray))
+            : JsonSerializer.Deserialize(json, contract);
     }
 
-    private static object? ReadUnchecked(JsonElement stored, JsonTypeInfo contract)
+    protected override void VisitObject(MemberMatch match)
     {
-        var renamed = new ArrayBufferWriter<byte>();
-        using var writer = new Utf8JsonWriter(renamed);
-        new StoredJson(writer, report: null).CopyObject(stored, contract);
-        writer.Flush();
-        return JsonSerializer.Deserialize(renamed.WrittenSpan, contract);
-    }
-
-    private void Copy(JsonElement value, JsonTypeInfo? contract)
-    {
-        switch (contract?.Kind, value.ValueKind)
+        var initialMembers = fit == Fit.Any ? [] : Check(match);
+        foreach (var stored in match.Stored.EnumerateObject())
         {
-            case (JsonTypeInfoKind.Object, JsonValueKind.Object) when !IsReference(value, contract!):
-                CopyObject(value, contract!);
-                break;
-            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
-                CopyArray(value, Contracts.Of(contract!.ElementType, contract.Options));
-                break;
-            case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object):
-                CopyDictionary(value, Contracts.Of(contract!.ElementType, contract.Options));
-                break;
-            default:
-                writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
-                break;
-        }
-    }
-
-    private static bool IsReference(JsonElement value, JsonTypeInfo contract) =>
-        contract.Options.ReferenceHandler is not null && value.TryGetProperty("$ref", out _);
-
-    private void CopyArray(JsonElement array, JsonTypeInfo? itemContract)
-    {
-        writer.WriteStartArray();
-        foreach (var item in array.EnumerateArray())
-        {
-            Copy(item, itemContract);
-        }
-
-        writer.WriteEndArray();
-    }
-
-    private void CopyDictionary(JsonElement dictionary, JsonTypeInfo? valueContract)
-    {
-        writer.WriteStartObject();
-        foreach (var entry in dictionary.EnumerateObject())
-        {
-            writer.WritePropertyName(entry.Name);
-            Copy(entry.Value, valueContract);
-        }
-
-        writer.WriteEndObject();
-    }
-
-    private void CopyObject(JsonElement stored, JsonTypeInfo contract)
-    {
-        var discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName;
-        var derived = FindDerived(stored, contract.PolymorphismOptions);
-        var match = new MemberMatch(stored, Contracts.Of(derived?.DerivedType, contract.Options) ?? contract);
-        if (report is not null)
-        {
-            match.RequireFit(discriminator, report, () => ReadUnchecked(stored, contract));
-        }
-
-        if (report is { RequiresMembers: true })
-        {
-            match.RequireMembers(() => ReadUnchecked(stored, contract));
-        }
-
-        writer.WriteStartObject();
-        foreach (var value in stored.EnumerateObject())
-        {
-            if (value.Name == discriminator && derived?.TypeDiscriminator is string typeName)
+            if (match.FindNewDiscriminator(stored) is { } discriminator)
             {
-                _hasChanged |= typeName != value.Value.ToString();
-                writer.WriteString(value.Name, typeName);
+                Replace(stored.Value, Quote(discriminator));
             }
-            else
+            else if (match.Find(stored.Name) is { } member)
             {
-                CopyMember(value, match.Find(value.Name));
+                Rename(stored, member.Name);
+                if (Contracts.IsRead(member, match.Contract))
+                {
+                    VisitMember(stored.Value, member);
+                }
             }
         }
 
-        writer.WriteEndObject();
+        Append(match.Stored, initialMembers);
     }
 
-    private void CopyMember(JsonProperty stored, JsonPropertyInfo? member)
+    protected override void VisitEnum(JsonElement value, EnumNames names)
     {
-        var name = member?.Name ?? stored.Name;
-        _hasChanged |= name != stored.Name;
-        writer.WritePropertyName(name);
-        Copy(stored.Value, member is not null && Contracts.IsAssigned(member) ? Contracts.Of(member) : null);
-    }
-
-    private static JsonDerivedType? FindDerived(JsonElement stored, JsonPolymorphismOptions? polymorphism)
-    {
-        if (polymorphism is null || !stored.TryGetProperty(polymorphism.TypeDiscriminatorPropertyName, out var value))
+        if (value.ValueKind != JsonValueKind.String)
         {
-            return null;
+            return;
         }
 
-        var name = value.ToString();
-        var current = polymorphism.DerivedTypes.Where(type => type.TypeDiscriminator?.ToString() == name);
-        var former = polymorphism.DerivedTypes.Where(type => Contracts.FormerNamesOf(type.DerivedType).Contains(name));
-        return current.Concat(former).Select(static type => (JsonDerivedType?)type).FirstOrDefault();
+        var name = value.GetString()!;
+        if (!names.ReadsOnlyNames)
+        {
+            Replace(value, names.NumberOf(name) ?? throw new JsonException(names.DescribeUnknown(name)));
+        }
+        else if (names.CurrentNameOf(name) is { } current)
+        {
+            Replace(value, Quote(current));
+        }
     }
+
+    protected override void VisitEnumKey(JsonProperty entry, EnumNames names) =>
+        Rename(entry, names.CurrentNameOf(entry.Name) ?? entry.Name);
+
+    /// <summary>A missing member alone may be new, and an unknown one alone may be removed or newer than this program.
+    /// Both in one job are the sign of a rename or a move.</summary>
+    /// <returns>The JSON of each missing member that would not get its initial value by itself.</returns>
+    private List<string> Check(MemberMatch match)
+    {
+        if (match.Stray is not null && fit == Fit.Exact)
+        {
+            throw new JsonException($"The stored job has the unknown member '{match.Stray}'.");
+        }
+
+        _withStray ??= match.Stray is null ? null : match;
+        if (match.Missing.Count == 0)
+        {
+            return [];
+        }
+
+        if (match.Stray is not null)
+        {
+            throw new JsonException(match.DescribeRename());
+        }
+
+        _withMissing ??= match;
+        var optional = new OptionalMembers(match.Contract, () => JsonSerializer.Deserialize(
+            new StoredJson(Fit.Any).Walk(match.Stored.GetRawText(), match.Declared), match.Declared));
+        if (match.Missing.Find(member => !optional.Has(member)) is { } required)
+        {
+            throw new JsonException(match.DescribeRequired(required));
+        }
+
+        return [.. match.Missing.Select(InitialJsonOf).OfType<string>()];
+
+        string? InitialJsonOf(JsonPropertyInfo member) =>
+            optional.FindOverwrittenJson(member) is { } json ? $"{Quote(member.Name)}:{json}" : null;
+    }
+}
+
+/// <summary>How well the members of stored JSON must match those of its type.</summary>
+internal enum Fit
+{
+    /// <summary>A missing member gets its default value.</summary>
+    Any,
+
+    /// <summary>Only optional members may be missing, and only if none seems to be renamed.</summary>
+    Whole,
+
+    /// <summary>Also, each stored member must be known.</summary>
+    Exact,
 }

@@ -49,12 +49,13 @@ internal sealed class TypeLosses
 
     private static string? FindLossOfValue(JsonTypeInfo contract) => contract switch
     {
-        _ when contract.Type == typeof(object) => "is declared as object, and would arrive as a JsonElement",
+        _ when contract.Type == typeof(object) =>
+            "is declared as object, and would arrive as a JsonElement: declare its type, or JsonElement",
         { Type.IsGenericType: true } when Stacks.Contains(contract.Type.GetGenericTypeDefinition()) =>
-            "is a stack, and would arrive in reverse order",
+            "is a stack, and would arrive in reverse order: use a list",
         { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } when !HasConstructor(contract) =>
             $"cannot be read, because {Contracts.NameOf(contract.Type)} has no usable constructor and no "
-            + "[JsonDerivedType]",
+            + "[JsonDerivedType]: add one of them, or pass a converter to UseJson",
         _ => null,
     };
 
@@ -108,9 +109,12 @@ internal sealed class TypeLosses
     private static string? FindLoss(string field, JsonTypeInfo contract) =>
         contract.Properties.FirstOrDefault(member => Contracts.AreAlike(Contracts.NameOf(member), field)) switch
         {
-            null or { Get: null } => "is not stored, because it is not a public property",
+            null or { Get: null } =>
+                "is not stored, because it is not a public property: make it one, or add [JsonInclude], or "
+                + "[JsonIgnore] if it is a cache",
             var member when !Contracts.IsRead(member, contract) =>
-                "is not read back, because it has no public setter and no parameter in the constructor",
+                "is not read back, because it has no public setter and no parameter in the constructor: give it one "
+                + "of them, or add [JsonInclude] to a private setter",
             _ => null,
         };
 

@@ -25,8 +25,9 @@ internal sealed class ValueLosses
         return finder._losses;
     }
 
-    /// <summary>Returns the objects that are stored as their base type, for a job that has no copy.</summary>
-    public static IEnumerable<ValueLoss> FindDerived(object? job, JsonTypeInfo contract)
+    /// <summary>Returns the losses that show without a copy: objects that are stored as their base type, and text that
+    /// is not valid.</summary>
+    public static IEnumerable<ValueLoss> FindInJob(object? job, JsonTypeInfo contract)
     {
         var finder = new ValueLosses { _hasCopy = false };
         finder.Compare(job, job, Contracts.OfValues(contract), Place.Job);
@@ -72,7 +73,12 @@ internal sealed class ValueLosses
             return;
         }
 
-        if (contract is not null && Contracts.IsOwn(contract.Converter))
+        if (BrokenText.IsIn(value))
+        {
+            _losses.Add(new($"{place} has half a surrogate pair, which UTF-8 cannot store. Cut text between "
+                + "characters, or use bytes.") { IsOfText = true });
+        }
+        else if (contract is not null && Contracts.IsOwn(contract.Converter))
         {
             Compare(value, copy, contract: null, place with { IsConverted = true });
         }
@@ -224,7 +230,9 @@ internal sealed class ValueLosses
 
     private void AddChange(Place place)
     {
-        var cause = place.IsConverted ? "from its converter" : "because it is not stored or not read back in full";
+        var cause = place.IsConverted
+            ? "from its converter"
+            : "because it is not stored or not read back in full: make it a plain property, or add [JsonIgnore]";
         _losses.Add(new($"{place} arrives with another value, {cause}.", $"{place}", place.IsConverted));
     }
 
@@ -243,7 +251,11 @@ internal sealed class ValueLosses
 
 /// <summary>A difference between a job and its copy.</summary>
 /// <param name="Text">Names types and members, but no data.</param>
-/// <param name="Member">The member that differs; null if the text is about a type.</param>
+/// <param name="Member">The member that differs; null if the loss is not found by comparing.</param>
 /// <param name="IsUnproven">The comparison has failed, or the application's converter made the difference, perhaps
 /// on purpose, as by rounding.</param>
-internal sealed record ValueLoss(string Text, string? Member = null, bool IsUnproven = false);
+internal sealed record ValueLoss(string Text, string? Member = null, bool IsUnproven = false)
+{
+    /// <summary>Whether the cause is <see cref="BrokenText"/>.</summary>
+    public bool IsOfText { get; init; }
+}
