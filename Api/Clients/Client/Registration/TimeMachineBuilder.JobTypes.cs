@@ -127,11 +127,7 @@ public sealed partial class TimeMachineBuilder
     private void AddJobs<TJob>(string name, JobTypeOptions<TJob> options)
     {
         var json = JsonOf<TJob>();
-        Add(new JobType<TJob>(name, name, json, options.Tags)
-        {
-            Losses = TypeLosses.Find(json),
-            RequiresMembers = true,
-        });
+        Add(new JobType<TJob>(name, name, json, options.Tags) { Losses = TypeLosses.Find(json) });
         if (options.Lane is { } lane)
         {
             AddLane(lane);

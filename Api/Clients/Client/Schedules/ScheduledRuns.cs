@@ -4,8 +4,8 @@ namespace TimeMachine.Client;
 
 /// <summary>Finds out whether a schedule already does the work of a job that is about to be enqueued.</summary>
 /// <param name="client">The client.</param>
-/// <param name="collection">The collection of the job's type. The type's own schedule has it as its id.</param>
-internal sealed class ScheduledRuns(TimeMachineClient client, string collection)
+/// <param name="type">The job's type. Its own schedule has its collection as the id.</param>
+internal sealed class ScheduledRuns(TimeMachineClient client, JobType type)
 {
     private const int ScheduleIdCharsMax = 200;
 
@@ -16,7 +16,7 @@ internal sealed class ScheduledRuns(TimeMachineClient client, string collection)
         try
         {
             return await HasRunAsync(id, meta: null, token).ConfigureAwait(false)
-                || (id != collection && await HasRunAsync(collection, meta, token).ConfigureAwait(false));
+                || (id != type.Collection && await HasRunAsync(type.Collection, meta, token).ConfigureAwait(false));
         }
         catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
         {
@@ -31,12 +31,13 @@ internal sealed class ScheduledRuns(TimeMachineClient client, string collection)
     private async Task<bool> HasRunAsync(string scheduleId, string? meta, CancellationToken token)
     {
         var schedule = IsScheduleId(scheduleId)
-            ? await client.Schedules(collection).GetAsync(scheduleId, token).ConfigureAwait(false)
+            ? await client.Schedules(type.Collection).GetAsync(scheduleId, token).ConfigureAwait(false)
             : null;
         foreach (var id in schedule?.OpenJobs ?? [])
         {
-            var run = await client.Jobs(collection).GetAsync(id, token).ConfigureAwait(false);
-            if (run is not null && run.State.IsUnfinished() && (meta is null || run.Meta == meta))
+            var run = await client.Jobs(type.Collection).GetAsync(id, token).ConfigureAwait(false);
+            if (run is not null && run.State.IsUnfinished()
+                && (meta is null || run.Meta == meta || type.OtherFormsOf(meta).Contains(run.Meta)))
             {
                 return true;
             }

@@ -139,7 +139,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         ArgumentException.ThrowIfNullOrEmpty(options?.Id);
         var type = specs.TypeOf(job);
         var spec = specs.Create(job, options);
-        var runs = new ScheduledRuns(client, type.Collection);
+        var runs = new ScheduledRuns(client, type);
         if (await runs.IsAnyUnfinishedAsync(options.Id, spec.Meta, cancellationToken).ConfigureAwait(false))
         {
             return false;

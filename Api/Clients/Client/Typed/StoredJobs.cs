@@ -14,14 +14,8 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         var jobs = job.Id is not null && type.FormerCollections.Count > 0
             ? (await FindAsync(job.Id, token).ConfigureAwait(false)).Jobs
             : HomeOf(job.Id);
-        try
-        {
-            return await jobs.CreateAsync(job, null, token).ConfigureAwait(false);
-        }
-        catch (TimeMachineException refusal) when (FindPlainTwin(job, refusal.Error) is { } plain)
-        {
-            return await jobs.CreateAsync(plain, null, token).ConfigureAwait(false);
-        }
+        return await RepeatedCreate.SendAsync(type, job, form => jobs.CreateAsync(form, null, token))
+            .ConfigureAwait(false);
     }
 
     public async Task<BatchResult[]> CreateManyAsync(List<JobSpec> jobs, CancellationToken token)
@@ -33,8 +27,8 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
             var sent = await TryCreateManyAsync(client.Jobs(group.Key), specs, token).ConfigureAwait(false);
             foreach (var (job, result) in group.Zip(sent))
             {
-                results[job.Index] = FindPlainTwin(job.Item, result.Error) is { } plain
-                    ? await TryCreateAsync(plain, token).ConfigureAwait(false)
+                results[job.Index] = RepeatedCreate.MayMatch(type, job.Item, result.Error)
+                    ? await TryCreateAsync(job.Item, token).ConfigureAwait(false)
                     : result;
             }
         }
@@ -112,7 +106,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         jobs.Where(IsOfType).Select(job => Typed(job, requireFit: false));
 
     private Job<T> Typed(Job job, bool requireFit) =>
-        new(job.Meta is null ? default : type.Format.Read(job.Meta, requireFit), job);
+        new(job.Meta is null ? default : type.ReadStored(job.Meta, requireFit), job);
 
     private void WarnIfKeyIsMissing(string id)
     {
@@ -150,13 +144,6 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
     }
 
-    /// <summary>A repeated create must also succeed if the first one has stored the plain meta.</summary>
-    private JobSpec? FindPlainTwin(JobSpec job, RequestError? error) =>
-        error is { Code: RequestError.JobExists, Details.SameContent: false }
-        && type.Format.ToPlain(job.Meta) is var plain && plain != job.Meta
-            ? job with { Meta = plain }
-            : null;
-
     private static async Task<IEnumerable<BatchResult>> TryCreateManyAsync(
         JobsClient collection, IEnumerable<JobSpec> jobs, CancellationToken token)
     {
@@ -175,7 +162,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
     {
         try
         {
-            return new BatchResult(await HomeOf(job.Id).CreateAsync(job, null, token).ConfigureAwait(false), null);
+            return new BatchResult(await CreateAsync(job, token).ConfigureAwait(false), null);
         }
         catch (TimeMachineException failure)
         {
