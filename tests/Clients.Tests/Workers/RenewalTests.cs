@@ -116,7 +116,7 @@ public sealed class RenewalTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_handler_that_returns_after_it_was_told_to_stop_is_logged()
+    public async Task A_handler_that_returns_done_after_it_was_told_to_stop_has_succeeded()
     {
         await BeginAsync(new());
 
@@ -124,8 +124,7 @@ public sealed class RenewalTests : IAsyncDisposable
         await ExtendAsync(TimeSpan.FromSeconds(5), "cancelled");
 
         Assert.Equal("done", await FinishAsync());
-        Assert.True(_log.Reader.TryRead(out var text));
-        Assert.StartsWith("The job c/a counts as done, although it was told to stop, because a client", text);
+        Assert.False(_log.Reader.TryRead(out _));
     }
 
     /// <returns>The body of the receipt.</returns>

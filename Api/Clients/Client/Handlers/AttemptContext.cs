@@ -53,7 +53,7 @@ public sealed class AttemptContext
     public string? Progress { get; init; }
 
     /// <inheritdoc cref="WebhookContext.StopReason"/>
-    public JobStopReason StopReason => _held?.StopReason ?? JobStopReason.None;
+    public JobStopReason StopReason => _held?.NoticeStop() ?? JobStopReason.None;
 
     /// <inheritdoc cref="WebhookContext.ReportProgress"/>
     public void ReportProgress(string json)

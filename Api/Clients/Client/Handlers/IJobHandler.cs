@@ -34,8 +34,9 @@ public sealed record WebhookContext(
     /// <summary>The last progress that an earlier attempt has stored, as JSON; null if there is none.</summary>
     public string? Progress { get; init; }
 
-    /// <summary>Why a worker has canceled the handler's token. For a webhook, it is always <c>None</c>.</summary>
-    public JobStopReason StopReason => Held?.StopReason ?? JobStopReason.None;
+    /// <summary>Why a worker has canceled the handler's token. For a webhook, it is always <c>None</c>. A
+    /// handler that has read another value succeeds only by returning <c>Done</c>.</summary>
+    public JobStopReason StopReason => Held?.NoticeStop() ?? JobStopReason.None;
 
     internal HeldJob? Held { get; init; }
 

@@ -22,6 +22,7 @@ internal sealed class HandlerMethod
     private readonly Func<IServiceProvider, object> _targetOf;
     private readonly List<Func<Call, object?>> _arguments = [];
     private readonly List<ServiceParameter> _services = [];
+    private bool _takesToken;
 
     private HandlerMethod(
         Type job, MethodInfo method, IEnumerable<ParameterInfo> parameters, Func<IServiceProvider, object> targetOf)
@@ -114,6 +115,7 @@ internal sealed class HandlerMethod
 
         if (type == typeof(CancellationToken))
         {
+            _takesToken = true;
             return static call => call.Token;
         }
 
@@ -150,16 +152,26 @@ internal sealed class HandlerMethod
                 return await task.ConfigureAwait(false);
             case Task task:
                 await task.ConfigureAwait(false);
-                return JobResult.Done;
+                return ResultOfReturn(call);
             case ValueTask task:
                 await task.ConfigureAwait(false);
-                return JobResult.Done;
+                return ResultOfReturn(call);
             case null when _method.ReturnType == typeof(void):
-                return JobResult.Done;
+                return ResultOfReturn(call);
             default:
                 throw new InvalidOperationException("The handler returned null.");
         }
     }
+
+    /// <summary>A handler that knows of a stop may have returned because of it. The exception lets middleware roll
+    /// back, as if the handler had thrown it.</summary>
+    private JobResult ResultOfReturn(Call call) =>
+        (_takesToken && call.Token.IsCancellationRequested) || call.Context.Held?.IsStopNoticed == true
+            ? throw new OperationCanceledException(
+                "The handler has returned after it was told to stop. If its work is finished, it must return "
+                + "JobOutcome.Done.",
+                call.Token)
+            : JobResult.Done;
 
     private sealed record Call(object? Job, WebhookContext Context, IServiceProvider Scope, CancellationToken Token);
 

@@ -19,10 +19,12 @@ internal sealed class HeldJob
 
     private readonly CancellationTokenSource _cancellation = new();
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WorkerLog _log;
     private readonly bool _acceptsTraceId;
     private Stop? _why;
     private volatile string? _progress;
+    private volatile bool _isStopNoticed;
 
     public HeldJob(PulledJob job, PulledJobs response, TimeSpan pulledAt, WorkerLog log)
     {
@@ -50,6 +52,13 @@ internal sealed class HeldJob
 
     /// <summary>The reason as a clause; null while the job may run.</summary>
     public string? WhyStopped => Volatile.Read(ref _why)?.Text;
+
+    /// <summary>Whether the handler has read in its context that it must stop.</summary>
+    public bool IsStopNoticed => _isStopNoticed;
+
+    /// <summary>The report of a cancelled job whose handler is abandoned; otherwise null. The job keeps its lease until
+    /// then, so that the next job of its lane or exclusive group does not begin beside the handler.</summary>
+    public Task<Settlement>? DelayedReport { get; set; }
 
     /// <summary>The last progress of this attempt; null if there is none.</summary>
     public string? Progress => _progress;
@@ -86,6 +95,22 @@ internal sealed class HeldJob
     /// <summary>Completes when the job must stop, even if a callback of the token blocks.</summary>
     public Task WaitForStopAsync() => _stop.Task.WaitAsync(CancellationToken.None);
 
+    /// <summary>Completes when the timeout is over, the lease is lost, or a stopping worker cannot wait any longer.
+    /// </summary>
+    public Task WaitUntilOverAsync() => _over.Task.WaitAsync(CancellationToken.None);
+
+    /// <summary>Returns the reason to the handler.</summary>
+    public JobStopReason NoticeStop()
+    {
+        var reason = StopReason;
+        if (reason != JobStopReason.None)
+        {
+            _isStopNoticed = true;
+        }
+
+        return reason;
+    }
+
     public void SetProgress(string json)
     {
         if (HasProtocol2)
@@ -117,6 +142,13 @@ internal sealed class HeldJob
             _ = CancelAsync();
             _stop.SetResult();
         }
+    }
+
+    /// <summary>Cancels the token, and ends the time for which the job may keep its lease.</summary>
+    public void End(JobStopReason reason, string text)
+    {
+        Cancel(reason, text);
+        _over.TrySetResult();
     }
 
     /// <summary>Keeps the token as it is. A callback that the handler has left must not undo finished work.</summary>

@@ -22,10 +22,14 @@ internal sealed class JobRunner(WorkerParts worker)
     private readonly ConcurrentDictionary<string, HeldJob> _running = new();
     private readonly RepeatedFailure _declines = new(worker.Time);
 
+    /// <summary>Whether the worker or its application has begun to stop. It is set before the worker runs.</summary>
+    public Func<bool> IsStopping { get; set; } = static () => false;
+
     /// <param name="held">The job.</param>
     /// <param name="handler">Its handler.</param>
     /// <param name="onLateDone">Called if the handler is abandoned, and then still finishes its work.</param>
-    public async Task<Settlement> RunAsync(HeldJob held, JobHandler handler, Action? onLateDone)
+    /// <returns>Null if the job has a <see cref="HeldJob.DelayedReport"/>.</returns>
+    public async Task<Settlement?> RunAsync(HeldJob held, JobHandler handler, Action? onLateDone)
     {
         using var scope = worker.Log.BeginScope(held.Job);
         if (!held.Job.IsSuspect)
@@ -53,7 +57,16 @@ internal sealed class JobRunner(WorkerParts worker)
     private static bool IsCutOff(HeldJob held) =>
         held.StopReason == JobStopReason.WorkerStopping || held.WhyStopped == LeaseKeeper.MayHaveLapsed;
 
-    private async Task<Settlement> HandleAsync(HeldJob held, JobHandler handler, Action? onLateDone)
+    private static async Task NoteLateDoneAsync(Task<(JobResult?, Exception?)> call, Action? onLateDone)
+    {
+        var (result, _) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        if (result == JobResult.Done)
+        {
+            onLateDone?.Invoke();
+        }
+    }
+
+    private async Task<Settlement?> HandleAsync(HeldJob held, JobHandler handler, Action? onLateDone)
     {
         if (!_running.TryAdd(held.Job.WebhookId, held))
         {
@@ -64,14 +77,22 @@ internal sealed class JobRunner(WorkerParts worker)
         var call = Task.Run(() => CallAsync(held, handler), CancellationToken.None);
         await Task.WhenAny(call, held.WaitForStopAsync()).ConfigureAwait(false);
         await ((Task)call.WaitAsync(AbandonAfter, worker.Time)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!call.IsCompleted)
+        if (call.IsCompleted)
         {
-            _ = WatchAbandonedAsync(held, call, onLateDone);
-            return span.End(Abandon(held), error: null);
+            var (result, error) = await call.ConfigureAwait(false);
+            return span.End(ReportOf(held, result, error), error);
         }
 
-        var (result, error) = await call.ConfigureAwait(false);
-        return span.End(result is null ? ReportOf(held, error!) : ReportOf(held, result), error);
+        _ = WatchAbandonedAsync(held, call);
+        var report = span.End(Abandon(held), error: null);
+        if (held.StopReason == JobStopReason.Cancelled)
+        {
+            held.DelayedReport = DelayAsync(held, call, report, onLateDone);
+            return null;
+        }
+
+        _ = NoteLateDoneAsync(call, onLateDone);
+        return report;
     }
 
     private async Task<(JobResult? Result, Exception? Error)> CallAsync(HeldJob held, JobHandler handler)
@@ -94,15 +115,12 @@ internal sealed class JobRunner(WorkerParts worker)
         }
     }
 
+    private Settlement ReportOf(HeldJob held, JobResult? result, Exception? error) =>
+        result is null ? ReportOf(held, error!) : ReportOf(held, result);
+
     private Settlement ReportOf(HeldJob held, JobResult result)
     {
-        if (result == JobResult.Done && held.WhyStopped is { } why)
-        {
-            worker.Log.Warn(
-                $"The job {held.Name} counts as done, although it was told to stop, because {why}. If its work is "
-                + "unfinished, the handler must throw instead of returning.");
-        }
-        else if (result.IsNever)
+        if (result.IsNever)
         {
             worker.Log.Warn($"The job {held.Name} is given up. {result.Reason}".Trim());
         }
@@ -116,7 +134,8 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement ReportOf(HeldJob held, Exception error)
     {
-        if (IsCutOff(held))
+        // An application may close what a handler needs as soon as it begins to stop.
+        if (IsCutOff(held) || (held.WhyStopped is null && IsStopping()))
         {
             return CutOff(held, error is OperationCanceledException ? null : error);
         }
@@ -137,8 +156,10 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement CutOff(HeldJob held, Exception? error)
     {
-        worker.Log.Warn($"The job {held.Name} is postponed, because {held.WhyStopped}.", error);
-        var result = JobResult.Postpone(TimeSpan.Zero).Because($"The job had to stop, because {held.WhyStopped}.");
+        var why = held.WhyStopped ?? LeaseKeeper.WorkerStops;
+        worker.Log.Warn($"The job {held.Name} is postponed, because {why}.", error);
+        var text = $"The job had to stop, because {why}";
+        var result = JobResult.Postpone(TimeSpan.Zero).Because(error is null ? $"{text}." : ErrorText.Of(text, error));
         return Settlement.Of(held, result);
     }
 
@@ -150,18 +171,28 @@ internal sealed class JobRunner(WorkerParts worker)
         return IsCutOff(held) ? CutOff(held, error: null) : Settlement.Failure(held, text);
     }
 
-    private async Task WatchAbandonedAsync(HeldJob held, Task<(JobResult?, Exception?)> call, Action? onLateDone)
+    /// <summary>Waits until the handler has ended, or the job cannot keep its lease any longer.</summary>
+    private async Task<Settlement> DelayAsync(
+        HeldJob held, Task<(JobResult?, Exception?)> call, Settlement abandonment, Action? onLateDone)
+    {
+        await Task.WhenAny(call, held.WaitUntilOverAsync()).ConfigureAwait(false);
+        if (!call.IsCompleted)
+        {
+            _ = NoteLateDoneAsync(call, onLateDone);
+            return abandonment;
+        }
+
+        var (result, error) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        return ReportOf(held, result, error);
+    }
+
+    private async Task WatchAbandonedAsync(HeldJob held, Task<(JobResult?, Exception?)> call)
     {
         // The handler may block a thread of the pool, but no longer has a slot.
         using var thread = new ReservedThreads(1);
         worker.Health.AddAbandoned(held);
         worker.Meter.AddAbandoned(1);
-        var (result, error) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        if (result == JobResult.Done)
-        {
-            onLateDone?.Invoke();
-        }
-
+        var (_, error) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         worker.Meter.AddAbandoned(-1);
         worker.Health.RemoveAbandoned(held);
         worker.Log.Inform($"The abandoned handler of the job {held.Name} has ended.", error);

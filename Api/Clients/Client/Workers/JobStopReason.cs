@@ -15,7 +15,7 @@ public enum JobStopReason
     /// <summary>The lease is lost or may have lapsed, so another worker may get the job.</summary>
     LeaseLost,
 
-    /// <summary>The worker stops, and cannot wait any longer. If the handler fails now, the job is postponed instead.
-    /// </summary>
+    /// <summary>The worker stops, and cannot wait any longer. Unless the handler returns an outcome, the job is
+    /// postponed.</summary>
     WorkerStopping,
 }

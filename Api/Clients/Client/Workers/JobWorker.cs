@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using TimeMachine.AspNetCore;
 
@@ -37,6 +38,10 @@ public sealed class JobWorker : IHealthCheck
     /// <inheritdoc cref="WorkerParts.Exclusive"/>
     internal ExclusiveWorker? Exclusive { get => _parts.Exclusive; set => _parts.Exclusive = value; }
 
+    /// <summary>The <c>ApplicationStopping</c> of its host. A callback of that token may make a handler fail before
+    /// another one has stopped the worker.</summary>
+    internal CancellationToken HostStopping { get; set; }
+
     /// <summary>Works until <paramref name="stop"/> is canceled. The running jobs then have
     /// <see cref="WorkerOptions.StopWithin"/> to end, and those that do not are postponed. After any failure of a
     /// request except a node's own refusal, it keeps trying.</summary>
@@ -63,6 +68,7 @@ public sealed class JobWorker : IHealthCheck
         ArgumentNullException.ThrowIfNull(handler);
         using var stages = new WorkerStop(_parts.Options.StopWithin, _parts.Time, stop);
         using var hurrying = hurry.Register(stages.Hurry);
+        _runner.IsStopping = () => stages.HasBegun || HostStopping.IsCancellationRequested;
         using var run = new WorkerRun(_parts, _runner, handler, stages);
         await run.RunAsync().ConfigureAwait(false);
     }
@@ -79,7 +85,8 @@ public sealed class JobWorker : IHealthCheck
         }
 
         var held = new HeldJob(job, pulled, pulledAt: default, Log);
-        var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false);
+        var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false)
+            ?? throw new UnreachableException("Only the keeper of a lease can cancel a job.");
         var body = SettleBody.Of([(held, report)], _parts.Options.Name);
         await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;

@@ -5,6 +5,7 @@ namespace TimeMachine.Client;
 internal sealed class LeaseKeeper(WorkerParts worker)
 {
     public const string MayHaveLapsed = "its lease may have lapsed";
+    public const string WorkerStops = "the worker stops";
     private const string TimeoutIsOver = "the route's timeout is over";
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
@@ -50,7 +51,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     {
         lock (_held)
         {
-            _held.ToList().ForEach(static job => job.Cancel(JobStopReason.WorkerStopping, "the worker stops"));
+            _held.ToList().ForEach(static job => job.End(JobStopReason.WorkerStopping, WorkerStops));
         }
     }
 
@@ -87,7 +88,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
 
         if (now + Tick >= job.TimeoutAt)
         {
-            job.Cancel(JobStopReason.TimedOut, TimeoutIsOver);
+            job.End(JobStopReason.TimedOut, TimeoutIsOver);
         }
         else
         {
@@ -103,11 +104,11 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
         else if (status == LeaseResult.TimedOut)
         {
-            job.Cancel(JobStopReason.TimedOut, TimeoutIsOver);
+            job.End(JobStopReason.TimedOut, TimeoutIsOver);
         }
         else if (status == LeaseResult.Lost)
         {
-            job.Cancel(JobStopReason.LeaseLost, "its lease is lost");
+            job.End(JobStopReason.LeaseLost, "its lease is lost");
         }
     }
 

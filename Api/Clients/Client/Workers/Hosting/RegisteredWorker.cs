@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using TimeMachine.AspNetCore;
 
@@ -22,6 +23,7 @@ internal sealed record RegisteredWorker(
             Meters = services.GetService<IMeterFactory>(),
             IsHosted = true,
         });
+        worker.HostStopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Log) : HandlerOf(services);
         JobHandler inScope = (job, token) => HandleInScopeAsync(services, handler, job, token);
         worker.Exclusive = ExclusiveWorker.Of(services, Route, worker.Log, worker.LockFailures);
