@@ -9,6 +9,9 @@ namespace TimeMachine.Orleans;
 /// <summary>Turns a due job into a call of its grain, on whichever silo that is.</summary>
 internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler<GrainJob<T>>
 {
+    private const string ReturnedAfterStop = "The grain has returned after it was told to stop. To say that its work "
+        + "is finished, implement IGrainJobHandler, and return JobOutcome.Done.";
+
     public override async Task<JobOutcome> HandleAsync(
         GrainJob<T> job, AttemptContext context, CancellationToken cancellationToken)
     {
@@ -26,15 +29,35 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
             TraceParent = Activity.Current?.Id,
             TraceState = Activity.Current?.TraceStateString,
         };
-        if (ReturnsOutcome(id.Type))
+        cancellationToken.ThrowIfCancellationRequested();
+        using var giveUp = new CancellationTokenSource();
+        var call = ReturnsOutcome(id.Type)
+            ? grains.GetGrain<IGrainJobHandler<T>>(id).HandleJobAsync(job.Data, attempt, giveUp.Token)
+            : ReceiveAsync(giveUp.Token);
+        await ((Task)call.WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!call.IsCompleted && !await TryStopAsync(grains, id, attempt).ConfigureAwait(false))
         {
-            return await grains.GetGrain<IGrainJobHandler<T>>(id).HandleJobAsync(job.Data, attempt, cancellationToken)
-                .ConfigureAwait(false);
+            await giveUp.CancelAsync().ConfigureAwait(false);
         }
 
-        await grains.GetGrain<IGrainWithJobs<T>>(id).ReceiveJobAsync(job.Data, attempt, cancellationToken)
-            .ConfigureAwait(false);
-        return JobOutcome.Done;
+        return await call.ConfigureAwait(false);
+
+        async Task<JobOutcome> ReceiveAsync(CancellationToken token)
+        {
+            await grains.GetGrain<IGrainWithJobs<T>>(id).ReceiveJobAsync(job.Data, attempt, token)
+                .ConfigureAwait(false);
+            return cancellationToken.IsCancellationRequested
+                ? throw new OperationCanceledException(ReturnedAfterStop, cancellationToken)
+                : JobOutcome.Done;
+        }
+    }
+
+    /// <returns>False if the call still waits for its grain, or if the grain's silo cannot stop it.</returns>
+    private static async Task<bool> TryStopAsync(IGrainFactory grains, GrainId id, GrainJobAttempt attempt)
+    {
+        var stop = grains.GetGrain<IGrainJobExtension>(id).TryStopAsync(attempt.WebhookId, attempt.Fence);
+        await ((Task)stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return stop.IsCompletedSuccessfully && await stop.ConfigureAwait(false);
     }
 
     /// <summary>The grain's code decides, and not the job. So waiting jobs follow a grain that changes its interface.

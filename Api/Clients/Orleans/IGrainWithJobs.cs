@@ -11,8 +11,8 @@ public interface IGrainWithJobs<T> : IGrain
     /// <summary>Does a job. If it throws, the attempt fails with the exception's message, and is repeated.</summary>
     /// <param name="job">The job's data.</param>
     /// <param name="attempt">Identifies the job and its attempt.</param>
-    /// <param name="cancellationToken">Canceled when the job is cancelled or times out, or its lease may have lapsed.
-    /// </param>
+    /// <param name="cancellationToken">Canceled when the job is cancelled or times out, when its lease may have
+    /// lapsed, and when the worker cannot wait any longer to stop. A return is then no success.</param>
     [Alias("receive"), ResponseTimeout("1.00:00:00")]
     public Task ReceiveJobAsync(T job, GrainJobAttempt attempt, CancellationToken cancellationToken);
 }

@@ -18,6 +18,9 @@ public static partial class TimeMachineSilos
         this ISiloBuilder silo, IConfiguration section, WorkerOptions? worker = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
+        silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().Services
+            .AddSingleton<RunningGrainJobs>()
+            .AddSingleton<IIncomingGrainCallFilter>(static services => services.GetRequiredService<RunningGrainJobs>());
         var workers = new SiloWorkers(worker ?? Worker);
         return silo.Services.AddSingleton(workers).AddTimeMachine(section).AddWorker(GrainJobs.Route, workers.Options);
     }
