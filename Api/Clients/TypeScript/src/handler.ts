@@ -5,10 +5,13 @@ import type { components } from './schema.js';
 /** A due job that a worker holds. An integer beyond Number.MAX_SAFE_INTEGER in its meta is a bigint. */
 export type WorkerJob<Meta = unknown> = Omit<components['schemas']['PulledJob'], 'meta'> & { meta: Meta };
 
+/** A handler returns it to say that its work is finished, although its signal may have been aborted. */
+export const Done: unique symbol = Symbol.for('time-machine-client.Done');
+
 /**
  * Does one job. If it throws, the attempt fails with the error's message: see also GiveUp, RetryLater, Postpone and
  * Decline. The signal is aborted when the job is cancelled or times out, when its lease may have lapsed, and when the
- * worker cannot wait any longer to stop.
+ * worker cannot wait any longer to stop. If the handler takes the signal, it then succeeds only by returning `Done`.
  */
 export type Handler<Meta = unknown> = (job: WorkerJob<Meta>, signal: AbortSignal) => unknown;
 

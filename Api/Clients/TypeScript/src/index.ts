@@ -2,6 +2,7 @@ export { TimeMachine, type CancelOutcome, type Job, type JobChange, type JobFilt
 export type { ForecastOptions, SetOutcome } from './client.js';
 export { BatchError, Decline, GiveUp, Postpone, RetryLater, TimeMachineError, WebhookError } from './errors.js';
 export type { ChangeEvent, EventFilter } from './events.js';
+export { Done } from './handler.js';
 export type {
   Handler, Middleware, RunningHandler, RunningJob, WorkerHandlers, WorkerJob, WorkOptions,
 } from './handler.js';

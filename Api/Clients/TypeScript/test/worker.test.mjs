@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import { Decline, GiveUp, jobContext, Postpone, RetryLater } from '../dist/index.js';
+import { Decline, Done, GiveUp, jobContext, Postpone, RetryLater } from '../dist/index.js';
 import { FakeNode, forever, jobOf, mockClock, page, refusal, until, untilAborted } from './fake-node.mjs';
 
 let advance;
@@ -122,12 +122,81 @@ test('a renewal outside its range is refused', async (t) => {
   }
 });
 
-test('a handler that returns after it was told to stop is logged', async (t) => {
-  const node = Object.assign(new FakeNode(), { extended: 'cancelled' });
-  node.give(jobOf('a'));
-  const worker = node.start(t, (job, signal) => (advance(1_000), until(() => signal.aborted)));
-  await worker.logged(/c\/a counts as done, although it was told to stop, because a client has cancelled it/);
+const loop = (signal) => until(() => signal.aborted);
+const swallow = (job, next) => next().catch(() => undefined);
+for (const [name, outcome, handlerOf, middleware] of [
+  ['takes the signal', 'postpone', (finish) => (job, _signal) => finish()],
+  ['hides the signal in a rest parameter', 'postpone', () => (...all) => loop(all[1])],
+  ['gives the signal a default', 'postpone', () => (job, signal = null) => loop(AbortSignal.any([signal]))],
+  ['has a middleware that drops errors', 'postpone', () => untilAborted, [swallow]],
+  ['is skipped by its middleware', 'postpone', () => forever, [(job, next, signal) => loop(signal)]],
+  ['returns Done', 'done', () => (job, signal) => loop(signal).then(() => Done)],
+  ['returns Done inside a middleware', 'done', () => (job, signal) => loop(signal).then(() => Done), [swallow]],
+  ['has a middleware that returns Done', 'done', () => untilAborted, [(job, next) => next().catch(() => Done)]],
+  ['does not take the signal', 'done', (finish) => (_job) => finish()],
+  ['does not take the signal, unlike its middleware', 'done', (finish) => finish, [(job, next, _signal) => next()]],
+]) {
+  test(`after a stop, the return of a handler that ${name} is reported as ${outcome}`, async (t) => {
+    const node = new FakeNode();
+    const handler = handlerOf(() => node.reportOf('witness'));
+    let begunCount = 0;
+    const witness = (job, next, signal) => (begunCount++, job.id === 'a' ? next() : untilAborted(job, signal));
+    node.give(jobOf('a'), jobOf('witness'));
+    const worker = node.start(t, handler, { stopWithinMs: 0, middleware: [witness, ...middleware ?? []] });
+    await until(() => begunCount === 2);
+
+    worker.stop();
+
+    assert.equal((await node.reportOf('a')).outcome, outcome);
+  });
+}
+
+for (const extended of ['cancelled', 'timed_out', 'lost']) {
+  test(`a handler that returns after the status ${extended} has failed, and the log names the remedy`, async (t) => {
+    const node = Object.assign(new FakeNode(), { extended });
+    node.give(jobOf('a'));
+    const worker = node.start(t, (job, signal) => (advance(1_000), loop(signal)));
+    assert.equal((await node.reportOf('a')).outcome, 'retry');
+    await worker.logged(/c\/a has failed.*return Done/);
+  });
+}
+
+test('an error during the time to finish costs no attempt, unless the handler chooses its outcome', async (t) => {
+  const node = new FakeNode();
+  const ids = ['fails', 'never', 'later'];
+  let begunCount = 0;
+  let isStopping = false;
+  node.give(...ids.map((id) => jobOf(id)));
+  const worker = node.start(t, (job) => (begunCount++, until(() => isStopping).then(() => throwById(job))));
+  await until(() => begunCount === ids.length);
+
+  worker.stop();
+  isStopping = true;
+
+  const reports = await Promise.all(ids.map((id) => node.reportOf(id)));
+  assert.deepEqual(reports.map((report) => report.outcome), ['postpone', 'dead', 'retry']);
+  assert.match(reports[0].error, /the worker stops.*no address/);
 });
+
+for (const [end, outcome] of [['its return', 'done'], ['its timeout', 'retry'], ['a stop', 'retry']]) {
+  test(`a cancelled handler loses its slot after 5 s, but keeps its lease until ${end}`, async (t) => {
+    const node = Object.assign(new FakeNode(), { extended: 'cancelled' });
+    let finish;
+    node.give(jobOf('a'), jobOf('good'));
+    const handler = (job) => job.id === 'a' && new Promise((resolve) => (finish = resolve));
+    const worker = node.start(t, handler, { slots: 1, stopWithinMs: 0 });
+    await until(() => (advance(100), worker.lines.some((line) => /c\/a is abandoned/.test(line))));
+    await node.reportOf('good');
+    const extendCount = node.bodies.extend.length;
+    advance(5_000);
+    await until(() => node.bodies.extend.length > extendCount || node.reports.length > 1);
+    assert.deepEqual(node.reports.map((report) => report.lease), ['good']);
+
+    ({ 'its return': finish, 'its timeout': () => advance(3_600_000), 'a stop': worker.stop })[end]();
+
+    assert.equal((await node.reportOf('a')).outcome, outcome);
+  });
+}
 
 test('an error after a timeout is reported as the timeout', async (t) => {
   const node = new FakeNode();
@@ -231,7 +300,7 @@ test('a handler that hangs is abandoned, its job is declined, and its late succe
   let finish;
   node.give(jobOf('a', { timeout_ms: 2_000 }), jobOf('again', { webhook_id: 'a' }), jobOf('good'));
   const worker = node.start(t, (job, signal) => job.id === 'a' && new Promise((resolve) => {
-    finish = resolve;
+    finish = () => resolve(Done);
     signal.addEventListener('abort', () => advance(5_000));
     advance(2_000);
   }), { slots: 1 });

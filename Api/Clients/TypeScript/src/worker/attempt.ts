@@ -1,11 +1,13 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Decline, GiveUp, Postpone, RetryLater } from '../errors.js';
 import { describe, isA } from '../failures.js';
-import type { Middleware, RunningHandler, RunningJob, WorkerJob } from '../handler.js';
+import type { Middleware, RunningJob, WorkerJob } from '../handler.js';
 import { contexts, type JobContext } from '../job-context.js';
 import { stringifyExact } from '../json.js';
 import { notificationOf } from '../notifications.js';
+import type { Call } from './dispatch.js';
 import { isCutOff, stopReasons, type Ending, type StopReason, type Ticket } from './messages.js';
+import { StopSignal } from './stop-signal.js';
 import type { Observation } from './telemetry.js';
 
 const progressBytesMax = 1_024;
@@ -17,7 +19,7 @@ contexts.storage = storage;
 /** One call of a handler. */
 export class Attempt<Meta> {
   readonly context: JobContext;
-  readonly #abort = new AbortController();
+  readonly #stop = new StopSignal();
   #stopReason?: StopReason;
 
   constructor(
@@ -25,6 +27,7 @@ export class Attempt<Meta> {
     readonly ticket: Ticket,
     route: string,
     readonly observation: Observation,
+    private readonly workerStop: AbortSignal,
   ) {
     this.context = { route, collection: job.collection, jobId: job.id, attempt: job.attempt };
   }
@@ -40,14 +43,14 @@ export class Attempt<Meta> {
   }
 
   /** Never rejects. */
-  async run(handler: RunningHandler<Meta>, onProgress: (json: string) => void): Promise<Ending & { error?: unknown }> {
+  async run(handler: Call<Meta>, onProgress: (json: string) => void): Promise<Ending & { error?: unknown }> {
     const reportProgress = (value: unknown) => onProgress(progressJsonOf(value));
     const notification = notificationOf(this.job);
     const fields = notification ? { ...this.job, notification } : { ...this.job };
     // It is not enumerable, so that the job can still be cloned, as for another thread.
     const job = Object.defineProperty(fields, 'reportProgress', { value: reportProgress });
     try {
-      await this.inContext(() => handler(job as RunningJob<Meta>, this.#abort.signal));
+      this.#stop.checkMiddleware(await this.inContext(() => handler(job as RunningJob<Meta>, this.#stop)));
       return { outcome: 'done' };
     } catch (error) {
       return { ...this.#endingOf(error), error };
@@ -56,7 +59,7 @@ export class Attempt<Meta> {
 
   abort(reason: StopReason): void {
     this.#stopReason ??= reason;
-    this.inContext(() => this.#abort.abort(new Error(`The job had to stop, because ${stopReasons[reason]}.`)));
+    this.inContext(() => this.#stop.abort(errorOf(reason)));
   }
 
   #endingOf(error: unknown): Ending {
@@ -66,31 +69,38 @@ export class Attempt<Meta> {
     if (isA(error, Decline)) return { outcome: 'decline', failure: { message } };
     if (isA(error, GiveUp)) return { outcome: 'dead', failure };
     if (isA(error, RetryLater)) return { outcome: 'retry', delayMs: error.delayMs, failure };
-    if (!this.#stopReason) return { outcome: 'retry', failure };
+    // The application may close what a handler needs as soon as it begins to stop.
+    const stopReason = this.#stopReason ?? (this.workerStop.aborted ? 'shutdown' : undefined);
+    if (!stopReason) return { outcome: 'retry', failure };
 
-    const reason = this.#abort.signal.reason as Error;
+    const reason = (this.#stop.signal.reason as Error | undefined) ?? errorOf(stopReason);
     const isOfSignal = error === reason || failure.type === 'AbortError';
     const both = describe(isOfSignal ? reason : new Error(reason.message, { cause: error })).message;
-    if (isCutOff(this.#stopReason)) return { outcome: 'postpone', failure: { message: both } };
-    const type = this.#stopReason === 'timed_out' ? 'TimeoutError' : 'AbortError';
+    if (isCutOff(stopReason)) return { outcome: 'postpone', failure: { message: both } };
+    const type = stopReason === 'timed_out' ? 'TimeoutError' : 'AbortError';
     return { outcome: 'retry', failure: { type, message: both, stack: error === reason ? undefined : failure.stack } };
   }
 }
 
 /** Returns a handler that runs within middleware. */
-export function wrap<Meta>(handler: RunningHandler<Meta>, all: readonly Middleware<Meta>[]): RunningHandler<Meta> {
-  return all.reduceRight<RunningHandler<Meta>>((inner, middleware) => async (job, signal) => {
+export function wrap<Meta>(handler: Call<Meta>, all: readonly Middleware<Meta>[]): Call<Meta> {
+  return all.reduceRight<Call<Meta>>((inner, middleware) => async (job, stop) => {
     const open = new Set<Promise<unknown>>();
     const next = () => {
-      const result = (async () => await inner(job, signal))();
+      const result = inner(job, stop);
       open.add(result);
       void Promise.allSettled([result]).then(() => open.delete(result));
       return result;
     };
-    await middleware(job, next, signal);
+    const returned = await middleware(job, next, stop.signal);
     // The job is not done while its handler runs, even if the middleware has not awaited it.
     await Promise.all(open);
+    return returned;
   }, handler);
+}
+
+function errorOf(reason: StopReason): Error {
+  return new Error(`The job had to stop, because ${stopReasons[reason]}.`);
 }
 
 function progressJsonOf(value: unknown): string {

@@ -1,6 +1,7 @@
 import { cutDelayText, isDelayCut } from '../failures.js';
-import type { RunningHandler, WorkerJob } from '../handler.js';
+import type { WorkerJob } from '../handler.js';
 import { Attempt } from './attempt.js';
+import type { Call } from './dispatch.js';
 import type { Log } from './log.js';
 import type { Ending, Order, StopReason, Ticket } from './messages.js';
 import type { Telemetry } from './telemetry.js';
@@ -15,7 +16,7 @@ interface Pulled<Meta> {
 /** The worker whose jobs are run. */
 export interface JobOwner<Meta> {
   route: string;
-  handler: RunningHandler<Meta>;
+  handler: Call<Meta>;
   log: Log;
   telemetry: Telemetry;
   turns: Turns;
@@ -31,6 +32,8 @@ let suspect: object | undefined;
 /** The jobs of a worker on the main thread. Each has a slot from its pull until the cluster has its report. */
 export class Jobs<Meta> {
   readonly #slots = new Map<string, Pulled<Meta>>();
+  /** The abandoned jobs whose report the cluster does not have yet. They use no slot. */
+  readonly #withoutSlot = new Set<string>();
   readonly #ready: { lease: string; wait: Wait }[] = [];
   readonly #running = new Map<string, Attempt<Meta>>();
   /** The handlers that were told to stop, and still run. */
@@ -42,6 +45,10 @@ export class Jobs<Meta> {
 
   get usedSlotCount(): number {
     return this.#slots.size;
+  }
+
+  get unsettledCount(): number {
+    return this.#slots.size + this.#withoutSlot.size;
   }
 
   get runningCount(): number {
@@ -79,10 +86,15 @@ export class Jobs<Meta> {
     const remedy = 'Pass the signal to each call that can wait.';
     this.#log(attempt, `is abandoned in attempt ${attempt.job.attempt}. ${ending.failure?.message} ${remedy}`);
     attempt.observation.end(ending);
+    if (this.#slots.delete(lease)) this.#withoutSlot.add(lease);
+    this.owner.wake();
   }
 
   free(leases: string[]): void {
-    for (const lease of leases) this.#slots.delete(lease);
+    for (const lease of leases) {
+      this.#slots.delete(lease);
+      this.#withoutSlot.delete(lease);
+    }
     this.owner.wake();
   }
 
@@ -92,7 +104,7 @@ export class Jobs<Meta> {
       this.abort(lease, 'lapsed');
       this.abandon(lease, { outcome: 'retry', failure: { message: 'Its lease is no longer kept.' } });
     }
-    this.free([...this.#slots.keys()]);
+    this.free([...this.#slots.keys(), ...this.#withoutSlot]);
   }
 
   /** One handler begins in each turn of the event loop, so that signals and news are read between two that block. */
@@ -124,7 +136,7 @@ export class Jobs<Meta> {
       const observation = this.owner.telemetry.observe(job);
       const traceId = ticket.acceptsTraceId ? observation.ownTraceId : undefined;
       if (traceId) send({ kind: 'trace', lease: ticket.lease, traceId });
-      void this.#run(new Attempt(job, { ...ticket, traceId }, this.owner.route, observation));
+      void this.#run(new Attempt(job, { ...ticket, traceId }, this.owner.route, observation, stop));
     }
   }
 
@@ -163,10 +175,7 @@ export class Jobs<Meta> {
     } else if (outcome === 'retry' || outcome === 'dead') {
       this.#log(attempt, `has failed: ${failure?.message} (${failure?.type}, attempt ${attempt.job.attempt})`, error);
     } else if (outcome === 'postpone' && (this.owner.stop.aborted || attempt.whyStopped)) {
-      this.#log(attempt, `is postponed: ${failure?.message}`);
-    } else if (outcome === 'done' && attempt.whyStopped) {
-      const remedy = 'If its work is unfinished, the handler must throw instead of returning.';
-      this.#log(attempt, `counts as done, although it was told to stop, because ${attempt.whyStopped}. ${remedy}`);
+      this.#log(attempt, `is postponed: ${failure?.message}`, attempt.whyStopped ? undefined : error);
     }
   }
 

@@ -19,7 +19,10 @@ interface Held extends ArrivedJob {
   extendAt: number;
   /** False while a request is open, or if none would help. */
   mayExtend: boolean;
+  /** A node has said that the lease is lost, or that the timeout is over. */
+  isOver?: boolean;
   stop?: { reason: StopReason; abandonAt: number };
+  isAbandoned?: boolean;
   isReported?: boolean;
   progress?: { json: string; sequence: number };
   storedSequence: number;
@@ -126,7 +129,7 @@ export class Leases {
 
   #watch(held: Held, time: number): void {
     if (held.stop) {
-      if (time >= held.stop.abandonAt) this.#abandon(held, held.stop.reason);
+      if (time >= held.stop.abandonAt) this.#abandon(held, held.stop.reason, time);
     } else if (this.turns.isOverdue(held.wait) && this.#tryRelease(held)) {
       this.tell({ kind: 'failed', subject: 'block', text: blockedText(held.name) });
     } else if (time >= held.timeoutAt) {
@@ -150,12 +153,16 @@ export class Leases {
     this.tell({ kind: 'abort', lease: held.lease, reason });
   }
 
-  #abandon({ lease, name, hasProtocol2, acceptsTraceId, traceId }: Held, reason: StopReason): void {
+  #abandon(held: Held, reason: StopReason, time: number): void {
+    const { lease, name, hasProtocol2, acceptsTraceId, traceId } = held;
     const ticket = { lease, name, hasProtocol2, acceptsTraceId, traceId };
     const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
     const ending: Ending = { outcome: isCutOff(reason) ? 'postpone' : 'retry', failure: { message } };
-    this.tell({ kind: 'abandoned', ticket, ending });
-    this.end(ticket, ending);
+    if (!held.isAbandoned) this.tell({ kind: 'abandoned', ticket, ending });
+    held.isAbandoned = true;
+    // The report of a cancelled job would let the next job of its lane begin beside the handler.
+    const hasTimeLeft = !held.isOver && time < Math.min(held.timeoutAt, this.#shutdownAt ?? Infinity);
+    if (reason !== 'cancelled' || !hasTimeLeft) this.end(ticket, ending);
   }
 
   async #extend(jobs: Held[]): Promise<void> {
@@ -174,7 +181,8 @@ export class Leases {
   }
 
   #apply(held: Held, { status, lease_ms: leaseMs }: LeaseResult, sentAt: number): void {
-    held.mayExtend = status !== 'lost' && status !== 'timed_out';
+    held.isOver = status === 'lost' || status === 'timed_out';
+    held.mayExtend = !held.isOver;
     held.extendAt = leaseMs ? sentAt + Math.min(leaseMs / 3, renewEveryMsMax) : now() + 2 * tickMs;
     if (leaseMs) {
       keepUntil(held, sentAt + leaseMs);

@@ -78,7 +78,7 @@ export type News =
   | { kind: 'pullFailed'; failure: RequestFailure }
   | { kind: 'begin'; lease: string; wait: Wait }
   | { kind: 'abort'; lease: string; reason: StopReason }
-  /** The handler has not ended in time, so the keeper has reported its job. */
+  /** The handler has not ended in time, so its slot is free. The keeper reports its job. */
   | { kind: 'abandoned'; ticket: Ticket; ending: Ending }
   /** The cluster has the reports of these jobs, or they need none. */
   | { kind: 'freed'; leases: string[] }

@@ -170,13 +170,13 @@ export class WorkerRun<Meta> {
     const endAt = performance.now() + withinMs + graceMs + lastReportsMs;
     this.#link.send({ kind: 'stop', withinMs });
     await this.#until(() => !this.#isPulling, 2 * pullWaitMs);
-    await this.#until(() => this.#jobs.usedSlotCount === 0, endAt - performance.now());
+    await this.#until(() => this.#jobs.unsettledCount === 0, endAt - performance.now());
     // An abandoned handler may just have finished, and one that blocked may have used up all the time.
     this.#link.send({ kind: 'drain' });
     await this.#until(() => this.#isDrained, lastReportsMs);
-    const { usedSlotCount, abandonedNames } = this.#jobs;
-    if (usedSlotCount > 0) {
-      this.#log.write(`The worker stops with ${usedSlotCount} unsettled jobs. Their leases will lapse.`);
+    const { unsettledCount, abandonedNames } = this.#jobs;
+    if (unsettledCount > 0) {
+      this.#log.write(`The worker stops with ${unsettledCount} unsettled jobs. Their leases will lapse.`);
     }
     if (abandonedNames.length > 0) {
       this.#log.write(`The worker stops, but ${abandonedNames.length} handlers still run. process.exit() ends them.`);
