@@ -80,10 +80,3 @@ class LeaseTests(NodeTests):
         held = {"status": "held", "lease_ms": 2_000}
         self.stall_50_times(lambda count: {"status": "unavailable"} if count % 5 else held)
         self.assertFalse(self.cancelled.is_set())
-
-    def test_a_handler_that_returns_after_it_was_told_to_stop_is_logged(self):
-        self.node.responses["extend"] = lambda _: (200, {"results": [{"status": "cancelled", "lease_ms": 600_000}]})
-        with self.assertLogs("time_machine_client", "WARNING") as logs:
-            self.work(lambda _, cancelled: cancelled.wait(PATIENCE), job_of("a"))
-            self.assertEqual(self.node.report_of("a")["outcome"], "done")
-        self.assertIn("c/a counts as done, although it was told to stop", "".join(logs.output))

@@ -8,12 +8,12 @@ from .notifications import DeadJobNotification, JobNotification, ScheduleAlert, 
 from .recipient import WebhookReply, handle_webhook, handle_webhook_async
 from .values import EventFilter, JobSearch
 from .webhooks import Webhook, verify_webhook
-from .worker import JobLogFilter, WorkerHealth, current_job, report_progress, worker_health
+from .worker import DONE, JobLogFilter, WorkerHealth, current_job, report_progress, worker_health
 
 __all__ = [
     "BatchError", "CancelOutcome", "ChangeEvent", "EventFilter", "GiveUp", "JobSearch", "PulledJob", "RetryLater",
     "SetOutcome", "TimeMachine", "TimeMachineError", "Webhook", "WebhookError", "WebhookReply", "handle_webhook",
     "handle_webhook_async", "verify_webhook",
-    "Decline", "JobLogFilter", "Postpone", "WorkerHealth", "current_job", "report_progress", "worker_health",
+    "DONE", "Decline", "JobLogFilter", "Postpone", "WorkerHealth", "current_job", "report_progress", "worker_health",
     "DeadJobNotification", "JobNotification", "ScheduleAlert", "lane_id", "notification_of",
 ]

@@ -11,7 +11,7 @@ from ..failures import CUT_DELAY, is_delay_cut
 from .context import RunningJob, running_job
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
-from .jobs import HeldJob, JobProgress
+from .jobs import CANCELLED, HeldJob, JobProgress
 from .logs import Trouble, WorkerLog
 from .outcomes import CUT_OFFS, RELEASED, Outcome, outcome_of
 from .process import workers
@@ -21,8 +21,6 @@ BEGIN_WITHIN = 1
 """A job that blocking handlers keep from beginning for so many seconds is released."""
 ABANDON_AFTER = 5
 """For how many seconds a handler may continue after it was told to stop."""
-DONE_AFTER_STOP = ("counts as done, although it was told to stop, because {}. If its work is unfinished, the handler "
-                   "must raise an exception instead of returning.")
 STILL_RUNNING = Outcome("decline", "An earlier attempt of the job still runs in this worker.")
 SECOND_SUSPECT = Outcome("decline", "Its last workers have died, and another such job runs in this process.")
 
@@ -46,6 +44,8 @@ class Attempts:
     _waiting: set[HeldJob] = field(default_factory=set)
     _running: set[HeldJob] = field(default_factory=set)
     _abandoned: set[HeldJob] = field(default_factory=set)
+    _unreported: dict[HeldJob, Outcome] = field(default_factory=dict)
+    """The abandoned jobs that were cancelled. A report would let the next job of their lane begin beside them."""
     _lock: threading.Lock = field(default_factory=threading.Lock)
     _has_warned_of_progress: bool = False
 
@@ -57,6 +57,11 @@ class Attempts:
     @property
     def abandoned_count(self) -> int:
         return len(self._abandoned)
+
+    @property
+    def unreported_count(self) -> int:
+        """These jobs keep their leases, but use no slot."""
+        return len(self._unreported)
 
     def start(self, held: HeldJob) -> None:
         """Takes a job whose lease is held."""
@@ -81,6 +86,8 @@ class Attempts:
         with self._lock:
             late = [held for held in self._waiting if now >= held.ready_at + BEGIN_WITHIN]
             hanging = [held for held in self._running if now >= held.cancelled_at + ABANDON_AFTER]
+            for held in [held for held in self._unreported if held.is_over]:
+                self.report(held, self._unreported.pop(held))
         for held in late:
             self._release_late(held)
         for held in hanging:
@@ -124,12 +131,12 @@ class Attempts:
                 try:
                     yield
                     outcome = observed.outcome
-                    if held.reason:
-                        self.log.about(held.job, DONE_AFTER_STOP.format(held.reason))
                 except BaseException as error:  # Whatever a handler raises, even SystemExit, fails only its own job.
                     outcome = observed.outcome = outcome_of(error, held.reason, self.is_stopping())
                     if outcome.is_failure:
                         self.log.about(held.job, "has failed.", error=error)
+                    elif outcome.error_type:
+                        self.log.about(held.job, "is postponed, because it has failed during a stop.", error=error)
                     if is_delay_cut(error):
                         self._cut_delays.note(f"The job {held.job['collection']}/{held.job['id']} {CUT_DELAY}")
         finally:
@@ -148,8 +155,9 @@ class Attempts:
             self.report(held, outcome)
 
     def _end_abandoned(self, held: HeldJob, outcome: Outcome) -> None:
-        if outcome.kind == "done":
-            self.report(held, outcome)
+        with self._lock:
+            if self._unreported.pop(held, None) or outcome.kind == "done":
+                self.report(held, outcome)
         self._move(held, self._abandoned)
         self.telemetry.count_abandoned(-1)
         self.log.about(held.job, "was abandoned, and its handler has now ended.")
@@ -162,8 +170,11 @@ class Attempts:
             self._running.remove(held)
             self._abandoned.add(held)
             _free_place_of(held)
-            # Under the lock, this report cannot replace that of a handler that finishes just now.
-            self.report(held, CUT_OFFS.get(held.reason, Outcome("retry", text)))
+            if held.reason == CANCELLED:
+                self._unreported[held] = Outcome("retry", text)
+            else:
+                # Under the lock, this report cannot replace that of a handler that finishes just now.
+                self.report(held, CUT_OFFS.get(held.reason, Outcome("retry", text)))
         self.telemetry.count_abandoned(1)
         remedy = "Python cannot end a handler: watch its event, and give each of its calls a timeout."
         self.log.about(held.job, f"is abandoned. {text} {remedy}", logging.ERROR)

@@ -1,6 +1,6 @@
 import asyncio
 import threading
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
 from typing import Any, TypeVar
 
@@ -31,9 +31,10 @@ class EventLoop:
             coroutine.close()
             raise
 
-    def cancel(self, task: asyncio.Task[Any]) -> None:
+    def cancel(self, task: asyncio.Task[Any], cancel: Callable[[], None]) -> None:
+        """Calls a function that cancels the task, on the task's loop."""
         try:
-            task.get_loop().call_soon_threadsafe(task.cancel)
+            task.get_loop().call_soon_threadsafe(cancel)
         except RuntimeError:
             return  # The loop is closed, so the task no longer runs.
 

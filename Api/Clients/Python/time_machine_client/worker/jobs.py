@@ -1,6 +1,5 @@
 import json
 import math
-import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from time import monotonic
@@ -8,6 +7,7 @@ from typing import Any, NamedTuple
 
 from ..api import Progress, PulledJob
 from ..values import json_of
+from .stop_event import StopEvent
 
 PROGRESS_BYTES_MAX = 1024
 PROGRESS_DEPTH_MAX = 64
@@ -15,6 +15,7 @@ PROGRESS_DEPTH_MAX = 64
 PROGRESS_EVERY = 1
 """A lease sends at most one progress in so many seconds."""
 
+CANCELLED = "a client has cancelled it"
 TIMED_OUT = "the route's timeout is over"
 MAY_HAVE_LAPSED = "its lease may have lapsed"
 WORKER_STOPS = "the worker stops"
@@ -80,9 +81,11 @@ class HeldJob:
     extend_at: float = math.inf
     """Infinite before the job may begin, while a request is open, or if none would help."""
     progress: JobProgress = field(default_factory=JobProgress)
-    cancelled: threading.Event = field(default_factory=threading.Event)
+    cancelled: StopEvent = field(default_factory=StopEvent)
     cancelled_at: float = math.inf
     reason: str = ""
+    is_over: bool = False
+    """Whether its timeout is over, its lease is lost, or its worker cannot wait any longer to stop."""
     has_handler_ended: bool = False
     interrupt: Callable[[], None] | None = None
     """Cancels the task of an async handler."""
@@ -106,6 +109,8 @@ class HeldJob:
 
     def cancel(self, reason: str) -> None:
         """Tells the handler to stop, unless it has ended. The first reason counts."""
+        if reason not in (CANCELLED, MAY_HAVE_LAPSED):
+            self.is_over = True
         if self.reason or self.has_handler_ended:
             return
         self.reason = reason

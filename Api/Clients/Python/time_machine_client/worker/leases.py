@@ -1,11 +1,12 @@
 import math
 import threading
 import time
+from collections.abc import Callable
 
 from ..api import LeaseResult, PulledJob, PulledJobs
 from ..errors import TimeMachineError
 from .calls import LEASES_MAX, RouteCalls
-from .jobs import MAY_HAVE_LAPSED, TIMED_OUT, HeldJob
+from .jobs import CANCELLED, MAY_HAVE_LAPSED, TIMED_OUT, HeldJob
 from .lease_process import LeaseProcess
 from .logs import Trouble, WorkerLog
 
@@ -18,7 +19,7 @@ ASK_AFTER_STALL_MAX = 10
 """After a stall, a job runs at most so many seconds until a node says that its lease is still held."""
 NO_TIMEOUT_MS = 2 ** 31 - 1
 """A pull has this timeout if the route has no time limit."""
-REASONS = {"cancelled": "a client has cancelled it", "timed_out": TIMED_OUT, "lost": "its lease is lost"}
+REASONS = {"cancelled": CANCELLED, "timed_out": TIMED_OUT, "lost": "its lease is lost"}
 
 
 class LeaseKeeper:
@@ -35,10 +36,10 @@ class LeaseKeeper:
     def __len__(self) -> int:
         return len(self._held)
 
-    def wait_for_fewer_than(self, count: int) -> bool:
-        """Waits for at most a tick."""
+    def wait_for(self, condition: Callable[[], bool]) -> bool:
+        """Waits for at most a tick. The condition is checked whenever a job is dropped."""
         with self._changed:
-            return self._changed.wait_for(lambda: len(self._held) < count, TICK)
+            return self._changed.wait_for(condition, TICK)
 
     def hold(self, pulled: PulledJobs, pulled_at: float) -> list[HeldJob]:
         has_protocol_2 = isinstance(protocol := pulled.get("protocol"), int) and protocol >= 2

@@ -11,8 +11,8 @@ from ..notifications import JobNotification
 Handler: TypeAlias = Callable[[PulledJob, threading.Event], object]
 """Does one job. If it raises an exception, the attempt fails: see also GiveUp, RetryLater, Postpone and Decline.
 The event is set when the job is cancelled or times out, when its lease may have lapsed, and when the worker cannot wait
-any longer to stop. The task of an async handler is then cancelled too. A handler that leaves its work undone must raise
-an exception."""
+any longer to stop. The task of an async handler is then cancelled too. A handler that has noticed either succeeds only
+by returning DONE."""
 NotificationHandler: TypeAlias = Callable[[JobNotification], object]
 """Gets a notification about a dead job, or the alert of a schedule. It may be async, and ends like a Handler."""
 Middleware: TypeAlias = Callable[[PulledJob], AbstractContextManager[object] | AbstractAsyncContextManager[object]]

@@ -1,6 +1,6 @@
 """Turns the end of an attempt into its report."""
 import asyncio
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from ..api import Settlement
@@ -71,10 +71,12 @@ def outcome_of(error: BaseException, reason: str, is_stopping: bool) -> Outcome:
         return Outcome("decline", text_of(error, ""))
     if issubclass(kind, Postpone):
         return Outcome("postpone", text_of(error, ""), delay_ms=delay_of(error))
-    # A closing event loop cancels all tasks, including those of handlers.
-    is_cut_off = reason in CUT_OFFS or (is_stopping and not reason and kind is asyncio.CancelledError)
-    if is_cut_off and not issubclass(kind, GiveUp | RetryLater):
-        return CUT_OFFS[reason or WORKER_STOPS]
+    # A stopping application may close what a handler needs, and its event loop cancels all tasks.
+    cut_off = CUT_OFFS.get(reason or (WORKER_STOPS if is_stopping else ""))
+    if cut_off and not issubclass(kind, GiveUp | RetryLater):
+        if reason or kind is asyncio.CancelledError:
+            return cut_off
+        return replace(cut_off, error=text_of(error, f" (while {WORKER_STOPS})"), error_type=type_of(error))
     return Outcome(
         "dead" if issubclass(kind, GiveUp) else "retry",
         text_of(error, f" (the job had to stop, because {reason})" if reason else ""),

@@ -47,6 +47,10 @@ class Pulls:
     def problem(self) -> str | None:
         return self._failures.text if self._is_refused or self._failures.is_lasting else None
 
+    @property
+    def _free_count(self) -> int:
+        return self.options.slots + self.attempts.unreported_count - len(self.keeper)
+
     def run(self) -> None:
         """Returns when the worker stops. Raises the error that ends a standalone worker."""
         while not self.is_stopping():
@@ -57,7 +61,7 @@ class Pulls:
         """Waits for about a tick before it returns false."""
         if self.attempts.abandoned_count < ABANDONED_MAX:
             self._overflow.end()
-            return self.keeper.wait_for_fewer_than(self.options.slots) and self.attempts.loop.responds_within(TICK)
+            return self.keeper.wait_for(lambda: self._free_count > 0) and self.attempts.loop.responds_within(TICK)
         text = f"{ABANDONED_MAX} handlers are abandoned, so the worker pulls no more jobs."
         if not self.options.embedded:
             raise RuntimeError(text)
@@ -67,7 +71,7 @@ class Pulls:
 
     def _pull(self) -> None:
         is_blocking = time.monotonic() < self.attempts.delayed_at + SINGLE_PULLS_FOR
-        count = 1 if is_blocking else min(self.options.slots - len(self.keeper), JOBS_MAX)
+        count = 1 if is_blocking else min(max(self._free_count, 1), JOBS_MAX)
         sent_at = time.monotonic()
         try:
             pulled = self.calls.pull(count, self._receipts.is_offered)

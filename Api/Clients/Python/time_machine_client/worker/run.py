@@ -44,7 +44,7 @@ class WorkerRun:
         calls.on_fallback = Trouble(self._log.warn).note
         dispatch = Dispatch(handler, options.on_notification, self._log)
         self._attempts = Attempts(
-            WrappedHandler(dispatch, options.middleware, self._loop), self._loop, self._reports.add,
+            WrappedHandler(dispatch, options.middleware, self._loop, self._is_stopping), self._loop, self._reports.add,
             self._lease_process.begin, self._is_stopping, telemetry, self._log)
         self._pulls = Pulls(calls, self._keeper, self._attempts, options, self._is_stopping, self._log)
         self._is_standalone = options.stop is None and not options.embedded
