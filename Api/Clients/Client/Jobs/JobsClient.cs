@@ -63,8 +63,9 @@ public sealed partial class JobsClient
         return ChangeAsync(request with { Path = request.Path + query }, cancellationToken);
     }
 
-    /// <summary>Creates the job, or replaces it unless an attempt is running. The job must have an id.</summary>
-    /// <returns><see cref="SetOutcome.TooLate"/> during an attempt of the old job. Nothing was changed then.</returns>
+    /// <summary>Sets a timer: creates the job, or replaces it in any state. The job must have an id.</summary>
+    /// <remarks>During an attempt of the old job, it works like <see cref="DebounceAsync"/>, and fails with E005 only
+    /// if the job has another route.</remarks>
     /// <exception cref="JsonException">The data is not JSON.</exception>
     public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default)
     {
@@ -83,7 +84,8 @@ public sealed partial class JobsClient
             catch (TimeMachineException refusal)
                 when (refusal.Error is { Code: RequestError.TooLate, Details.State: JobState.Claimed })
             {
-                return SetOutcome.TooLate;
+                await DebounceAsync(job, null, null, cancellationToken).ConfigureAwait(false);
+                return SetOutcome.ReplacedWhileRunning;
             }
             catch (TimeMachineException refusal)
                 when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch && tryCount < SetTriesMax)

@@ -1,17 +1,17 @@
 namespace TimeMachine.Client;
 
-/// <summary>The result of setting a timer.</summary>
+/// <summary>What a timer has replaced. The timer is set in each case.</summary>
 public enum SetOutcome
 {
-    /// <summary>Nothing was changed, because an attempt of the old job is under way.</summary>
-    TooLate,
+    /// <summary>No job had its id.</summary>
+    Created = 1,
 
-    /// <summary>The timer is set. No job had its id.</summary>
-    Created,
-
-    /// <summary>The timer is set. It has replaced a job that the recipient never got.</summary>
+    /// <summary>The recipient never got the old job.</summary>
     Replaced,
 
-    /// <summary>The timer is set, but the recipient has got the old job, or may have got it.</summary>
+    /// <summary>The recipient has got the old job, or may have got it.</summary>
     ReplacedAfterAttempt,
+
+    /// <summary>The old job was running, and goes on. The timer does not fire before that attempt has ended.</summary>
+    ReplacedWhileRunning,
 }

@@ -69,8 +69,8 @@ public interface IJobScheduler
 
     // The following members have bodies, so that an application's older implementation still compiles and loads.
 
-    /// <summary>Creates the job, or replaces it unless an attempt is running. It is due after a delay.</summary>
-    /// <returns><see cref="SetOutcome.TooLate"/> during an attempt of the old job. Nothing was changed then.</returns>
+    /// <summary>Sets a timer that is due after a delay: creates the job, or replaces it in any state. If the old job is
+    /// running, the timer does not fire before that attempt has ended. So a handler can set its own id again.</summary>
     public Task<SetOutcome> SetAsync<T>(
         T job, TimeSpan after, string id, CancellationToken cancellationToken = default) => throw Missing();
 
