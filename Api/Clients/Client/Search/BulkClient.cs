@@ -23,7 +23,8 @@ public sealed class BulkClient
     public Task<BulkProgress> StartAsync(
         BulkChange change, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var json = JsonSerializer.Serialize(change, ClientJson.Default.BulkChange);
+        Delays.RequireFinite(change?.By);
+        var json = JsonSerializer.Serialize(change!, ClientJson.Default.BulkChange);
         var request = new RestRequest(HttpMethod.Post, _path, json) { Options = options, ExtraTime = CountTime };
         return SendAsync(request, cancellationToken);
     }

@@ -67,7 +67,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<JobChange> MoveAsync<T>(string id, TimeSpan after, CancellationToken cancellationToken) =>
         Of<T>().ChangeAsync(
             id,
-            jobs => jobs.MoveAsync(id, JobSpecFactory.NotNegative(after), null, cancellationToken),
+            jobs => jobs.MoveAsync(id, Delays.NotNegative(after), null, cancellationToken),
             cancellationToken);
 
     public Task<JobChange> MoveAsync<T>(string id, DateTimeOffset at, CancellationToken cancellationToken) =>

@@ -18,8 +18,8 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
 
     /// <summary>Returns the job for an object, without storing it. It belongs into the collection that
     /// <see cref="JobType.CollectionOf"/> of <see cref="TypeOf"/> returns for its id.</summary>
-    /// <exception cref="ArgumentException">The options have both a delay and a time, or the id does not fit the lane.
-    /// </exception>
+    /// <exception cref="ArgumentException">The options have both a delay and a time, the delay is infinite, or the id
+    /// does not fit the lane.</exception>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
     public JobSpec Create<T>(T job, NewJobOptions options)
     {
@@ -35,7 +35,7 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
         {
             Id = options.Id,
             TriggerTime = options.At,
-            Delay = options.At is null ? NotNegative(options.After ?? TimeSpan.Zero) : null,
+            Delay = options.At is null ? Delays.NotNegative(options.After ?? TimeSpan.Zero) : null,
             Mode = options.Mode,
             ExpireAfter = options.ExpireAfter,
             Lane = options.Lane ?? ofType.Lane,
@@ -93,8 +93,6 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
 
     /// <summary>Returns the lane that an object gets from its type; null for none.</summary>
     internal JobLane? LaneOf<T>(T job) => TypeOf(job).Accept(new SpecOfObject(job!)).Lane;
-
-    internal static TimeSpan NotNegative(TimeSpan delay) => delay > TimeSpan.Zero ? delay : TimeSpan.Zero;
 
     private JobType? Find(Type dataType) => types.All.FirstOrDefault(type => type.DataType == dataType);
 

@@ -6,7 +6,8 @@ public sealed record NewJobOptions
     /// <summary>Unique within the job's type. If null, the cluster chooses an id.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The time until the job is due, by the cluster's clock. A negative delay means now.</summary>
+    /// <summary>The time until the job is due, by the cluster's clock. A negative delay means now, but
+    /// <see cref="Timeout.InfiniteTimeSpan"/> is refused.</summary>
     public TimeSpan? After { get; init; }
 
     /// <summary>When the job is due. Do not set it together with <see cref="After"/>.</summary>
