@@ -42,7 +42,8 @@ public sealed class BulkClient
     public Task<BulkProgress> StopAsync(string id, CancellationToken cancellationToken = default) =>
         SendAsync(new(HttpMethod.Post, PathOf(id) + "/stop"), cancellationToken);
 
-    /// <summary>Waits until an operation no longer runs. Canceling the wait does not stop the operation.</summary>
+    /// <summary>Waits until an operation is done. Canceling the wait does not stop the operation.</summary>
+    /// <exception cref="TimeMachineException">It has ended earlier, so it may have missed some jobs.</exception>
     public async Task<BulkProgress> WaitAsync(string id, CancellationToken cancellationToken = default)
     {
         for (var pauseMs = PauseMsMin; ; pauseMs = Math.Min(2 * pauseMs, PauseMsMax))
@@ -50,7 +51,7 @@ public sealed class BulkClient
             var operation = await SendAsync(new(HttpMethod.Get, PathOf(id)), cancellationToken).ConfigureAwait(false);
             if (operation.State != BulkState.Running)
             {
-                return operation;
+                return operation.State == BulkState.Done ? operation : throw NotDone(operation);
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), _client.Time, cancellationToken).ConfigureAwait(false);
@@ -64,24 +65,24 @@ public sealed class BulkClient
         try
         {
             var ended = await WaitAsync(operation.Id!, token).ConfigureAwait(false);
-            operation = ended with { Warning = ended.Warning ?? operation.Warning };
+            return ended with { Warning = ended.Warning ?? operation.Warning };
         }
-        catch (TimeMachineException failure)
+        catch (TimeMachineException failure) when (failure.Error.Details?.Operation is null)
         {
             throw new TimeMachineException(
                 failure.Error with { MayHaveTakenEffect = true },
                 $"The operation {operation.Id} has started, but its progress cannot be read. {failure.Message}");
         }
-
-        return operation.State == BulkState.Done ? operation : throw new TimeMachineException(new RequestError
-        {
-            Message = $"The operation {operation.Id} is {operation.State.ToString().ToLowerInvariant()}, "
-                + "so it may have missed some jobs.",
-            Status = (int)HttpStatusCode.OK,
-            Details = new() { Operation = operation.Id },
-            MayHaveTakenEffect = true,
-        });
     }
+
+    private static TimeMachineException NotDone(BulkProgress operation) => new(new RequestError
+    {
+        Message = $"The operation {operation.Id} is {operation.State.ToString().ToLowerInvariant()}, "
+            + "so it may have missed some jobs.",
+        Status = (int)HttpStatusCode.OK,
+        Details = new() { Operation = operation.Id },
+        MayHaveTakenEffect = true,
+    });
 
     private async Task<BulkProgress> SendAsync(RestRequest request, CancellationToken token)
     {

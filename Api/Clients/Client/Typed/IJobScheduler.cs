@@ -117,8 +117,8 @@ public interface IJobScheduler
     public Task<BulkProgress> CancelAllAsync(string tag, string value, CancellationToken cancellationToken = default) =>
         throw Missing();
 
-    /// <summary>Works like <see cref="CancelAllAsync"/>, but cancels only the jobs of one type. If the type shares
-    /// lanes, it runs two operations, and returns the second with the counts of both.</summary>
+    /// <summary>Works like <see cref="CancelAllAsync"/>, but cancels only the jobs of one type. It runs an operation
+    /// for each collection that may have them, and returns the last with the counts of all.</summary>
     public Task<BulkProgress> CancelAllAsync<T>(
         string tag, string value, CancellationToken cancellationToken = default) => throw Missing();
 

@@ -25,21 +25,28 @@ internal sealed class TypeSearches(TimeMachineClient client, JobType type)
 
     public async Task<BulkProgress> CancelAsync(string tag, string value, CancellationToken token)
     {
-        var own = await client.CancelAllAsync(tag, value, type.Collection, null, token).ConfigureAwait(false);
-        if (Shared(JobSearch.ByTag(tag, value)) is not { } shared)
+        var total = await client.CancelAllAsync(tag, value, type.Collection, null, token).ConfigureAwait(false);
+        foreach (var former in type.FormerCollections)
         {
-            return own;
+            total = Sum(total, await client.CancelAllAsync(tag, value, former, null, token).ConfigureAwait(false));
         }
 
-        var other = await client.Operations().RunAsync(new(BulkAction.Cancel, shared), token).ConfigureAwait(false);
-        return other with
+        if (Shared(JobSearch.ByTag(tag, value)) is not { } shared)
         {
-            Expected = own.Expected + other.Expected,
-            Changed = own.Changed + other.Changed,
-            Skipped = own.Skipped + other.Skipped,
-            Warning = own.Warning ?? other.Warning,
-        };
+            return total;
+        }
+
+        var inLanes = await client.Operations().RunAsync(new(BulkAction.Cancel, shared), token).ConfigureAwait(false);
+        return Sum(total, inLanes);
     }
+
+    private static BulkProgress Sum(BulkProgress earlier, BulkProgress last) => last with
+    {
+        Expected = earlier.Expected + last.Expected,
+        Changed = earlier.Changed + last.Changed,
+        Skipped = earlier.Skipped + last.Skipped,
+        Warning = earlier.Warning ?? last.Warning,
+    };
 
     private JobSearch Own(JobSearch? filter) => (filter ?? new()) with { Collection = type.Collection };
 
