@@ -45,17 +45,16 @@ public sealed class DeclaredLaneTests
     }
 
     [Fact]
-    public async Task A_miss_without_the_key_is_logged_once()
+    public async Task A_miss_without_the_key_throws_instead_of_being_logged()
     {
         using var log = new LogLines();
         await using var app = await TestApplication.StartAsync(builder => log.AddTo(AddInvoices(builder)));
         await app.Jobs.ScheduleAsync(new Invoice("ada"), Hour, "march");
 
         Assert.Null(await app.Jobs.GetAsync<Invoice>("ada", "april"));
+        await Assert.ThrowsAsync<ArgumentException>(() => app.Jobs.CancelAsync<Invoice>("march"));
+        await Assert.ThrowsAsync<ArgumentException>(() => app.Jobs.GetAsync<Invoice>("march"));
         Assert.Empty(log);
-        Assert.Equal(CancelOutcome.NotFound, await app.Jobs.CancelAsync<Invoice>("march"));
-        Assert.Null(await app.Jobs.GetAsync<Invoice>("march"));
-        Assert.Contains("pass the lane's key", Assert.Single(log), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -2,6 +2,12 @@ namespace TimeMachine.Client;
 
 public sealed partial class JobsClient
 {
+    /// <summary>The same operations for a caller who knows that each id is complete. An id without a key in braces then
+    /// means a job without a lane, and no lane is searched for it.</summary>
+    public JobsClient ByFullId => new(_client, _target.Database, _target.Collection) { HasFullIds = true };
+
+    private bool HasFullIds { get; init; }
+
     /// <summary>Reads a lane of this collection, even an empty one. It needs feature level 5.</summary>
     public Task<WaitingLane> GetLaneAsync(string key, CancellationToken cancellationToken = default) =>
         _client.ReadAsync(new(HttpMethod.Get, LanePathOf(key)), ClientJson.Default.WaitingLane, cancellationToken);
@@ -23,6 +29,27 @@ public sealed partial class JobsClient
     /// <inheritdoc cref="SetLaneLimitsAsync" path="/returns"/>
     public Task<WaitingLane> RemoveLaneLimitsAsync(string key, CancellationToken cancellationToken = default) =>
         ChangeLaneAsync(new(HttpMethod.Delete, LanePathOf(key)), cancellationToken);
+
+    /// <summary>Makes later calls that miss a job look for it in the lanes of this collection.</summary>
+    internal void NoteLanes() => _client.LaneCheck.Add(_target);
+
+    /// <inheritdoc cref="LaneCheck.RequireNoneAsync" path="/summary|/exception"/>
+    internal Task RequireNoneInLanesAsync(string id, bool isMissing, CancellationToken token) =>
+        _client.LaneCheck.RequireNoneAsync(_target, id, isMissing, token);
+
+    private async Task<T> CheckMissAsync<T>(string? id, Func<Task<T>> call, CancellationToken token)
+    {
+        try
+        {
+            return await call().ConfigureAwait(false);
+        }
+        catch (TimeMachineException miss)
+            when (!HasFullIds && id is not null && miss.Code is RequestError.JobNotFound or RequestError.Finished)
+        {
+            await RequireNoneInLanesAsync(id, miss.Code == RequestError.JobNotFound, token).ConfigureAwait(false);
+            throw;
+        }
+    }
 
     private async Task<WaitingLane> ChangeLaneAsync(RestRequest request, CancellationToken token)
     {

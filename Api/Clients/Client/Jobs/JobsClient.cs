@@ -1,7 +1,9 @@
 namespace TimeMachine.Client;
 
 /// <summary>The operations on the jobs of one collection. Thread-safe.</summary>
-/// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails.</remarks>
+/// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails. Once this client has
+/// written a job with a lane to the collection, a call that misses such a job because its id lacks the lane's key
+/// throws <see cref="ArgumentException"/>.</remarks>
 public sealed partial class JobsClient
 {
     /// <summary>A set or an enqueue gives up after this many tries. It needs more than two only if others change the
@@ -117,23 +119,22 @@ public sealed partial class JobsClient
         }
     }
 
-    /// <summary>Creates any number of jobs, in batches. Each job is created or refused by itself.</summary>
+    /// <summary>Creates any number of jobs. Each job is created or refused by itself. The sequence is read once, and at
+    /// most 10,000 jobs ahead of those that were sent.</summary>
     /// <returns>One result for each job, in order.</returns>
     /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
-    /// <exception cref="JsonException">The data of a job is not JSON. Nothing was sent.</exception>
+    /// <exception cref="JsonException">The data of a job is not JSON, and nothing was sent.</exception>
     public Task<IReadOnlyList<JobChange>> CreateManyAsync(
-        IEnumerable<JobSpec> jobs, CancellationToken cancellationToken = default)
-    {
-        var specs = jobs.ToList();
-        var texts = specs.ConvertAll(JsonOf);
-        var order = SendOrder.Of(specs, _client.Time.GetUtcNow());
-        return JobBatch.CreateAllAsync(_client, _path + "/batch", texts, order, cancellationToken);
-    }
+        IEnumerable<JobSpec> jobs, CancellationToken cancellationToken = default) =>
+        new BatchRun<JobSpec>(_client, ToBatchJob).RunAsync(jobs, cancellationToken);
 
     /// <summary>Reads a job; null if none has this id.</summary>
     public Task<Job?> GetAsync(string id, CancellationToken cancellationToken = default) => RestReads.OrNullAsync(
         RequestError.JobNotFound,
-        () => _client.ReadAsync(new(HttpMethod.Get, PathOf(id)), ClientJson.Default.Job, cancellationToken));
+        () => CheckMissAsync(
+            id,
+            () => _client.ReadAsync(new(HttpMethod.Get, PathOf(id)), ClientJson.Default.Job, cancellationToken),
+            cancellationToken));
 
     /// <summary>Lists jobs, in no particular order. Pages are read as the caller proceeds.</summary>
     public IAsyncEnumerable<Job> ListAsync(JobFilter? filter = null, CancellationToken cancellationToken = default)
@@ -154,7 +155,7 @@ public sealed partial class JobsClient
         try
         {
             var request = RequestOf(HttpMethod.Delete, id, "", options);
-            return (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
+            return (await SendAsync(request, cancellationToken).ConfigureAwait(false))
                 .Read(ClientJson.Default.CancelResponse).Outcome;
         }
         catch (TimeMachineException refusal) when (OutcomeOf(refusal.Error) is { } outcome)
@@ -195,6 +196,9 @@ public sealed partial class JobsClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(RequestOf(HttpMethod.Post, id, "/replay", options), cancellationToken);
 
+    /// <exception cref="JsonException">The data is not JSON.</exception>
+    internal BatchJob ToBatchJob(JobSpec job) => new(_path + "/batch", job, JsonOf(job));
+
     private async Task<bool> EnqueueOnceAsync(JobSpec job, CancellationToken token)
     {
         try
@@ -221,8 +225,10 @@ public sealed partial class JobsClient
     }
 
     private async Task<JobChange> ChangeAsync(RestRequest request, CancellationToken cancellationToken) =>
-        (await FrequentChanges.SendAsync(_client, request, cancellationToken).ConfigureAwait(false))
-        .Read(ClientJson.Default.JobChange);
+        (await SendAsync(request, cancellationToken).ConfigureAwait(false)).Read(ClientJson.Default.JobChange);
+
+    private Task<RestResponse> SendAsync(RestRequest request, CancellationToken token) =>
+        CheckMissAsync(request.Target!.Id, () => FrequentChanges.SendAsync(_client, request, token), token);
 
     private RestRequest RequestOf(
         HttpMethod method, string id, string suffix, ChangeOptions? options, string? json = null) =>
@@ -235,8 +241,13 @@ public sealed partial class JobsClient
 
     private string PathOf(string id) => _path + RestPath.Of(id);
 
-    private static string JsonOf(JobSpec job)
+    private string JsonOf(JobSpec job)
     {
+        if (job.Lane is not null)
+        {
+            NoteLanes();
+        }
+
         // The serializer would replace an invalid character, and so change the id.
         _ = job.Id is null || RestPath.IsName(job.Id) ? null : RestPath.Of(job.Id);
         var sent = job.Lane is null ? job : job with { Id = job.FullId };

@@ -5,9 +5,10 @@ namespace TimeMachine.Client;
 /// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJobType</c> or <c>AddJob</c>, which
 /// give it a collection and a route. An id is unique within its type.</summary>
 /// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails, and
-/// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now. If the
-/// static type of an object is not registered, such as an interface, the type that it has at run time is used.
-/// </remarks>
+/// <see cref="InvalidOperationException"/> if the type is not registered. A negative delay means now. An infinite
+/// delay throws <see cref="ArgumentException"/>, and so does a call that misses a job because its id lacks the key of
+/// its lane. If the static type of an object is not registered, such as an interface, the type that it has at run time
+/// is used.</remarks>
 public interface IJobScheduler
 {
     /// <summary>Schedules a job that is due after a delay. If <paramref name="id"/> is null, the cluster chooses one.
@@ -21,7 +22,8 @@ public interface IJobScheduler
     public Task<JobChange> ScheduleAsync<T>(
         T job, DateTimeOffset at, string? id = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Schedules any number of jobs, in batches. Each job is created or refused by itself.</summary>
+    /// <summary>Schedules any number of jobs. Each job is created or refused by itself. The sequence is read once, and
+    /// at most 10,000 jobs ahead of those that were sent.</summary>
     /// <exception cref="JobBatchException">Some jobs were not created. It lists the result of each job.</exception>
     public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
         IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken = default);

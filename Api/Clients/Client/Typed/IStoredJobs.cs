@@ -5,8 +5,7 @@ internal interface IStoredJobs
 {
     public Task<JobChange> CreateAsync(JobSpec job, CancellationToken token);
 
-    /// <summary>Returns one result for each job, in the same order.</summary>
-    public Task<BatchResult[]> CreateManyAsync(List<JobSpec> jobs, CancellationToken token);
+    public BatchJob ToBatchJob(JobSpec job);
 
     public Task<TResult> ChangeAsync<TResult>(
         string? id, Func<JobsClient, Task<TResult>> change, CancellationToken token);

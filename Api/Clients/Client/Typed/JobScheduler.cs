@@ -26,28 +26,10 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         }
     }
 
-    public async Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
-        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken)
-    {
-        // All jobs are built first, so that none is stored if one cannot be built.
-        var built = jobs
-            .Select(job => (Type: specs.TypeOf(job.Data), Spec: specs.Create(job.Data, job.ToOptions())))
-            .ToList();
-        var results = new BatchResult[built.Count];
-        foreach (var group in built.Index().GroupBy(static job => job.Item.Type))
-        {
-            var ofType = group.Select(static job => job.Item.Spec).ToList();
-            var sent = await Stored(group.Key).CreateManyAsync(ofType, cancellationToken).ConfigureAwait(false);
-            foreach (var (job, result) in group.Zip(sent))
-            {
-                results[job.Index] = result;
-            }
-        }
-
-        return Array.Exists(results, static result => result.Error is not null)
-            ? throw new JobBatchException(results)
-            : Array.ConvertAll(results, static result => result.Job!);
-    }
+    public Task<IReadOnlyList<JobChange>> ScheduleManyAsync<T>(
+        IEnumerable<NewJob<T>> jobs, CancellationToken cancellationToken) =>
+        new BatchRun<NewJob<T>>(client, job => Of(job.Data).ToBatchJob(specs.Create(job.Data, job.ToOptions())))
+            .RunAsync(jobs, cancellationToken);
 
     public Task<JobChange> ReplaceAsync<T>(T job, TimeSpan after, string id, CancellationToken cancellationToken) =>
         ReplaceAsync(job, new NewJobOptions { Id = id, After = after }, cancellationToken);

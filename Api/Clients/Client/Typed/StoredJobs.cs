@@ -7,7 +7,7 @@ namespace TimeMachine.Client;
 internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) : IStoredJobs
 {
     private IEnumerable<JobsClient> OwnCollections =>
-        type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name));
+        type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name).ByFullId);
 
     public async Task<JobChange> CreateAsync(JobSpec job, CancellationToken token)
     {
@@ -18,23 +18,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
             .ConfigureAwait(false);
     }
 
-    public async Task<BatchResult[]> CreateManyAsync(List<JobSpec> jobs, CancellationToken token)
-    {
-        var results = new BatchResult[jobs.Count];
-        foreach (var group in jobs.Index().GroupBy(job => type.CollectionOf(job.Item.Id)))
-        {
-            var specs = group.Select(static job => job.Item);
-            var sent = await TryCreateManyAsync(client.Jobs(group.Key), specs, token).ConfigureAwait(false);
-            foreach (var (job, result) in group.Zip(sent))
-            {
-                results[job.Index] = RepeatedCreate.MayMatch(type, job.Item, result.Error)
-                    ? await TryCreateAsync(job.Item, token).ConfigureAwait(false)
-                    : result;
-            }
-        }
-
-        return results;
-    }
+    public BatchJob ToBatchJob(JobSpec job) => HomeOf(job.Id).ToBatchJob(job) with { Mend = MendAsync };
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token)
     {
@@ -43,7 +27,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
             return Typed(job, requireFit: !JobNotification.IsId(job.Id));
         }
 
-        WarnIfKeyIsMissing(id);
+        await RequireNoneInLanesAsync(id, isMissing: true, token).ConfigureAwait(false);
         return null;
     }
 
@@ -53,9 +37,9 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         var outcome = job is null || IsOwn(job)
             ? await jobs.CancelAsync(id, null, token).ConfigureAwait(false)
             : CancelOutcome.NotFound;
-        if (outcome == CancelOutcome.NotFound)
+        if (outcome is not (CancelOutcome.Won or CancelOutcome.Stopped or CancelOutcome.Erased))
         {
-            WarnIfKeyIsMissing(id);
+            await RequireNoneInLanesAsync(id, outcome == CancelOutcome.NotFound, token).ConfigureAwait(false);
         }
 
         return outcome;
@@ -68,7 +52,15 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
     {
         var (jobs, job) = await LocateAsync(id!, token).ConfigureAwait(false);
         RequireOwn(id!, job?.Meta);
-        return await change(jobs).ConfigureAwait(false);
+        try
+        {
+            return await change(jobs).ConfigureAwait(false);
+        }
+        catch (TimeMachineException miss) when (miss.Code is RequestError.JobNotFound or RequestError.Finished)
+        {
+            await RequireNoneInLanesAsync(id!, miss.Code == RequestError.JobNotFound, token).ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
@@ -108,16 +100,29 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
     private Job<T> Typed(Job job, bool requireFit) =>
         new(job.Meta is null ? default : type.ReadStored(job.Meta, requireFit), job);
 
-    private void WarnIfKeyIsMissing(string id)
+    /// <inheritdoc cref="JobsClient.RequireNoneInLanesAsync"/>
+    private async Task RequireNoneInLanesAsync(string id, bool isMissing, CancellationToken token)
     {
-        if ((type.LaneOf is not null || type.Shared is not null) && JobLane.KeyOf(id) is null)
+        foreach (var own in OwnCollections)
         {
-            client.Warnings.Note(
-                id, $"No {typeof(T).Name} has this id. If the job has a lane, pass the lane's key before the id.");
+            if (type is { LaneOf: not null, Shared: null })
+            {
+                own.NoteLanes();
+            }
+
+            await own.RequireNoneInLanesAsync(id, isMissing, token).ConfigureAwait(false);
+        }
+
+        if (type.Shared is { } shared)
+        {
+            var ofAllTypes = client.Jobs(shared.Collection);
+            ofAllTypes.NoteLanes();
+            await ofAllTypes.RequireNoneInLanesAsync(shared.Name + SharedLanes.Separator + id, isMissing, token)
+                .ConfigureAwait(false);
         }
     }
 
-    private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id));
+    private JobsClient HomeOf(string? id) => client.Jobs(type.CollectionOf(id)).ByFullId;
 
     private bool IsOwn(Job job) => type.Format.FindOtherOwner(job.Meta) is null;
 
@@ -144,19 +149,10 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
     }
 
-    private static async Task<IEnumerable<BatchResult>> TryCreateManyAsync(
-        JobsClient collection, IEnumerable<JobSpec> jobs, CancellationToken token)
-    {
-        try
-        {
-            var changes = await collection.CreateManyAsync(jobs, token).ConfigureAwait(false);
-            return changes.Select(static change => new BatchResult(change, null));
-        }
-        catch (JobBatchException failure)
-        {
-            return failure.Results;
-        }
-    }
+    private async Task<BatchResult> MendAsync(JobSpec job, BatchResult result, CancellationToken token) =>
+        RepeatedCreate.MayMatch(type, job, result.Error)
+            ? await TryCreateAsync(job, token).ConfigureAwait(false)
+            : result;
 
     private async Task<BatchResult> TryCreateAsync(JobSpec job, CancellationToken token)
     {

@@ -15,30 +15,25 @@ internal sealed class JobBatch
 
     private JobBatch(List<string> jobs) => (_jobs, _results) = (jobs, new BatchResult?[jobs.Count]);
 
-    /// <summary>Sends jobs, each as JSON, in batches and in the given order. Stops when a request fails as a whole.
+    /// <summary>Sends jobs, each as JSON, in as many requests as they need. Stops when a request fails as a whole.
     /// </summary>
-    public static async Task<IReadOnlyList<JobChange>> CreateAllAsync(
-        TimeMachineClient client, string path, List<string> jobs, int[] order, CancellationToken cancellationToken)
+    /// <returns>The results of the jobs that were sent, and the error of that request.</returns>
+    public static async Task<(List<BatchResult> Results, RequestError? Failure)> SendAllAsync(
+        TimeMachineClient client, string path, IEnumerable<string> jobs, CancellationToken token)
     {
-        var results = new List<BatchResult>(jobs.Count);
-        foreach (var batch in Split(order.Select(position => jobs[position])))
+        var results = new List<BatchResult>();
+        foreach (var batch in Split(jobs))
         {
-            var failure = await batch.SendAsync(client, path, cancellationToken).ConfigureAwait(false);
-            failure ??= await batch.ResendWithRoutesAsync(client, path, cancellationToken).ConfigureAwait(false);
+            var failure = await batch.SendAsync(client, path, token).ConfigureAwait(false);
+            failure ??= await batch.ResendWithRoutesAsync(client, path, token).ConfigureAwait(false);
             results.AddRange(batch._results.OfType<BatchResult>());
             if (failure is not null)
             {
-                var unsent = new BatchResult(null, failure with { MayHaveTakenEffect = false }) { IsSent = false };
-                results.AddRange(Enumerable.Repeat(unsent, jobs.Count - results.Count));
-                break;
+                return (results, failure);
             }
         }
 
-        results = [.. results.Index().OrderBy(sent => order[sent.Index]).Select(static sent => sent.Item)];
-        results.ForEach(result => client.Warnings.Note(path, result.Job?.Warning));
-        return results.Exists(static result => result.Error is not null)
-            ? throw new JobBatchException(results)
-            : results.ConvertAll(static result => result.Job!);
+        return (results, null);
     }
 
     private static IEnumerable<JobBatch> Split(IEnumerable<string> jobs)

@@ -27,6 +27,7 @@ public sealed class JobBatchException : TimeMachineException
 /// <param name="Error">Why it has failed.</param>
 public sealed record BatchResult(JobChange? Job, RequestError? Error)
 {
-    /// <summary>False if the job was not sent, because the request for earlier jobs had failed.</summary>
+    /// <summary>False if the job was not sent, because an earlier request had failed, or because a job of a long
+    /// batch could not be built.</summary>
     public bool IsSent { get; init; } = true;
 }
