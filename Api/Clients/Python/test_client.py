@@ -1,5 +1,6 @@
 """Run with: python3 -m unittest"""
 import json
+import math
 import threading
 import unittest
 from datetime import UTC, datetime, timedelta
@@ -9,7 +10,7 @@ from itertools import islice
 from unittest import mock
 from uuid import UUID
 
-from time_machine_client import BatchError, TimeMachine, TimeMachineError
+from time_machine_client import BatchError, Postpone, RetryLater, TimeMachine, TimeMachineError
 
 BREAKS = None
 HANGS = ()
@@ -21,6 +22,15 @@ def refuses(status, code, retry_after=0, **details):
     return status, {"error": "No.", "code": code, "details": details}, retry_after
 
 
+def counts(total, exact=True):
+    return 200, {"total": total, "states": {}, "exact": exact}
+
+
+def accepts(job_count):
+    return 200, {"results": [{"index": index, "status": 201} for index in range(job_count)]}
+
+
+MISSING = refuses(404, "E002")
 FULL = refuses(429, "E009", 60, version=7)
 MISMATCH = refuses(412, "E004", version=8)
 
@@ -215,3 +225,75 @@ class ClientTests(unittest.TestCase):
         client = self.connect((200, {"id": "a", "action": "cancel", "state": "stopped"}))
         error = self.error_of(lambda: client.cancel_all("customer", "7"))
         self.assertEqual((error.details, error.may_have_taken_effect, error.is_transient), ({"operation": "a"}, True, False))
+
+    def test_a_set_while_the_old_job_runs_becomes_a_debounce_and_says_so(self):
+        retrying, running = (refuses(409, "E005", state=state, version=7) for state in ("retrying", "claimed"))
+        outcome = self.connect(retrying, running, CREATED).set("c", 1, route="r", id="a", after=timedelta())
+        self.assertEqual((outcome, self.seen[-1]["headers"]["If-Match"]), ("replaced_while_running", None))
+        self.assertTrue(self.seen[2]["path"].endswith("?debounce=true"))
+
+    def test_the_wait_for_an_operation_that_is_not_done_raises(self):
+        operations = self.connect((200, {"id": "a", "action": "cancel", "state": "incomplete"})).operations()
+        self.assertEqual(self.error_of(lambda: operations.wait("a")).details, {"operation": "a"})
+
+    def test_an_infinite_delay_is_refused(self):
+        client = self.connect(CREATED)
+        for value in (math.inf, -math.inf, math.nan):
+            self.assertRaises(TypeError, client.set, "c", 1, route="r", id="a", after=value)
+            self.assertRaises(TypeError, client.move, "c", "a", after=value)
+            self.assertRaises(ValueError, client.schedule, "c", 1, route="r", after=timedelta(), expire_after=value)
+            self.assertRaises(ValueError, client.schedule_many, "c", [{"delay_ms": value}])
+            self.assertRaises(TypeError, RetryLater, value)
+        self.assertRaisesRegex(ValueError, "infinite", RetryLater, timedelta.max)
+        self.assertRaisesRegex(ValueError, "infinite", Postpone, timedelta.max)
+        self.assertEqual(self.seen, [])
+
+    def connect_with_lane(self, *script):
+        client = self.connect(CREATED, *script)
+        client.schedule("c", 1, route="r", id="a", lane="k", after=timedelta())
+        return client
+
+    def test_a_call_without_the_key_of_the_lane_raises(self):
+        for method in ("get", "cancel", "run", "give_up", "redrive", "replay", "move"):
+            call = getattr(self.connect_with_lane(MISSING, counts(1)), method)
+            with self.assertRaisesRegex(ValueError, "Pass the lane's key"):
+                call("c", "a", **({"after": timedelta()} if method == "move" else {}))
+            self.assertTrue(self.seen[2]["path"].endswith("?collection=c&id_prefix=%7B&lane_id=a"))
+
+    def test_a_job_is_missing_only_if_no_lane_can_have_it(self):
+        client = self.connect_with_lane(
+            MISSING, MISSING, MISSING, counts(0), MISSING, counts(0, exact=False), MISSING, refuses(403, "E025"))
+        for collection, id in [("other", "a"), ("c", "{k}b"), ("c", "b")]:
+            self.assertEqual(client.cancel(collection, id), "not_found")
+        for _ in range(2):
+            self.assertRaisesRegex(ValueError, "Pass the lane's key", client.cancel, "c", "b")
+
+    def test_a_finished_job_does_not_hide_one_with_the_same_id_in_a_lane(self):
+        client = self.connect_with_lane(refuses(409, "E006", state="delivered"), counts(1))
+        self.assertRaisesRegex(ValueError, "Pass the lane's key", client.cancel, "c", "a")
+
+    def sizes(self):
+        return [len(json.loads(request["body"])) for request in self.seen]
+
+    def test_a_long_batch_is_read_and_sent_a_page_at_a_time(self):
+        client, sent_counts = self.connect(accepts(10_000), accepts(10_000), accepts(5_000)), set()
+        results = client.schedule_many("c", (sent_counts.add(len(self.seen)) or {} for _ in range(25_000)))
+        self.assertEqual((self.sizes(), sent_counts), ([10_000, 10_000, 5_000], {0, 1, 2}))
+        self.assertEqual([result["index"] for result in results], list(range(25_000)))
+        self.assertEqual([result["index"] for result in (results[-1], *results[9_999:10_001])], [24_999, 9_999, 10_000])
+
+    def test_large_jobs_make_the_pages_shorter(self):
+        self.connect(accepts(83), accepts(17)).schedule_many("c", [{"meta": "é" * 100_000}] * 100)
+        self.assertEqual(self.sizes(), [83, 17])
+
+    def test_a_failure_halfway_ends_a_batch_with_a_result_for_each_job(self):
+        for jobs, count, code in [
+            (({"meta": object() if number == 11_000 else 1} for number in range(25_000)), 25_000, "E001"),
+            (({"meta": 1 // (11_000 - number)} for number in range(25_000)), 11_001, "E001"),
+            ([{}] * 25_000, 25_000, "E025"),
+        ]:
+            with self.assertRaises(BatchError) as caught:
+                self.connect(accepts(10_000), refuses(403, "E025")).schedule_many("c", jobs)
+            codes = [result.get("code") for result in caught.exception.results]
+            self.assertEqual(codes, [None] * 10_000 + [code] * (count - 10_000))
+            self.assertIsNotNone(caught.exception.__cause__)

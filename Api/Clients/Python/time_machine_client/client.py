@@ -3,18 +3,20 @@ import os
 import socket
 import ssl
 import threading
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from functools import partial
-from typing import Any, Literal, TypeAlias, TypedDict, Unpack, cast
+from typing import Any, Literal, TypeAlias, TypedDict, TypeVar, Unpack, cast
 
 from .api import (
     Activity, Api, BatchResult, Count, Forecast, Group, Histogram, History, Job, JobChange, JobMove, JobSpec, JobState,
     LaneChange, LaneSummary, Operation, RouteChange, RouteSpec, Schedule,
 )
+from .batches import Batch
 from .connections import Connections, proxies_of
-from .errors import BatchError, TimeMachineError
+from .errors import TimeMachineError
 from .events import ChangeEvent, follow
+from .lane_check import LaneCheck
 from .lanes import LaneArgument, full_id_of, spec_of
 from .operations import Operations
 from .responses import items_of, unless
@@ -25,11 +27,12 @@ from .tokens import TokenCache
 from .values import EventFilter, Fields, JobSearch, ms_of, query_of
 from .worker import Handler, Middleware, NotificationHandler, RouteCalls, Source, WorkArguments, WorkerRun, WorkOptions
 
+T = TypeVar("T")
 CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cancelled", "expired", "erased", "not_found"]
 """The result of a cancel. Only "won" guarantees that the recipient never gets the job."""
-SetOutcome: TypeAlias = Literal["created", "replaced", "replaced_after_attempt", "too_late"]
+SetOutcome: TypeAlias = Literal["created", "replaced", "replaced_after_attempt", "replaced_while_running"]
 """The result of setting a timer. After "replaced_after_attempt", the recipient may also have got the old job.
-After "too_late", nothing was changed, because an attempt is running."""
+After "replaced_while_running", the old job goes on, and the timer fires after its attempt."""
 Mode: TypeAlias = Literal["at_least_once", "at_most_once"]
 SET_TRIES_MAX = 8
 """A set gives up after this many tries. It needs more than two only if others change the job."""
@@ -97,6 +100,7 @@ class TimeMachine:
         self._authorization = authorization
         self._gathered = Api(partial(retries.send, may_gather=gather))
         self._sets = Api(partial(retries.send, may_gather=gather, is_set=True))
+        self._lanes = LaneCheck(self.count)
 
     def schedule(
         self,
@@ -115,21 +119,20 @@ class TimeMachine:
         """Creates a job. Succeeds without a change if the same job is waiting. Fails with E003 if the id is taken."""
         job = _job_of(meta, route, id, {
             "after": after, "at": at, "tags": tags, "mode": mode, "expire_after": expire_after, "lane": lane})
-        return self._gathered.create_job(self.database, collection, job)
+        return self._gathered.create_job(self.database, collection, self._noted(collection, job))
 
-    def schedule_many(self, collection: str, jobs: Sequence[JobSpec | Fields]) -> list[BatchResult]:
-        """Creates up to 10,000 jobs. Raises a BatchError with all results if some have failed."""
-        results = self.api.create_jobs(self.database, collection, [spec_of(job) for job in jobs])["results"]
-        if any(result.get("code") for result in results):
-            raise BatchError(results)
-        return results
+    def schedule_many(self, collection: str, jobs: Iterable[JobSpec | Fields]) -> Sequence[BatchResult]:
+        """Creates any number of jobs, a page at a time. Raises a BatchError with a result for each job if some have
+        failed."""
+        batch = Batch(jobs, lambda job: self._noted(collection, spec_of(job)))
+        return batch.send(lambda page: self.api.create_jobs(self.database, collection, page)["results"])
 
     def replace(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> JobChange:
         """Creates a job, or replaces one that was not sent yet or is finished. Fails with E005 after an attempt."""
         return self._put(self._gathered, collection, _job_of(meta, route, id, options))
 
     def set(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> SetOutcome:
-        """Creates the job, or replaces it unless an attempt is running."""
+        """Sets a timer: creates the job, or replaces it in any state. A handler can set its own id again."""
         job, version, try_count = _job_of(meta, route, id, options), None, 0
         while True:
             try_count += 1
@@ -140,7 +143,8 @@ class TimeMachine:
                 return "created" if change["created"] else "replaced"
             except TimeMachineError as error:
                 if error.code == "E005" and error.details["state"] == "claimed":
-                    return "too_late"
+                    self._put(self._gathered, collection, job, debounce=True)
+                    return "replaced_while_running"
                 if error.code not in ("E004", "E005") or try_count == SET_TRIES_MAX:
                     raise
                 version = f'"{error.details["version"]}"' if error.code == "E005" else None
@@ -163,7 +167,7 @@ class TimeMachine:
 
     def get(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> Job | None:
         """Reads a job; None if none has this id."""
-        return unless("E002", lambda: self.api.get_job(self.database, collection, full_id_of(id, lane)))
+        return unless("E002", lambda: self._by_id(self.api.get_job, collection, id, lane))
 
     def list_jobs(self, collection: str, *, state: JobState | None = None, route: str | None = None) -> Iterator[Job]:
         """Lists jobs, in no particular order. Pages are read as the caller proceeds."""
@@ -172,7 +176,7 @@ class TimeMachine:
     def cancel(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> CancelOutcome:
         """Cancels a job, and returns whether that was in time."""
         try:
-            return self._gathered.delete_job(self.database, collection, full_id_of(id, lane))["outcome"]
+            return self._by_id(self._gathered.delete_job, collection, id, lane)["outcome"]
         except TimeMachineError as error:
             if error.code not in ("E002", "E006"):
                 raise
@@ -184,23 +188,23 @@ class TimeMachine:
         lane: LaneArgument | None = None,
     ) -> JobChange:
         """Changes the trigger time of a job."""
-        return self._gathered.move_job(self.database, collection, full_id_of(id, lane), _time_of(after, at))
+        return self._by_id(partial(self._gathered.move_job, body=_time_of(after, at)), collection, id, lane)
 
     def run(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a waiting job due now."""
-        return self._gathered.run_job(self.database, collection, full_id_of(id, lane))
+        return self._by_id(self._gathered.run_job, collection, id, lane)
 
     def give_up(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Makes a retrying job dead, which frees its slot in a lane. It keeps its data for a redrive."""
-        return self._gathered.give_up_job(self.database, collection, full_id_of(id, lane))
+        return self._by_id(self._gathered.give_up_job, collection, id, lane)
 
     def redrive(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a dead or unknown job again."""
-        return self._gathered.redrive_job(self.database, collection, full_id_of(id, lane))
+        return self._by_id(self._gathered.redrive_job, collection, id, lane)
 
     def replay(self, collection: str, id: str, *, lane: LaneArgument | None = None) -> JobChange:
         """Sends a succeeded job again, as a new version. Fails with E007 unless its route or database has kept it."""
-        return self._gathered.replay_job(self.database, collection, full_id_of(id, lane))
+        return self._by_id(self._gathered.replay_job, collection, id, lane)
 
     def cancel_all(self, tag: str, value: str, collection: str | None = None, timeout: float = math.inf) -> Operation:
         """Cancels the unfinished jobs that have a tag, by default in all collections, and waits until that is done.
@@ -209,16 +213,12 @@ class TimeMachine:
         within = {} if collection is None else {"collection": collection}
         id = self.operations().start({"action": "cancel", "filter": {"tags": {tag: value}, **within}})["id"]
         try:
-            operation = self.operations().wait(str(id), timeout)
+            return self.operations().wait(str(id), timeout)
         except TimeMachineError as error:
-            error.args = (f"The operation {id} has started, but its progress cannot be read. {error}",)
-            error.may_have_taken_effect = True
+            if "operation" not in error.details:
+                error.args = (f"The operation {id} has started, but its progress cannot be read. {error}",)
+                error.may_have_taken_effect = True
             raise
-        if operation["state"] == "done":
-            return operation
-        failure = TimeMachineError(f"The operation {id} is {operation['state']}, so it may have missed some jobs.")
-        failure.status, failure.details, failure.may_have_taken_effect = 200, {"operation": id}, True
-        raise failure
 
     def search(self, filter: JobSearch | None = None) -> Iterator[Job]:
         """Finds jobs. Unfinished jobs come first, ordered by due time. Finished jobs follow, newest first."""
@@ -356,7 +356,16 @@ class TimeMachine:
         await self._worker_of(route, handler, WorkOptions(**options)).run_async()
 
     def _put(self, api: Api, collection: str, job: JobSpec, **options: Any) -> JobChange:
-        return api.put_job(self.database, collection, cast(str, job["id"]), job, **options)
+        return api.put_job(self.database, collection, cast(str, job["id"]), self._noted(collection, job), **options)
+
+    def _noted(self, collection: str, job: JobSpec) -> JobSpec:
+        if "lane" in job:
+            self._lanes.add(collection)
+        return job
+
+    def _by_id(self, call: Callable[[str, str, str], T], collection: str, id: str, lane: LaneArgument | None) -> T:
+        full_id = full_id_of(id, lane)
+        return self._lanes.guard(collection, full_id, lambda: call(self.database, collection, full_id))
 
     def _worker_of(self, route: str, handler: Handler | None, options: WorkOptions) -> WorkerRun:
         name = options.name or f"{socket.gethostname()}-{os.getpid()}"

@@ -1,3 +1,4 @@
+from collections.abc import Sequence
 from datetime import timedelta
 from typing import Any
 
@@ -33,12 +34,14 @@ class TimeMachineError(Exception):
 class BatchError(TimeMachineError):
     """Some jobs of a batch were not created."""
 
-    def __init__(self, results: list[BatchResult]) -> None:
-        failed = [result for result in results if result.get("code")]
-        super().__init__(f"{len(failed)} of {len(results)} jobs have failed. The first error: {failed[0].get('error')}")
+    def __init__(self, results: Sequence[BatchResult]) -> None:
+        failed = (result for result in results if result.get("code"))
+        first = next(failed)
+        failed_count = 1 + sum(1 for _ in failed)
+        super().__init__(f"{failed_count} of {len(results)} jobs have failed. The first error: {first.get('error')}")
         self.results = results
         """One result for each job, in order. Those that failed have a code."""
-        self.status, self.code = failed[0]["status"], failed[0]["code"]
+        self.status, self.code = first["status"], first["code"]
         self.may_have_taken_effect = True  # Other jobs were created, or an earlier try may have created these.
 
 
@@ -55,6 +58,8 @@ class RetryLater(Exception):
 
     def __init__(self, after: timedelta, message: str = "The handler has asked for a retry.") -> None:
         super().__init__(message)
+        if after == timedelta.max:
+            raise ValueError("A delay cannot be infinite. To end the job, raise GiveUp.")
         wanted_ms = after // timedelta(milliseconds=1)
         self.delay_ms = min(max(wanted_ms, 0), DELAY_MS_MAX)
         self.is_delay_cut = wanted_ms > DELAY_MS_MAX

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .api import Api, Operation, OperationChange, OperationSpec
+from .errors import TimeMachineError
 from .responses import unless
 from .values import Fields, to_rest
 
@@ -37,8 +38,9 @@ class Operations:
         return self._api.stop_operation(self._database, id)
 
     def wait(self, id: str, timeout: float = math.inf) -> Operation:
-        """Waits until an operation no longer runs.
+        """Waits until an operation is done.
 
+        :raises TimeMachineError: It has ended earlier, so it may have missed some jobs.
         :raises TimeoutError: It still runs after `timeout` seconds. It is not stopped.
         """
         pause, deadline = 0.02, time.monotonic() + timeout
@@ -47,4 +49,8 @@ class Operations:
                 raise TimeoutError(f"The operation {id} still runs after {timeout} s.")
             time.sleep(pause)
             pause = min(2 * pause, 1)
-        return operation
+        if operation["state"] == "done":
+            return operation
+        failure = TimeMachineError(f"The operation {id} is {operation['state']}, so it may have missed some jobs.")
+        failure.status, failure.details, failure.may_have_taken_effect = 200, {"operation": id}, True
+        raise failure

@@ -1,9 +1,11 @@
 import createClient, { type Client } from 'openapi-fetch';
-import { BatchError, TimeMachineError } from './errors.js';
+import { Batch } from './batches.js';
+import { TimeMachineError } from './errors.js';
 import { follow, type ChangeEvent, type EventFilter } from './events.js';
 import type { RunningHandler, WorkerHandlers, WorkOptions } from './handler.js';
 import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
+import { LaneCheck } from './lane-check.js';
 import { fullIdOf, specOf, type JobId, type LaneLimits, type NewJob } from './lanes.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
@@ -25,9 +27,9 @@ export type CancelOutcome = 'won' | 'stopped' | 'delivered' | 'already_cancelled
 
 /**
  * The result of setting a timer. After 'replaced_after_attempt', the recipient may also have got the old job.
- * After 'too_late', nothing was changed, because an attempt is running.
+ * After 'replaced_while_running', the old job goes on, and the timer fires after its attempt.
  */
-export type SetOutcome = 'created' | 'replaced' | 'replaced_after_attempt' | 'too_late';
+export type SetOutcome = 'created' | 'replaced' | 'replaced_after_attempt' | 'replaced_while_running';
 
 /** A set gives up after this many tries. It needs more than two only if others change the job. */
 const setTriesMax = 8;
@@ -37,6 +39,7 @@ export class TimeMachine {
   /** All operations of the OpenAPI document, with the same retries and errors as the other methods. */
   readonly api: Client<paths>;
   readonly #db: string;
+  readonly #lanes = new LaneCheck((filter) => this.count(filter));
   readonly #options: Options;
   readonly #tokens?: TokenCache;
   readonly #workers = new Workers();
@@ -64,17 +67,17 @@ export class TimeMachine {
   async schedule(collection: string, job: NewJob): Promise<JobChange> {
     const params = { path: { db: this.#db, collection } };
     // openapi-fetch copies mayGather to the request, where Retries reads it.
-    const request = { params, body: specOf(job), mayGather: true };
+    const request = { params, body: this.#specOf(collection, job), mayGather: true };
     return (await this.api.POST('/job/{db}/{collection}', request)).data!;
   }
 
-  /** Creates up to 10,000 jobs. Throws a BatchError with all results if some have failed. */
-  async scheduleMany(collection: string, jobs: NewJob[]): Promise<Schemas['BatchResult'][]> {
+  /** Creates any number of jobs, a page at a time. If some have failed, a BatchError has the result of each job. */
+  async scheduleMany(collection: string, jobs: Iterable<NewJob>): Promise<Schemas['BatchResult'][]> {
     const params = { path: { db: this.#db, collection } };
-    const body = jobs.map(specOf);
-    const { results } = (await this.api.POST('/job/{db}/{collection}/batch', { params, body })).data!;
-    if (results.some((result) => result.code)) throw new BatchError(results);
-    return results;
+    return new Batch(jobs, (job) => stringifyExact(this.#specOf(collection, job))!).send(async (json) => {
+      const request = { params, body: [], bodySerializer: () => json };
+      return (await dataOf(this.api.POST('/job/{db}/{collection}/batch', request))).results;
+    });
   }
 
   /** Creates a job, or replaces one that was not sent yet or is finished. Fails with E005 if an attempt has begun. */
@@ -82,7 +85,7 @@ export class TimeMachine {
     return this.#put(collection, job);
   }
 
-  /** Creates the job, or replaces it unless an attempt is running. */
+  /** Sets a timer: creates the job, or replaces it in any state. A handler can set its own id again. */
   async set(collection: string, job: NewJob & { id: string }): Promise<SetOutcome> {
     for (let tryCount = 1, version: number | null | undefined; ; tryCount++) {
       try {
@@ -92,7 +95,10 @@ export class TimeMachine {
         return change.created ? 'created' : change.earlier_attempts ? 'replaced_after_attempt' : 'replaced';
       } catch (error) {
         if (!(error instanceof TimeMachineError) || (error.code !== 'E004' && error.code !== 'E005')) throw error;
-        if (error.code === 'E005' && error.details.state === 'claimed') return 'too_late';
+        if (error.code === 'E005' && error.details.state === 'claimed') {
+          await this.debounce(collection, job);
+          return 'replaced_while_running';
+        }
         if (tryCount === setTriesMax) throw error;
         version = error.code === 'E005' ? error.details.version : undefined;
       }
@@ -115,7 +121,8 @@ export class TimeMachine {
 
   /** Reads a job; undefined if none has this id. */
   async get(collection: string, id: JobId): Promise<Job | undefined> {
-    return dataUnless('E002', this.api.GET('/job/{db}/{collection}/{id}', this.#job(collection, id)));
+    const call = this.api.GET('/job/{db}/{collection}/{id}', this.#job(collection, id));
+    return dataUnless('E002', this.#lanes.guard(collection, id, call));
   }
 
   /** Lists jobs, in no particular order. Pages are read as the caller proceeds. */
@@ -130,7 +137,8 @@ export class TimeMachine {
   /** Cancels a job, and returns whether that was in time. */
   async cancel(collection: string, id: JobId): Promise<CancelOutcome> {
     try {
-      return (await this.api.DELETE('/job/{db}/{collection}/{id}', this.#job(collection, id))).data!.outcome;
+      const call = this.api.DELETE('/job/{db}/{collection}/{id}', this.#job(collection, id));
+      return (await dataOf(this.#lanes.guard(collection, id, call))).outcome;
     } catch (error) {
       if (!(error instanceof TimeMachineError) || (error.code !== 'E002' && error.code !== 'E006')) throw error;
       const state = error.details.state as 'delivered' | 'cancelled' | 'expired';
@@ -140,28 +148,28 @@ export class TimeMachine {
 
   /** Changes the trigger time of a job. */
   async move(collection: string, id: JobId, to: WithDates<Schemas['JobMove']>): Promise<JobChange> {
-    const body = toRest(to);
-    return (await this.api.POST('/job/{db}/{collection}/{id}/move', { ...this.#job(collection, id), body })).data!;
+    const call = this.api.POST('/job/{db}/{collection}/{id}/move', { ...this.#job(collection, id), body: toRest(to) });
+    return dataOf(this.#lanes.guard(collection, id, call));
   }
 
   /** Makes a waiting job due now. */
   async run(collection: string, id: JobId): Promise<JobChange> {
-    return dataOf(this.api.POST('/job/{db}/{collection}/{id}/run', this.#job(collection, id)));
+    return this.#act('run', collection, id);
   }
 
   /** Makes a retrying job dead, which frees its slot in a lane. It keeps its data for a redrive. */
   async giveUp(collection: string, id: JobId): Promise<JobChange> {
-    return dataOf(this.api.POST('/job/{db}/{collection}/{id}/give-up', this.#job(collection, id)));
+    return this.#act('give-up', collection, id);
   }
 
   /** Sends a dead or unknown job again. */
   async redrive(collection: string, id: JobId): Promise<JobChange> {
-    return (await this.api.POST('/job/{db}/{collection}/{id}/redrive', this.#job(collection, id))).data!;
+    return this.#act('redrive', collection, id);
   }
 
   /** Sends a succeeded job again, as a new version. Fails with E007 unless its route or database has keep_delivered. */
   async replay(collection: string, id: JobId): Promise<JobChange> {
-    return dataOf(this.api.POST('/job/{db}/{collection}/{id}/replay', this.#job(collection, id)));
+    return this.#act('replay', collection, id);
   }
 
   /**
@@ -171,16 +179,13 @@ export class TimeMachine {
   async cancelAll(tag: string, value: string, collection?: string, signal?: AbortSignal): Promise<Schemas['Operation']> {
     const filter = { tags: { [tag]: value }, ...(collection === undefined ? {} : { collection }) };
     const { id } = await this.operations().start({ action: 'cancel', filter });
-    const operation = await this.operations().wait(id!, signal).catch((error: unknown) => {
-      if (error instanceof TimeMachineError) {
+    return this.operations().wait(id!, signal).catch((error: unknown) => {
+      if (error instanceof TimeMachineError && !error.details.operation) {
         error.message = `The operation ${id} has started, but its progress cannot be read. ${error.message}`;
         error.mayHaveTakenEffect = true;
       }
       throw error;
     });
-    if (operation.state === 'done') return operation;
-    const error = new TimeMachineError(`The operation ${id} is ${operation.state}, so it may have missed some jobs.`);
-    throw Object.assign(error, { status: 200, details: { operation: id }, mayHaveTakenEffect: true });
   }
 
   /** Finds jobs. Unfinished jobs come first, ordered by due time. Finished jobs follow, newest first. */
@@ -301,10 +306,20 @@ export class TimeMachine {
   }
 
   #put(collection: string, job: NewJob & { id: string }, options = {}, query = {}): Promise<JobChange> {
-    const body = specOf(job);
+    const body = this.#specOf(collection, job);
     const target = this.#job(collection, body.id!);
     const request = { ...target, params: { ...target.params, query }, ...options, body };
     return dataOf(this.api.PUT('/job/{db}/{collection}/{id}', request));
+  }
+
+  #specOf(collection: string, job: NewJob): JobSpec {
+    if (job.lane != null) this.#lanes.add(collection);
+    return specOf(job);
+  }
+
+  async #act(action: 'run' | 'give-up' | 'redrive' | 'replay', collection: string, id: JobId): Promise<JobChange> {
+    const call = this.api.POST(`/job/{db}/{collection}/{id}/${action}`, this.#job(collection, id));
+    return dataOf(this.#lanes.guard(collection, id, call));
   }
 
   #readEvents(query: { cursor?: string }, signal?: AbortSignal) {

@@ -1,4 +1,5 @@
 import type { components } from './schema.js';
+import { requireFinite } from './values.js';
 
 type Schemas = components['schemas'];
 
@@ -58,6 +59,7 @@ export class RetryLater extends Error {
 
   constructor(delayMs: number, message = 'The handler has asked for a retry.') {
     super(message);
+    requireFinite('delayMs', delayMs);
     this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 0), delayMsMax);
     this.isDelayCut = delayMs > delayMsMax;
   }
@@ -75,6 +77,7 @@ export class Postpone extends Error {
 
   constructor(delayMs = 1_000) {
     super('The handler has postponed the job.');
+    requireFinite('delayMs', delayMs);
     this.delayMs = Math.min(Math.max(Math.ceil(delayMs) || 0, 1_000), delayMsMax);
     this.isDelayCut = delayMs > delayMsMax;
   }

@@ -27,6 +27,12 @@ export function fullIdOf(job: JobId): string {
   return id;
 }
 
+/** Returns the id of a call that names no lane; undefined if the call has a key, or says `lane: null`. */
+export function keylessIdOf(job: JobId): string | undefined {
+  const id = fullIdOf(job);
+  return keyInBraces.test(id) || (typeof job === 'object' && job.lane === null) ? undefined : id;
+}
+
 /** Converts a job to what the cluster accepts. A job without a lane has no such field, which older nodes refuse. */
 export function specOf({ lane, ...fields }: NewJob): Schemas['JobSpec'] {
   const job = toRest<Schemas['JobSpec']>(fields);

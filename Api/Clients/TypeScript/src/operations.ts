@@ -1,8 +1,9 @@
 import type { Client } from 'openapi-fetch';
+import { TimeMachineError } from './errors.js';
 import { dataOf, dataUnless } from './responses.js';
 import { pause } from './retries.js';
 import type { paths } from './schema.js';
-import { filterOf, type JobSearch, type Schemas } from './values.js';
+import { filterOf, requireFinite, type JobSearch, type Schemas } from './values.js';
 
 /** A bulk operation to start. If its filter has no condition, `all` must be true. */
 export type BulkChange = Omit<Schemas['OperationSpec'], 'filter'> & { filter?: JobSearch };
@@ -16,6 +17,7 @@ export class Operations {
     for (const [name, value] of Object.entries(change.filter ?? {})) {
       if (value == null) throw new TypeError(`The filter's '${name}' has no value. Leave it out to select more jobs.`);
     }
+    requireFinite('by_ms', change.by_ms);
     const body = { ...change, filter: change.filter && filterOf(change.filter) };
     return dataOf(this.api.POST('/operation/{db}', { params: { path: { db: this.db } }, body }));
   }
@@ -35,11 +37,16 @@ export class Operations {
     return dataOf(this.api.POST('/operation/{db}/{id}/stop', this.#operation(id)));
   }
 
-  /** Waits until an operation no longer runs. Aborting the wait does not stop the operation. */
+  /** Waits until an operation is done, and throws if it ends earlier. Aborting the wait does not stop the operation. */
   async wait(id: string, signal = new AbortController().signal): Promise<Schemas['Operation']> {
     for (let pauseMs = 20; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
       const operation = await dataOf(this.api.GET('/operation/{db}/{id}', { ...this.#operation(id), signal }));
-      if (operation.state !== 'running') return operation;
+      if (operation.state === 'done') return operation;
+      if (operation.state !== 'running') {
+        const message = `The operation ${id} is ${operation.state}, so it may have missed some jobs.`;
+        const error = new TimeMachineError(message);
+        throw Object.assign(error, { status: 200, details: { operation: id }, mayHaveTakenEffect: true });
+      }
       await pause(pauseMs, signal);
     }
   }

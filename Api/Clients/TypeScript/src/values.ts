@@ -37,8 +37,17 @@ export function normalizeSecret(secret: string): string | undefined {
   return digits && digits.length % 4 !== 1 ? `whsec_${digits.padEnd(Math.ceil(digits.length / 4) * 4, '=')}` : undefined;
 }
 
+/** JSON would turn Infinity and NaN into null, which the cluster takes for an absent field. */
+export function requireFinite(name: string, value: unknown): void {
+  if (typeof value === 'number' && !Number.isFinite(value)) {
+    throw new TypeError(`${name} must be a finite number, not ${value}.`);
+  }
+}
+
 function valueOf(name: string, value: unknown): unknown {
-  if (name === 'meta' || !value) return value;
+  if (name === 'meta') return value;
+  requireFinite(name, value);
+  if (!value) return value;
   if (value instanceof Date) {
     if (Number.isNaN(value.getTime())) throw new TypeError(`${name} is an invalid date.`);
     return value.toISOString();

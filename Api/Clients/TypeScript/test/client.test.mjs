@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BatchError, TimeMachine } from '../dist/index.js';
+import { BatchError, Postpone, RetryLater, TimeMachine } from '../dist/index.js';
 
 const job = { route: 'hook', delay_ms: 0, meta: 1 };
 const responds = (status, body, headers) => () => new Response(JSON.stringify(body), { status, headers });
@@ -183,3 +183,102 @@ test('a cancel by tag fails if its operation is stopped', async (t) => {
   const [client] = connect(t, [responds(200, { id: 'a', action: 'cancel', state: 'stopped' })]);
   await assert.rejects(client.cancelAll('customer', '7'), { details: { operation: 'a' }, mayHaveTakenEffect: true, isTransient: false });
 });
+
+test('a set while the old job runs becomes a debounce, and says so', async (t) => {
+  const [client, seen] = connect(t, [conflict(409, 'E005', 'retrying'), conflict(409, 'E005', 'claimed'), created]);
+  assert.equal(await client.set('c', timer), 'replaced_while_running');
+  assert.deepEqual([new URL(seen[2].url).search, seen[2].headers.get('if-match')], ['?debounce=true', null]);
+});
+
+test('the wait for an operation that is not done throws', async (t) => {
+  const [client] = connect(t, [responds(200, { id: 'a', action: 'cancel', state: 'incomplete' })]);
+  await assert.rejects(client.operations().wait('a'), { message: /a is incomplete/, details: { operation: 'a' } });
+});
+
+test('a time or a duration that is not finite is refused', async (t) => {
+  const [client, seen] = connect(t, [created]);
+  for (const value of [Infinity, -Infinity, NaN]) {
+    for (const fields of [{ delay_ms: value }, { trigger_time: value }, { expire_after_ms: value }, { lane: { key: 'k', gap_ms: value } }]) {
+      await assert.rejects(client.set('c', { ...timer, ...fields }), /must be a finite number/);
+    }
+    await assert.rejects(client.move('c', 'a', { delay_ms: value }), /delay_ms must be a finite number/);
+    await assert.rejects(client.debounce('c', timer, value), /wait_max_ms must be a finite number/);
+    await assert.rejects(client.operations().start({ action: 'move', all: true, by_ms: value }), /by_ms must be a finite number/);
+    assert.throws(() => new RetryLater(value), /must be a finite number/);
+    assert.throws(() => new Postpone(value), /must be a finite number/);
+  }
+  assert.equal(seen.length, 0);
+});
+
+const missing = refuses(404, 'E002');
+const counts = (total, exact = true) => responds(200, { total, states: {}, exact });
+
+for (const [method, ...args] of [['get'], ['cancel'], ['run'], ['giveUp'], ['redrive'], ['replay'], ['move', { delay_ms: 1 }]]) {
+  test(`a ${method} without the key of the job's lane throws`, async (t) => {
+    const [client, seen] = connect(t, [created, missing, counts(1)]);
+    await client.schedule('c', { ...timer, lane: 'k' });
+    await assert.rejects(client[method]('c', 'a', ...args), /Pass the lane's key/);
+    assert.equal(new URL(seen[2].url).search, '?collection=c&id_prefix=%7B&lane_id=a');
+  });
+}
+
+test('a job is missing only if no lane can have it', async (t) => {
+  const script = [created, missing, missing, missing, missing, counts(0), missing, counts(0, false), missing, refuses(403, 'E025')];
+  const [client] = connect(t, script);
+  await client.set('c', { ...timer, lane: 'k' });
+  for (const [collection, id] of [['other', 'a'], ['c', '{k}b'], ['c', { id: 'a', lane: null }], ['c', 'b']]) {
+    assert.equal(await client.cancel(collection, id), 'not_found');
+  }
+  await assert.rejects(client.cancel('c', 'b'), /Pass the lane's key/);
+  await assert.rejects(client.cancel('c', 'b'), /Pass the lane's key/);
+});
+
+test('a finished job does not hide one with the same id in a lane', async (t) => {
+  const [client] = connect(t, [created, conflict(409, 'E006', 'delivered'), counts(1)]);
+  await client.set('c', { ...timer, lane: 'k' });
+  await assert.rejects(client.cancel('c', 'a'), /Pass the lane's key/);
+});
+
+/** Returns a client whose node accepts batches until it has `storedMax` jobs, and the jobs of each request. */
+function connectForBatches(storedMax = Infinity) {
+  const sizes = [];
+  const fetch = async (url, init) => {
+    if (sizes.reduce((sum, size) => sum + size, 0) >= storedMax) return refuses(403, 'E025')();
+    const results = JSON.parse(init.body).map(({ id }, index) => ({ index, status: 201, id }));
+    sizes.push(results.length);
+    return responds(200, { results })();
+  };
+  return [new TimeMachine({ urls: 'http://a', fetch }), sizes];
+}
+
+function* jobsOf(count, fieldsOf = () => ({})) {
+  for (let number = 0; number < count; number++) yield { ...job, id: `${number}`, ...fieldsOf(number) };
+}
+
+test('a long batch is read and sent a page at a time', async () => {
+  const [client, sizes] = connectForBatches();
+  const sentCounts = new Set();
+  const results = await client.scheduleMany('c', jobsOf(25_000, () => void sentCounts.add(sizes.length)));
+  assert.deepEqual([sizes, [...sentCounts]], [[10_000, 10_000, 5_000], [0, 1, 2]]);
+  assert.ok(results.length === 25_000 && results.every(({ index, id }, position) => index === position && +id === position));
+});
+
+test('large jobs make the pages shorter', async () => {
+  const [client, sizes] = connectForBatches();
+  await client.scheduleMany('c', [...jobsOf(100, () => ({ meta: 'é'.repeat(100_000) }))]);
+  assert.deepEqual(sizes, [83, 17]);
+});
+
+for (const [name, storedMax, fieldsOf, count, code] of [
+  ['a job that cannot be built', Infinity, (number) => (number === 11_000 ? { delay_ms: NaN } : {}), 25_000, 'E001'],
+  ['a sequence that throws', Infinity, (number) => assert.notEqual(number, 11_000), 11_001, 'E001'],
+  ['a request that fails', 10_000, undefined, 25_000, 'E025'],
+]) {
+  test(`${name} halfway ends a batch with a result for each job`, async () => {
+    const [client, sizes] = connectForBatches(storedMax);
+    const error = await client.scheduleMany('c', jobsOf(25_000, fieldsOf)).catch((failure) => failure);
+    assert.ok(error instanceof BatchError && error.cause instanceof Error);
+    assert.deepEqual([sizes, error.results.length], [[10_000], count]);
+    assert.ok(error.results.every((result, index) => result.index === index && result.code === (index < 10_000 ? undefined : code)));
+  });
+}
