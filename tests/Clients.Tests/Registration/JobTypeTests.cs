@@ -154,7 +154,7 @@ public sealed class JobTypeTests
     }
 
     [Fact]
-    public async Task A_type_of_AddJob_still_gets_default_values()
+    public async Task A_type_of_AddJob_needs_its_required_members_too()
     {
         await using var app = await TestApplication.StartAsync(builder => builder
             .AddJob<Parcel>("parcels", "work").AddHandler<Parcel, InboxHandler<Parcel>>().AddWorker("work")
@@ -164,7 +164,8 @@ public sealed class JobTypeTests
 
         await app.Cluster.AdvanceAsync(TimeSpan.Zero);
 
-        Assert.Equal([new Parcel(0, null!, null)], _inbox);
+        Assert.Empty(_inbox);
+        Assert.Contains("lacks 'number'", Assert.Single(app.Cluster.Deliveries).Error);
     }
 
     [Fact]

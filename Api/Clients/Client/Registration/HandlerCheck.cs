@@ -6,19 +6,29 @@ namespace TimeMachine.Client;
 /// <summary>Looks for the reasons why a handler could never run. It needs the application's final services.</summary>
 internal sealed class HandlerCheck(Type job, Func<IServiceProvider, IEnumerable<string>> findProblems)
 {
+    private const string ServiceIsFirst =
+        "Its first parameter must be the job, but is a service. Put the job first, or call AddJobType<TJob>.";
+
+    private bool IsOfJobType { get; init; }
+
     /// <summary>A service in the first place would become a job type, whose handler never runs.</summary>
-    public static HandlerCheck OfFirstParameter(Type job) => new(job, services => IsService(job, services) == true
-        ? ["Its first parameter must be the job, but is a service. Put the job first, or call AddJobType<TJob>."]
-        : []);
+    public static HandlerCheck OfFirstParameter(Type job) =>
+        new(job, services => IsService(job, services) == true ? [ServiceIsFirst] : []) { IsOfJobType = true };
 
     [RequiresUnreferencedCode(HandlerMethod.UsesReflection)]
     public static HandlerCheck OfClass(Type job, Type handler, IServiceCollection all) =>
         new(job, services => FindProblemsOfClass(handler, all, services));
 
     /// <exception cref="InvalidOperationException">A handler cannot run.</exception>
-    public static void RunAll(IServiceProvider services)
+    public static void RunAll(IServiceProvider services) => Run(services.GetServices<HandlerCheck>(), services);
+
+    /// <exception cref="InvalidOperationException">A job type is a service.</exception>
+    public static void RunForJobTypes(IServiceProvider services) =>
+        Run(services.GetServices<HandlerCheck>().Where(static check => check.IsOfJobType), services);
+
+    private static void Run(IEnumerable<HandlerCheck> checks, IServiceProvider services)
     {
-        var problems = services.GetServices<HandlerCheck>().SelectMany(check => check.Describe(services)).ToList();
+        var problems = checks.SelectMany(check => check.Describe(services)).ToList();
         if (problems.Count > 0)
         {
             throw new InvalidOperationException(string.Join(Environment.NewLine, problems));

@@ -136,7 +136,12 @@ public sealed class JobType<T> : JobType
         };
         var format = FormatOf?.Invoke(services, report) ?? PlainFormat(services, report);
         var losses = Losses.Count > 0 && format.KeepsAllMembers ? [] : Losses;
-        report.OnLosses(losses);
+        if (losses.Count > 0)
+        {
+            // A service that was taken for a job has losses too, but another remedy.
+            HandlerCheck.RunForJobTypes(services);
+            report.OnLosses(losses);
+        }
 
         var formers = services.GetServices<FormerCollection>().Where(static former => former.DataType == typeof(T));
         return new JobType<T>(Collection, Route, Json, _tags)
