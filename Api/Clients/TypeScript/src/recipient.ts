@@ -38,7 +38,7 @@ export async function handleWebhook<Meta = unknown>(
   const handlers = handlersOf(handler);
   let webhook: Webhook<Meta>;
   try {
-    webhook = verifyWebhook<Meta>(secrets, headers, body, { bigints: true });
+    webhook = verifyWebhook<Meta>(secrets, headers, body);
   } catch (error) {
     if (!(error instanceof WebhookError)) throw error;
     onError("A webhook was refused. Check the route's secrets and the clock.", error);

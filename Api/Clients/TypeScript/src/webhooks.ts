@@ -30,17 +30,17 @@ export interface Webhook<Meta> {
 export type WebhookHeaders = Headers | Record<string, string | string[] | undefined>;
 
 /**
- * Verifies the signature and the age of a webhook, and parses it.
+ * Verifies the signature and the age of a webhook, and parses it. An integer beyond Number.MAX_SAFE_INTEGER is a bigint.
  * @param secrets The route's secret; two while you replace one.
  * @param body The exact body that was received, not a parsed one.
- * @param options With `bigints`, an integer beyond Number.MAX_SAFE_INTEGER is a bigint. Otherwise it is rounded.
+ * @param _options Has no effect.
  * @throws WebhookError if the request is not genuine.
  */
 export function verifyWebhook<Meta = unknown>(
   secrets: string | string[],
   headers: WebhookHeaders,
   body: string | Uint8Array | ArrayBuffer,
-  options: { bigints?: boolean } = {},
+  _options?: { bigints?: true },
 ): Webhook<Meta> {
   const all = [secrets].flat().map(normalizeSecret);
   if (all.length === 0 || !all.every((secret) => secret !== undefined)) {
@@ -57,8 +57,8 @@ export function verifyWebhook<Meta = unknown>(
   let reason = '';
   for (const secret of all) {
     try {
-      const rounded = new Verifier(secret).verify(text, named);
-      const meta = (options.bigints && text ? parseExact(text) : rounded) as Meta;
+      new Verifier(secret).verify(text, named);
+      const meta = (text ? parseExact(text) : undefined) as Meta;
       const webhook = { id: named['webhook-id'], meta, rawMeta: text, ...contextOf(named) };
       const notification = notificationOf({ id: webhook.jobId, meta });
       return notification ? { ...webhook, notification } : webhook;

@@ -16,11 +16,11 @@ test('a secret needs neither its prefix nor its padding, but must not be short',
   for (const wrong of ['whsec_c2hvcnQ=', undefined, []]) assert.throws(() => verifyWebhook(wrong, headers, body), TypeError);
 });
 
-test('verifyWebhook returns a bigint only on request, and always the text', () => {
+test('verifyWebhook returns a large integer as a bigint, and also the text', () => {
   const exact = { order: 9007199254740993n, price: 1.5, text: '9007199254740993' };
   assert.deepEqual(verifyWebhook(secret, headers, body, { bigints: true }).meta, exact);
   const { meta, rawMeta } = verifyWebhook(secret, headers, new TextEncoder().encode(body).buffer);
-  assert.deepEqual([typeof meta.order, rawMeta], ['number', body]);
+  assert.deepEqual([meta, rawMeta], [exact, body]);
 });
 
 test('a parsed body is an error that names the remedy', async () => {

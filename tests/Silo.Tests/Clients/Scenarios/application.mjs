@@ -7,7 +7,7 @@ import { handleWebhook, TimeMachine, TimeMachineError } from '../../../../Api/Cl
 import { parseExact, stringifyExact } from '../../../../Api/Clients/TypeScript/dist/json.js';
 
 const [urls, database, secret] = process.argv.slice(2);
-const client = new TimeMachine({ urls, database, bigints: true, tryTimeoutMs: 300_000, retryForMs: 300_000 });
+const client = new TimeMachine({ urls, database, tryTimeoutMs: 300_000, retryForMs: 300_000 });
 const subjects = { routes: client.routes(), schedules: client.schedules('things'), operations: client.operations() };
 
 function handle(meta, nominalTime) {
