@@ -10,6 +10,7 @@ from urllib.parse import quote
 from uuid import UUID
 
 from .api import JobState
+from .meta import require_whole
 
 Time: TypeAlias = datetime | int | str
 """A datetime with a time zone, milliseconds since 1970, or a text in RFC 3339."""
@@ -92,6 +93,8 @@ def _value_of(name: str, value: object) -> object:
         if value.utcoffset() is None:
             raise ValueError(f"{name} needs a time zone.")
         return ms_of(value)
+    if name == "meta":
+        require_whole(value)
     if name == "tags" and isinstance(value, Mapping):
         return {tag: _encode_tag(text) for tag, text in value.items()}
     if name == "secrets" and isinstance(value, list):

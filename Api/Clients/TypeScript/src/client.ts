@@ -57,8 +57,7 @@ export class TimeMachine {
         if (names.some((name) => ['', '.', '..'].includes(`${name}`))) {
           throw new TypeError("A name must not be empty, '.' or '..'.");
         }
-        const response = retries.send(request, schemaPath);
-        return options.bigints ? response.then(withExactJson) : response;
+        return retries.send(request, schemaPath).then(withExactJson);
       },
     });
   }

@@ -1,3 +1,4 @@
+import { entriesOf } from './losses.js';
 import type { components } from './schema.js';
 
 export type Schemas = components['schemas'];
@@ -17,7 +18,7 @@ export function toRest<T>(fields: WithDates<T>): T {
 
 /** Converts a filter. A tag without a value is refused, because leaving it out would select more jobs. */
 export function filterOf(search: JobSearch): Schemas['FilterSpec'] {
-  for (const [name, value] of Object.entries(search.tags ?? {})) {
+  for (const [name, value] of entriesOf('tags', search.tags ?? {})) {
     if (typeof value !== 'string') throw new TypeError(`The value of the tag '${name}' must be a string.`);
   }
   return toRest<Schemas['FilterSpec']>(search);
@@ -53,7 +54,7 @@ function valueOf(name: string, value: unknown): unknown {
     return value.toISOString();
   }
   if (name === 'tags' && typeof value === 'object' && !Array.isArray(value)) {
-    return Object.fromEntries(Object.entries(value).map(([tag, text]) => [tag, encodeTag(text)]));
+    return Object.fromEntries(entriesOf(name, value as Record<string, unknown>).map(([tag, text]) => [tag, encodeTag(text)]));
   }
   if (name === 'alert' && typeof value === 'object') return toRest<object>(value);
   if (name === 'secrets' && Array.isArray(value)) return value.map((secret) => normalizeSecret(secret) ?? secret);

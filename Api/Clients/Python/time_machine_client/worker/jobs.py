@@ -6,6 +6,7 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from ..api import Progress, PulledJob
+from ..meta import require_whole
 from ..values import json_of
 from .stop_event import StopEvent
 
@@ -37,6 +38,7 @@ class JobProgress:
     _sent_at: float = -math.inf
 
     def set(self, value: object) -> None:
+        require_whole(value)
         text = json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":"), default=json_of)
         if text == "null" or len(text.encode()) > PROGRESS_BYTES_MAX:
             raise ValueError("A progress must not be None, and may have up to 1,024 bytes as JSON.")
