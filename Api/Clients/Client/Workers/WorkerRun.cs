@@ -131,8 +131,25 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    /// <summary>A job keeps its slot and its lease until the cluster has its report.</summary>
     private async Task RunJobAsync(ArrivedJob job)
+    {
+        try
+        {
+            await RunInSlotAsync(job).ConfigureAwait(false);
+            if (job.Held.DelayedReport is { } report)
+            {
+                var settlement = await report.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+                await Settler.SettleAsync(job.Held, settlement).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _keeper.Drop(job.Held);
+        }
+    }
+
+    /// <summary>A job keeps its slot until the cluster has its report, unless that is delayed.</summary>
+    private async Task RunInSlotAsync(ArrivedJob job)
     {
         try
         {
@@ -143,7 +160,6 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
         finally
         {
-            _keeper.Drop(job.Held);
             _free.Release();
         }
     }
