@@ -12,6 +12,6 @@ public enum SetOutcome
     /// <summary>The recipient has got the old job, or may have got it.</summary>
     ReplacedAfterAttempt,
 
-    /// <summary>The old job was running, and goes on. The timer does not fire before that attempt has ended.</summary>
+    /// <summary>The old job was running, and goes on. The new job does not begin before that attempt ends.</summary>
     ReplacedWhileRunning,
 }

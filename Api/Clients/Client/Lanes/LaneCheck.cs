@@ -29,7 +29,7 @@ internal sealed class LaneCheck(TimeMachineClient client)
     /// <summary>Throws if a lane has a job with this id after its key.</summary>
     /// <param name="collection">The collection in which a call has missed.</param>
     /// <param name="id">The id of that call.</param>
-    /// <param name="isMissing">True if the call has found no job: it then also throws if the search has no answer.
+    /// <param name="isMissing">True if the call has found no job: an inconclusive search then throws too.
     /// False if the call has found a finished job.</param>
     /// <param name="token">Cancels the wait.</param>
     /// <exception cref="ArgumentException">The call needs the key of a lane.</exception>

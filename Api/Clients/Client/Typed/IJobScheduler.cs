@@ -72,7 +72,7 @@ public interface IJobScheduler
     // The following members have bodies, so that an application's older implementation still compiles and loads.
 
     /// <summary>Sets a timer that is due after a delay: creates the job, or replaces it in any state. If the old job is
-    /// running, the timer does not fire before that attempt has ended. So a handler can set its own id again.</summary>
+    /// running, the new one does not begin before that attempt ends. So a handler can set its own id again.</summary>
     public Task<SetOutcome> SetAsync<T>(
         T job, TimeSpan after, string id, CancellationToken cancellationToken = default) => throw Missing();
 

@@ -32,7 +32,7 @@ CancelOutcome: TypeAlias = Literal["won", "stopped", "delivered", "already_cance
 """The result of a cancel. Only "won" guarantees that the recipient never gets the job."""
 SetOutcome: TypeAlias = Literal["created", "replaced", "replaced_after_attempt", "replaced_while_running"]
 """The result of setting a timer. After "replaced_after_attempt", the recipient may also have got the old job.
-After "replaced_while_running", the old job goes on, and the timer fires after its attempt."""
+After "replaced_while_running", the old job goes on, and the new one follows its attempt."""
 Mode: TypeAlias = Literal["at_least_once", "at_most_once"]
 SET_TRIES_MAX = 8
 """A set gives up after this many tries. It needs more than two only if others change the job."""

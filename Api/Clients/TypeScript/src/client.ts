@@ -27,7 +27,7 @@ export type CancelOutcome = 'won' | 'stopped' | 'delivered' | 'already_cancelled
 
 /**
  * The result of setting a timer. After 'replaced_after_attempt', the recipient may also have got the old job.
- * After 'replaced_while_running', the old job goes on, and the timer fires after its attempt.
+ * After 'replaced_while_running', the old job goes on, and the new one follows its attempt.
  */
 export type SetOutcome = 'created' | 'replaced' | 'replaced_after_attempt' | 'replaced_while_running';
 
