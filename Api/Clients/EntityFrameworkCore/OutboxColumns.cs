@@ -1,4 +1,6 @@
+using System.Data;
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -23,6 +25,15 @@ internal static partial class OutboxColumns
                     $"The job needs {length} characters in the outbox's column {column.Name}, which the model limits "
                     + $"to {lengthMax}. Call AddTimeMachineOutbox(ignoreTextConventions: true), and add a migration.");
             }
+        }
+
+        // Only the meta of a large job has characters beyond ASCII. The database would replace them with '?'.
+        if (TableOf(model).FindProperty(nameof(OutboxEntry.Meta))!.FindTypeMapping()
+            is RelationalTypeMapping { DbType: DbType.AnsiString } && !Ascii.IsValid(entry.Meta))
+        {
+            throw new ArgumentException(
+                "The job needs Unicode in the outbox's column Meta, which the model turns off. Call "
+                + "AddTimeMachineOutbox(ignoreTextConventions: true), and add a migration.");
         }
     }
 

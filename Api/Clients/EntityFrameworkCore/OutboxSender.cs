@@ -164,7 +164,7 @@ internal sealed class OutboxSender(OutboxDatabase database, TimeMachineClient cl
 
         try
         {
-            await (entry.Meta is null ? CancelAsync(row, entry, token) : ScheduleAsync(row, entry, token))
+            await (entry.Meta is null ? CancelAsync(row, entry, token) : ScheduleAsync(table, entry, token))
                 .ConfigureAwait(false);
         }
         catch (TimeMachineException failure)
@@ -182,8 +182,9 @@ internal sealed class OutboxSender(OutboxDatabase database, TimeMachineClient cl
         return true;
     }
 
-    private async Task ScheduleAsync(IQueryable<OutboxEntry> row, OutboxEntry entry, CancellationToken token)
+    private async Task ScheduleAsync(OutboxTable table, OutboxEntry entry, CancellationToken token)
     {
+        var row = table.Entries.Where(other => other.Id == entry.Id);
         var jobs = client.Jobs(entry.Collection);
         var options = new ChangeOptions { TraceParent = entry.TraceParent };
         var (tags, lane) = OutboxLanes.Split(entry);
@@ -198,7 +199,9 @@ internal sealed class OutboxSender(OutboxDatabase database, TimeMachineClient cl
         };
         try
         {
-            await jobs.CreateAsync(job, options, token).ConfigureAwait(false);
+            var type = table.Types?.Find(entry.Collection, entry.JobId);
+            await RepeatedCreate.SendAsync(type, job, form => jobs.CreateAsync(form, options, token))
+                .ConfigureAwait(false);
         }
         catch (TimeMachineException refusal)
             when (refusal is { Code: JobExists, Error.Details: { State: not JobState.Claimed } existing })

@@ -12,6 +12,8 @@ internal sealed class OutboxTable(IServiceScopeFactory scopes, ContextSource sou
     /// <summary>A query filter applies, because several deployments may use it to share one table.</summary>
     public IQueryable<OutboxEntry> Entries => Context.Set<OutboxEntry>().AsNoTracking();
 
+    public JobTypes? Types => _scope.ServiceProvider.GetService<JobTypes>();
+
     public IModel Model => Context.Model;
 
     public DbContext Context => (_opened ??= source(_scope.ServiceProvider)).Context;
