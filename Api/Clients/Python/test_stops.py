@@ -2,7 +2,7 @@
 import asyncio
 import threading
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from datetime import timedelta
 from typing import Any
 
@@ -16,10 +16,14 @@ class StopTests(NodeTests):
         self.node.responses["extend"] = lambda body: (200, {"results": [result] * len(body["leases"])})
 
     def outcome_after_stop(self, handler: Callable[..., object], *middleware: Any) -> str:
+        def note(_job: PulledJob) -> AbstractContextManager[None]:
+            began.set()
+            return nullcontext()
+
         began = threading.Event()
         self.patch("attempts.ABANDON_AFTER", PATIENCE)
         self.patch("run.ABANDON_AFTER", PATIENCE)
-        self.work(handler, job_of("a"), stop_within=0, middleware=[lambda _: began.set() or suppress(), *middleware])
+        self.work(handler, job_of("a"), stop_within=0, middleware=[note, *middleware])
         began.wait(PATIENCE)
         self.stop.set()
         return self.node.report_of("a")["outcome"]

@@ -1,6 +1,6 @@
 /**
  * A worker is degraded while its pulls or reports fail, and unhealthy after 10 s of that. It is also unhealthy if a
- * node refuses it, or if a handler is abandoned.
+ * node refuses it, or if a handler is abandoned. It is degraded while due jobs wait, and no slot was free for a minute.
  */
 export type HealthStatus = 'healthy' | 'degraded' | 'unhealthy';
 

@@ -32,6 +32,7 @@ export function mockClock(t) {
 export class FakeNode {
   script = { pull: [], extend: [], settle: [] };
   bodies = { pull: [], extend: [], settle: [] };
+  watches = [];
   extended = 'held';
   acceptsTraceIds;
   #jobs = [];
@@ -53,6 +54,10 @@ export class FakeNode {
   fetch = async (url, init) => {
     const action = url.split('/').at(-1);
     const body = JSON.parse(init.body);
+    if (url.includes('/watch/')) {
+      this.watches.push({ body, busy: new Headers(init.headers).get('time-machine-worker-busy') });
+      return Response.json({ ready: this.#jobs.length > 0 ? body.routes : [], missing: [] });
+    }
     this.bodies[action].push(body);
     if (this.script[action].length > 0) return this.script[action].shift();
     if (action === 'settle') return Response.json({ results: body.jobs.map(() => ({ status: 'settled' })) });

@@ -331,6 +331,61 @@ test('a process runs only one job at a time that the node suspects', async (t) =
   assert.deepEqual(second.reports.map((report) => report.outcome), ['decline', 'done', 'done']);
 });
 
+test('a second suspect job is declined without a receipt, and each lapse is logged', async (t) => {
+  const node = new FakeNode();
+  const jobs = ['a', 'b'].map((id) => jobOf(id, { suspect: true, lapses: 2 }));
+  node.script.pull.push(Response.json({ jobs, protocol: 2, awaits_receipts: true }));
+  const worker = node.start(t, () => undefined);
+  assert.deepEqual([(await node.reportOf('a')).outcome, (await node.reportOf('b')).outcome], ['done', 'decline']);
+  assert.deepEqual(node.bodies.extend.map((body) => body.leases), [['a']]);
+  assert.match(worker.lines[0], /c\/a was running when its worker was lost, 2 times in a row/);
+});
+
+test('a suspect job keeps its place until the cluster has its report', async (t) => {
+  const node = new FakeNode();
+  let isDown = true;
+  let rejectedCount = 0;
+  const isRejected = (url, init) => isDown && url.endsWith('settle') && init.body.includes('"done"') && ++rejectedCount;
+  const fetch = (url, init) => (isRejected(url, init) ? Promise.resolve(page(502)) : node.fetch(url, init));
+  node.give(jobOf('a', { suspect: true }));
+  const worker = node.start(t, () => undefined, {}, { urls: 'http://a', fetch });
+  await until(() => rejectedCount > 0);
+
+  let hasBegun = false;
+  const other = new FakeNode();
+  other.give(jobOf('b', { suspect: true }));
+  other.start(t, () => (hasBegun = true));
+  await other.reportOf('b');
+  isDown = false;
+
+  await worker.logged(/settles jobs again/);
+  assert.equal(hasBegun, false);
+});
+
+test('a worker without a free slot says that it is busy, and later names the jobs', { timeout: 60_000 }, async (t) => {
+  const node = new FakeNode();
+  const finishes = [];
+  const handler = (job) => job.id !== 'child' && new Promise((resolve) => finishes.push(resolve));
+  node.give(jobOf('a'), jobOf('b'));
+  const worker = node.start(t, handler, { slots: 2, name: 'web-1', stopWithinMs: 0 });
+  await until(() => finishes.length === 2);
+
+  advance(5_000);
+  await until(() => node.watches.length > 0);
+  assert.deepEqual(node.watches, [{ body: { routes: ['r'], wait_ms: 1_000, worker: 'web-1' }, busy: 'true' }]);
+  await until(() => (advance(5_000), worker.lines.length > 0));
+  assert.deepEqual(worker.lines, ['The worker has been busy for 60 s. Its 2 slots are held by the jobs c/a, c/b.']);
+  assert.equal(worker.health().status, 'healthy');
+
+  node.give(jobOf('child'));
+  await until(() => (advance(500), worker.lines.length > 1));
+  assert.match(worker.lines[1], /c\/a, c\/b\. Due jobs wait\.$/);
+  assert.equal(worker.health().status, 'degraded');
+  for (const finish of finishes) finish();
+  await node.reportOf('child');
+  assert.equal(worker.health().status, 'healthy');
+});
+
 for (const [blockMs, begunCount] of [[10, 200], [400, 3]]) {
   test(`of 200 jobs whose handlers block for ${blockMs} ms, ${begunCount} begin and any others are released`, async (t) => {
     const node = new FakeNode();

@@ -1,7 +1,7 @@
 import logging
 import math
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import partial
@@ -14,7 +14,6 @@ from .handlers import WrappedHandler
 from .jobs import CANCELLED, HeldJob, JobProgress
 from .logs import Trouble, WorkerLog
 from .outcomes import CUT_OFFS, RELEASED, Outcome, outcome_of
-from .process import workers
 from .telemetry import Telemetry
 
 BEGIN_WITHIN = 1
@@ -22,7 +21,6 @@ BEGIN_WITHIN = 1
 ABANDON_AFTER = 5
 """For how many seconds a handler may continue after it was told to stop."""
 STILL_RUNNING = Outcome("decline", "An earlier attempt of the job still runs in this worker.")
-SECOND_SUSPECT = Outcome("decline", "Its last workers have died, and another such job runs in this process.")
 
 
 @dataclass
@@ -59,9 +57,9 @@ class Attempts:
         return len(self._abandoned)
 
     @property
-    def unreported_count(self) -> int:
+    def unreported(self) -> Collection[HeldJob]:
         """These jobs keep their leases, but use no slot."""
-        return len(self._unreported)
+        return self._unreported
 
     def start(self, held: HeldJob) -> None:
         """Takes a job whose lease is held."""
@@ -70,7 +68,7 @@ class Attempts:
             if not still_runs:
                 self._waiting.add(held)
         if still_runs:
-            self._decline(held, STILL_RUNNING)
+            self.decline(held, STILL_RUNNING)
             return
         try:
             if self.handler.is_async:
@@ -79,7 +77,11 @@ class Attempts:
                 threading.Thread(target=self._run, args=[held], daemon=True).start()
         except RuntimeError as error:
             if self._move(held, self._waiting):
-                self._decline(held, Outcome("decline", f"The worker cannot start a handler: {error}"))
+                self.decline(held, Outcome("decline", f"The worker cannot start a handler: {error}"))
+
+    def decline(self, held: HeldJob, outcome: Outcome) -> None:
+        self._declines.note(f"The job {held.job['collection']}/{held.job['id']} is declined. {outcome.error}")
+        self.report(held, outcome)
 
     def tick(self) -> None:
         now = monotonic()
@@ -111,14 +113,7 @@ class Attempts:
             if self._move(held, self._waiting):
                 self.report(held, RELEASED)
             return False
-        if held.is_suspect and not workers.suspect_place.acquire(blocking=False):
-            if self._move(held, self._waiting):
-                self._decline(held, SECOND_SUSPECT)
-            return False
-        if self._move(held, self._waiting, self._running):
-            return True
-        _free_place_of(held)
-        return False
+        return self._move(held, self._waiting, self._running)
 
     @contextmanager
     def _attempt(self, held: HeldJob) -> Iterator[None]:
@@ -148,9 +143,8 @@ class Attempts:
         if not self._move(held, self._running):
             self._end_abandoned(held, outcome)
             return
-        _free_place_of(held)
         if outcome.kind == "decline":
-            self._decline(held, outcome)
+            self.decline(held, outcome)
         else:
             self.report(held, outcome)
 
@@ -169,7 +163,6 @@ class Attempts:
                 return
             self._running.remove(held)
             self._abandoned.add(held)
-            _free_place_of(held)
             if held.reason == CANCELLED:
                 self._unreported[held] = Outcome("retry", text)
             else:
@@ -185,10 +178,6 @@ class Attempts:
             self.report(held, RELEASED)
             self._delays.note("Jobs are released, because handlers block the event loop or the interpreter. "
                               "Move blocking calls to asyncio.to_thread or to another process.")
-
-    def _decline(self, held: HeldJob, outcome: Outcome) -> None:
-        self._declines.note(f"The job {held.job['collection']}/{held.job['id']} is declined. {outcome.error}")
-        self.report(held, outcome)
 
     def _set_progress(self, held: HeldJob, value: object) -> None:
         if held.has_protocol_2:
@@ -208,8 +197,3 @@ class Attempts:
             if target is not None:
                 target.add(held)
             return True
-
-
-def _free_place_of(held: HeldJob) -> None:
-    if held.is_suspect:
-        workers.suspect_place.release()

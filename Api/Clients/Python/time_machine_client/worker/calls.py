@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar
 
-from ..api import Api, Extend, LeaseResult, Progress, Pull, PulledJobs, Settle, Settlement
+from ..api import Api, Extend, LeaseResult, Progress, Pull, PulledJobs, Settle, Settlement, Watch
 from ..connections import Connections
 from ..errors import TimeMachineError
 from ..retries import Retries
@@ -15,6 +15,7 @@ T = TypeVar("T")
 
 PULL_WAIT = 2
 """A stopping worker awaits its pull, because the response may have jobs. So a pull is short."""
+WATCH_WAIT_MS = 1000
 HASTY_TIMEOUT = 2.5
 """A node responds to an extend within 2 s. The next node then still has time before a first lease ends."""
 LEASES_MAX = 400
@@ -106,6 +107,12 @@ class RouteCalls:
         newer: Settle = {"jobs": reports or [], "worker": self.source.worker}
         return self._send_either("settle", call, newer if reports else plain, plain)
 
+    def report_busy(self) -> bool:
+        """Says that the worker has no free slot. Returns whether due jobs wait."""
+        body: Watch = {"routes": [self.source.route], "wait_ms": WATCH_WAIT_MS, "worker": self.source.worker}
+        headers = {"Time-Machine-Worker-Busy": "true", "Time-Machine-Worker-Version": self._version}
+        return bool(self._api_of(self._node, HASTY_TIMEOUT, headers).watch_routes(self.source.database, body)["ready"])
+
     def _send_either(
         self, request: str, call: Callable[[T, Api], list[LeaseResult]], body: T, plain: T
     ) -> list[LeaseResult]:
@@ -139,11 +146,10 @@ class RouteCalls:
                 self._node = (node + 1) % len(self._urls)
             raise
 
-    def _api_of(self, node: int, timeout: float) -> Api:
+    def _api_of(self, node: int, timeout: float, further_headers: dict[str, str | None] | None = None) -> Api:
         url = self._urls[node % len(self._urls)]
-        once = Retries(
-            [url], lambda: {"Authorization": self.source.authorization}, 0, timeout, self.connections, self.tokens)
-        return Api(once.send)
+        headers = {"Authorization": self.source.authorization, **(further_headers or {})}
+        return Api(Retries([url], lambda: headers, 0, timeout, self.connections, self.tokens).send)
 
 
 def _concerns_one_node(error: TimeMachineError) -> bool:

@@ -88,6 +88,7 @@ class HeldJob:
     reason: str = ""
     is_over: bool = False
     """Whether its timeout is over, its lease is lost, or its worker cannot wait any longer to stop."""
+    has_suspect_place: bool = False
     has_handler_ended: bool = False
     interrupt: Callable[[], None] | None = None
     """Cancels the task of an async handler."""

@@ -9,6 +9,7 @@ from .calls import LEASES_MAX, RouteCalls
 from .jobs import CANCELLED, MAY_HAVE_LAPSED, TIMED_OUT, HeldJob
 from .lease_process import LeaseProcess
 from .logs import Trouble, WorkerLog
+from .process import workers
 
 TICK = 0.1
 RENEW_EVERY_MAX = 5
@@ -36,6 +37,10 @@ class LeaseKeeper:
     def __len__(self) -> int:
         return len(self._held)
 
+    def jobs(self) -> list[HeldJob]:
+        with self._changed:
+            return list(self._held)
+
     def wait_for(self, condition: Callable[[], bool]) -> bool:
         """Waits for at most a tick. The condition is checked whenever a job is dropped."""
         with self._changed:
@@ -55,11 +60,19 @@ class LeaseKeeper:
     def drop(self, jobs: list[HeldJob]) -> None:
         with self._changed:
             self._held.difference_update(jobs)
+            self.free_suspect_place(jobs)
             self._changed.notify_all()
         self._process.drop([held.lease for held in jobs])
 
+    def free_suspect_place(self, jobs: list[HeldJob]) -> None:
+        with self._changed:
+            for held in jobs:
+                if held.has_suspect_place:
+                    held.has_suspect_place = False
+                    workers.suspect_place.release()
+
     def cancel_all(self, reason: str) -> None:
-        for held in self._jobs():
+        for held in self.jobs():
             held.cancel(reason)
 
     def tick(self) -> None:
@@ -68,7 +81,7 @@ class LeaseKeeper:
         gap = now - self._tick_at
         self._tick_at = now
         extended = self._process.tick()
-        jobs = self._jobs()
+        jobs = self.jobs()
         cost = min(gap, STALL_MIN)  # A further stall uses only a part of the grace, so that an extend gets its chance.
         for held in jobs:
             held.grace -= cost
@@ -83,10 +96,6 @@ class LeaseKeeper:
         due = [held for held in jobs if _is_due(held, now)]
         for first in range(0, len(due), LEASES_MAX):
             self._start_renewal(due[first:first + LEASES_MAX])
-
-    def _jobs(self) -> list[HeldJob]:
-        with self._changed:
-            return list(self._held)
 
     def _start_renewal(self, jobs: list[HeldJob]) -> None:
         for held in jobs:

@@ -24,6 +24,9 @@ def fields_of(route: str, job: PulledJob) -> dict[str, object]:
 class WorkerLog:
     route: str
 
+    def inform(self, text: str) -> None:
+        log.info("Worker of the route %s: %s", self.route, text)
+
     def warn(self, text: str) -> None:
         log.warning("Worker of the route %s: %s", self.route, text)
 

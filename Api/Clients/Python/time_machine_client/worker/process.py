@@ -42,7 +42,7 @@ class _Workers:
     def __init__(self) -> None:
         self.members: list[Member] = []
         self.suspect_place = threading.Lock()
-        """It is held while a job runs that may have killed other workers. No thread waits for it."""
+        """A job that may have killed other workers holds it until it is settled. No thread waits for it."""
         self._signalled_at = math.inf
         self._earlier_handlers: dict[signal.Signals, Any] = {}
         self._masks: dict[int, set[int | signal.Signals]] = {}

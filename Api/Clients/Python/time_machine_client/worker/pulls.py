@@ -1,3 +1,4 @@
+import math
 import random
 import threading
 import time
@@ -12,7 +13,8 @@ from .jobs import HeldJob
 from .leases import TICK, LeaseKeeper
 from .logs import Trouble, WorkerLog
 from .options import WorkOptions
-from .outcomes import RELEASED
+from .outcomes import RELEASED, Outcome
+from .process import workers
 from .receipts import Receipts, Verdict
 
 JOBS_MAX = 1000
@@ -23,6 +25,7 @@ PAUSE_MAX = 2
 ABANDONED_MAX = 100
 SINGLE_PULLS_FOR = 10
 """After a job could not begin, pulls ask for one job for so many seconds, so that other workers get the rest."""
+SECOND_SUSPECT = Outcome("decline", "Its last workers have died, and another such job runs in this process.")
 
 
 @dataclass
@@ -35,6 +38,8 @@ class Pulls:
     options: WorkOptions
     is_stopping: Callable[[], bool]
     log: WorkerLog
+    waiting_since: float = math.inf
+    """When the last pull has ended. Infinite while one is open."""
     _is_refused: bool = False
     _pause: float = FIRST_PAUSE
 
@@ -49,13 +54,19 @@ class Pulls:
 
     @property
     def _free_count(self) -> int:
-        return self.options.slots + self.attempts.unreported_count - len(self.keeper)
+        return self.options.slots + len(self.attempts.unreported) - len(self.keeper)
+
+    def holders(self) -> list[HeldJob]:
+        """Returns the jobs that use a slot."""
+        return [held for held in self.keeper.jobs() if held not in self.attempts.unreported]
 
     def run(self) -> None:
         """Returns when the worker stops. Raises the error that ends a standalone worker."""
         while not self.is_stopping():
             if self._can_begin_a_job() and not self.is_stopping():
+                self.waiting_since = math.inf
                 self._pull()
+                self.waiting_since = time.monotonic()
 
     def _can_begin_a_job(self) -> bool:
         """Waits for about a tick before it returns false."""
@@ -95,13 +106,24 @@ class Pulls:
 
     def _take(self, pulled: PulledJobs, sent_at: float) -> None:
         pulled_at = time.monotonic()
-        jobs = self.keeper.hold(pulled, pulled_at)
+        jobs = [held for held in self.keeper.hold(pulled, pulled_at) if self._admit(held)]
         if jobs and (pulled.get("awaits_receipts") or pulled_at - sent_at > PROMPT_PULL_MAX):
             self._confirm(jobs)
             return
         for held in jobs:
             held.keep(pulled_at, held.job["lease_ms"], ready_at=pulled_at)
             self._decide(held, "begin")
+
+    def _admit(self, held: HeldJob) -> bool:
+        """Declines a second suspect before its receipt, so that a crash of the first one is not counted for it."""
+        if held.is_suspect and not workers.suspect_place.acquire(blocking=False):
+            self.attempts.decline(held, SECOND_SUSPECT)
+            return False
+        held.has_suspect_place = held.is_suspect
+        if lapses := held.job.get("lapses"):
+            count = "" if lapses == 1 else f", {lapses} times in a row"
+            self.log.about(held.job, f"was running when its worker was lost{count}.")
+        return True
 
     def _confirm(self, jobs: list[HeldJob]) -> None:
         try:

@@ -7,6 +7,7 @@ from concurrent.futures import Future
 
 from ..errors import TimeMachineError
 from .attempts import ABANDON_AFTER, Attempts
+from .busy import Busy
 from .calls import RouteCalls
 from .dispatch import Dispatch
 from .event_loop import EventLoop
@@ -53,6 +54,7 @@ class WorkerRun:
         self._error: BaseException | None = None
         self._is_ending = False
         self._ended = threading.Event()
+        self._busy = Busy(calls, self._pulls, self._is_stopping, self._ended, self._log)
 
     def run(self) -> None:
         with workers.handling_signals(self._options.stop is None) as handles_signals:
@@ -90,6 +92,7 @@ class WorkerRun:
             finally:
                 self._ended.set()
                 self._reports.close()
+                self._keeper.free_suspect_place(self._keeper.jobs())
                 self._lease_process.close()
                 self._loop.close()
         if handles_signals and (workers.is_signalled or (self._error and self._is_standalone)):
@@ -101,6 +104,7 @@ class WorkerRun:
         if self._options.lease_process:
             self._lease_process.start()
         self._start(self._tick_all)
+        self._start(self._busy.run)
         for _ in range(SENDERS):
             self._start(self._reports.send_all)
         puller = self._start(self._pulls.run)

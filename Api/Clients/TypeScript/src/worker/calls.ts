@@ -29,6 +29,7 @@ interface Sending {
 /** A node responds within 2 s. After this time, the next node still has time before a first lease ends. */
 const tryMsMax = 2_500;
 const settleMsMax = 5_000;
+const watchWaitMs = 1_000;
 /** One request has at most so many leases, and so many bytes of reports or progress. Proxies often allow 1 MiB. */
 const leasesMax = 400;
 const bytesMax = 256 * 1024;
@@ -37,6 +38,7 @@ const bytesMax = 256 * 1024;
 export class Calls {
   readonly #urls: string[];
   readonly #fetch?: typeof fetch;
+  readonly #database: string;
   readonly #path: string;
   #node: number;
 
@@ -48,7 +50,8 @@ export class Calls {
   ) {
     this.#urls = urlsOf(holder.options);
     this.#fetch = fetchOf(holder.options);
-    this.#path = `/route/${[holder.options.database ?? 'default', holder.route].map(encodeURIComponent).join('/')}`;
+    this.#database = encodeURIComponent(holder.options.database ?? 'default');
+    this.#path = `/route/${this.#database}/${encodeURIComponent(holder.route)}`;
     this.#node = Math.floor(Math.random() * this.#urls.length);
   }
 
@@ -74,6 +77,14 @@ export class Calls {
     const send = (body: object) => this.#postForResults('settle', body, plain.length, { timeoutMs: settleMsMax });
     if (!extended) return send({ jobs: plain });
     return this.#withFallback(send, { jobs: extended, worker: this.holder.name }, { jobs: plain });
+  }
+
+  /** Says that the worker has no free slot. Returns whether due jobs wait. */
+  async reportBusy(): Promise<boolean> {
+    const body = { routes: [this.holder.route], wait_ms: watchWaitMs, worker: this.holder.name };
+    const isValid = ({ ready }: Schemas['WatchedRoutes']) => Array.isArray(ready);
+    const { ready } = await this.#post('watch', body, isValid, { timeoutMs: watchWaitMs + tryMsMax, nodeOffset: 0 });
+    return ready.length > 0;
   }
 
   /** Returns whether any node responds to a request that changes nothing. Its refusal counts too. */
@@ -105,7 +116,7 @@ export class Calls {
 
   async #post<T>(action: string, body: object, isValid: (reply: T) => boolean, sending: Sending): Promise<T> {
     const current = this.#node;
-    const url = this.#urls[(current + (sending.nodeOffset ?? 0)) % this.#urls.length] + `${this.#path}/${action}`;
+    const url = this.#urls[(current + (sending.nodeOffset ?? 0)) % this.#urls.length] + this.#pathOf(action);
     try {
       const reply = parseExact(await this.#send(url, this.#initOf(action, body, sending), sending)) as T;
       if (isValid(reply)) return reply;
@@ -134,10 +145,15 @@ export class Calls {
     }
   }
 
+  #pathOf(action: string): string {
+    return action === 'watch' ? `/watch/${this.#database}` : `${this.#path}/${action}`;
+  }
+
   #initOf(action: string, body: object, { usesReceipts }: Sending): RequestInit {
-    const headers = new Headers(defaultHeadersOf(this.holder.options, `${this.#path}/${action}`));
+    const headers = new Headers(defaultHeadersOf(this.holder.options, this.#pathOf(action)));
     headers.set('content-type', 'application/json');
     if (usesReceipts) headers.set('time-machine-receipts', 'true');
+    if (action === 'watch') headers.set('time-machine-worker-busy', 'true');
     if (this.holder.version && action !== 'settle') headers.set('time-machine-worker-version', this.holder.version);
     return { method: 'POST', headers, body: stringifyExact(body), redirect: 'manual' };
   }

@@ -26,13 +26,10 @@ export interface JobOwner<Meta> {
   wake(): void;
 }
 
-/** The one running job of this process that may kill its workers. Two would be blamed for each other. */
-let suspect: object | undefined;
-
 /** The jobs of a worker on the main thread. Each has a slot from its pull until the cluster has its report. */
 export class Jobs<Meta> {
   readonly #slots = new Map<string, Pulled<Meta>>();
-  /** The abandoned jobs whose report the cluster does not have yet. They use no slot. */
+  /** The cancelled jobs that keep their leases while their abandoned handlers run. */
   readonly #withoutSlot = new Set<string>();
   readonly #ready: { lease: string; wait: Wait }[] = [];
   readonly #running = new Map<string, Attempt<Meta>>();
@@ -45,6 +42,10 @@ export class Jobs<Meta> {
 
   get usedSlotCount(): number {
     return this.#slots.size;
+  }
+
+  get holderNames(): string[] {
+    return [...this.#slots.values()].map(({ ticket }) => ticket.name);
   }
 
   get unsettledCount(): number {
@@ -82,10 +83,13 @@ export class Jobs<Meta> {
     if (!attempt) return;
     this.#running.delete(lease);
     this.#abandoned.add(attempt);
-    if (suspect === attempt) suspect = undefined;
     const remedy = 'Pass the signal to each call that can wait.';
     this.#log(attempt, `is abandoned in attempt ${attempt.job.attempt}. ${ending.failure?.message} ${remedy}`);
     attempt.observation.end(ending);
+  }
+
+  /** Frees the slot of a job that keeps its lease. */
+  freeSlot(lease: string): void {
     if (this.#slots.delete(lease)) this.#withoutSlot.add(lease);
     this.owner.wake();
   }
@@ -142,10 +146,8 @@ export class Jobs<Meta> {
 
   /** Returns why this worker must decline a job; undefined if it may run it. */
   #objectionTo(job: WorkerJob<Meta>): string | undefined {
-    if ([...this.#aborted].some((earlier) => earlier.job.webhook_id === job.webhook_id)) {
-      return 'The handler of an earlier attempt still runs in this worker.';
-    }
-    return suspect && job.suspect ? 'This process already runs a job whose last workers have died.' : undefined;
+    const isRunning = [...this.#aborted].some((earlier) => earlier.job.webhook_id === job.webhook_id);
+    return isRunning ? 'The handler of an earlier attempt still runs in this worker.' : undefined;
   }
 
   async #run(attempt: Attempt<Meta>): Promise<void> {
@@ -153,12 +155,10 @@ export class Jobs<Meta> {
     const { ticket } = attempt;
     const { lease } = ticket;
     this.#running.set(lease, attempt);
-    if (attempt.job.suspect) suspect = attempt;
     const { error, ...ending } = await attempt.run(handler, (json) => send({ kind: 'progress', lease, json }));
     send({ kind: 'report', ticket, ending });
     this.#running.delete(lease);
     this.#aborted.delete(attempt);
-    if (suspect === attempt) suspect = undefined;
     if (this.#abandoned.delete(attempt)) {
       this.#log(attempt, `was abandoned, and its handler has now ended with the outcome ${ending.outcome}.`);
       this.owner.wake();

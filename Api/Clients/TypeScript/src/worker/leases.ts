@@ -158,11 +158,12 @@ export class Leases {
     const ticket = { lease, name, hasProtocol2, acceptsTraceId, traceId };
     const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
     const ending: Ending = { outcome: isCutOff(reason) ? 'postpone' : 'retry', failure: { message } };
-    if (!held.isAbandoned) this.tell({ kind: 'abandoned', ticket, ending });
-    held.isAbandoned = true;
     // The report of a cancelled job would let the next job of its lane begin beside the handler.
     const hasTimeLeft = !held.isOver && time < Math.min(held.timeoutAt, this.#shutdownAt ?? Infinity);
-    if (reason !== 'cancelled' || !hasTimeLeft) this.end(ticket, ending);
+    const isDelayed = reason === 'cancelled' && hasTimeLeft;
+    if (!held.isAbandoned) this.tell({ kind: 'abandoned', ticket, ending, isDelayed });
+    held.isAbandoned = true;
+    if (!isDelayed) this.end(ticket, ending);
   }
 
   async #extend(jobs: Held[]): Promise<void> {

@@ -5,6 +5,7 @@ import type { WorkerJob } from '../handler.js';
 import type { Options } from '../retries.js';
 import type { TokenCache } from '../tokens.js';
 import type { Schemas } from '../values.js';
+import type { SuspectPlace } from './suspects.js';
 import type { Wait } from './turns.js';
 
 /** The worker for which a keeper makes requests. */
@@ -18,6 +19,7 @@ export interface Holder {
   renewalMs: number;
   /** The shared counter of Turns. */
   begun: Int32Array;
+  suspectPlace: SuspectPlace;
 }
 
 /** Identifies an attempt. */
@@ -78,13 +80,15 @@ export type News =
   | { kind: 'pullFailed'; failure: RequestFailure }
   | { kind: 'begin'; lease: string; wait: Wait }
   | { kind: 'abort'; lease: string; reason: StopReason }
-  /** The handler has not ended in time, so its slot is free. The keeper reports its job. */
-  | { kind: 'abandoned'; ticket: Ticket; ending: Ending }
+  /** The handler has not ended in time, so the keeper reports its job. A delayed report does not keep the slot. */
+  | { kind: 'abandoned'; ticket: Ticket; ending: Ending; isDelayed: boolean }
   /** The cluster has the reports of these jobs, or they need none. */
   | { kind: 'freed'; leases: string[] }
   /** The failures of one subject are repeats of each other. */
   | { kind: 'failed'; subject: Subject; text: string; failure?: RequestFailure }
   | { kind: 'recovered'; subject: Subject }
+  /** The worker has not pulled for a minute. */
+  | { kind: 'busy'; hasDueJobs: boolean }
   | { kind: 'warning'; text: string }
   | { kind: 'probed'; isReached: boolean }
   | { kind: 'drained' };

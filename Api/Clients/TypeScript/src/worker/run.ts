@@ -6,6 +6,7 @@ import { urlsOf } from '../network.js';
 import type { Options } from '../retries.js';
 import type { TokenCache } from '../tokens.js';
 import { wrap } from './attempt.js';
+import { busyText } from './busy.js';
 import type { VersionedHolder } from './calls.js';
 import { dispatch } from './dispatch.js';
 import { Jobs } from './jobs.js';
@@ -13,6 +14,7 @@ import { Link } from './link.js';
 import { Log } from './log.js';
 import { graceMs, isRefusal, pullWaitMs, type News, type RequestFailure } from './messages.js';
 import { stopOnSignal } from './signals.js';
+import { joinSuspectPlace, leavePlace } from './suspects.js';
 import { loadTelemetry, Telemetry } from './telemetry.js';
 import { sharedCells, Turns } from './turns.js';
 
@@ -40,6 +42,8 @@ export class WorkerRun<Meta> {
   /** When the pulls and the reports began to fail. */
   readonly #failingSince = new Map<string, number>();
   #reportProblem?: string;
+  /** Set from a minute after the last free slot was taken, until the next pull. */
+  #busy?: { text: string; hasDueJobs: boolean };
   #isPulling = false;
   #isDrained = false;
   /** The error of the last pull, and the final refusal since the last pull that has succeeded. */
@@ -72,7 +76,8 @@ export class WorkerRun<Meta> {
     const version = versionOf(work.version);
     const begun = sharedCells(1);
     const connection = { urls, apiKey, database, fetch, proxy };
-    this.#holder = { options: connection, tokens, route, name, version, renewalMs, begun };
+    const suspectPlace = joinSuspectPlace();
+    this.#holder = { options: connection, tokens, route, name, version, renewalMs, begun, suspectPlace };
     this.#log = new Log(route, work.onError);
     const wrapped = wrap(dispatch(handler, route, this.#log), work.middleware ?? []);
     this.#link = new Link(this.#holder, { hear: (news) => this.#hear(news), loseAll: () => this.#loseAll() });
@@ -93,6 +98,7 @@ export class WorkerRun<Meta> {
     const abandoned = this.#jobs.abandonedNames;
     const error = this.#fatal ?? this.#refusal ?? this.#pullError;
     const problems = abandoned.map((name) => `The handler of the job ${name} is abandoned, and still runs.`);
+    if (this.#busy?.hasDueJobs) problems.push(this.#busy.text);
     if (this.#reportProblem) problems.unshift(this.#reportProblem);
     if (error) problems.unshift(error.message);
     const isLasting = [...this.#failingSince.values()].some((since) => performance.now() - since >= failingMsMax);
@@ -111,6 +117,7 @@ export class WorkerRun<Meta> {
     } finally {
       stopListening();
       this.#link.close();
+      leavePlace(this.#holder.suspectPlace);
       this.#telemetry.close();
     }
     if (this.#fatal) throw this.#fatal;
@@ -137,6 +144,7 @@ export class WorkerRun<Meta> {
         continue;
       }
       this.#isPulling = true;
+      this.#busy = undefined;
       this.#link.send({ kind: 'pull', max: Math.min(this.#slots - this.#jobs.usedSlotCount, jobsOfPullMax) });
       await this.#untilStopOr(() => !this.#isPulling);
       failureCount = this.#pullError ? failureCount + 1 : 0;
@@ -196,7 +204,8 @@ export class WorkerRun<Meta> {
         return this.#jobs.abort(news.lease, news.reason);
       case 'abandoned':
         this.#link.send({ kind: 'ping' });
-        return this.#jobs.abandon(news.ticket.lease, news.ending);
+        this.#jobs.abandon(news.ticket.lease, news.ending);
+        return news.isDelayed ? this.#jobs.freeSlot(news.ticket.lease) : undefined;
       case 'freed':
         return this.#jobs.free(news.leases);
       case 'failed':
@@ -206,6 +215,8 @@ export class WorkerRun<Meta> {
       case 'recovered':
         if (news.subject === 'settle') this.#noteReports(undefined);
         return this.#log.recovered(news.subject);
+      case 'busy':
+        return this.#onBusy(news.hasDueJobs);
       case 'warning':
         return this.#log.write(news.text);
       case 'probed':
@@ -214,6 +225,13 @@ export class WorkerRun<Meta> {
         this.#isDrained = true;
         return this.#wake();
     }
+  }
+
+  #onBusy(hasDueJobs: boolean): void {
+    if (this.#jobs.usedSlotCount < this.#slots) return;
+    const isNew = !this.#busy || (hasDueJobs && !this.#busy.hasDueJobs);
+    this.#busy = { text: busyText(this.#jobs.holderNames, hasDueJobs), hasDueJobs };
+    if (isNew) this.#log.write(this.#busy.text);
   }
 
   /** @param problem Why reports are repeated; undefined if none is. */
@@ -254,6 +272,7 @@ export class WorkerRun<Meta> {
   #loseAll(): void {
     this.#isPulling = false;
     this.#jobs.loseAll();
+    leavePlace(this.#holder.suspectPlace);
   }
 
   #fail(error: Error): void {
