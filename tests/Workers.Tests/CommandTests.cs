@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace TimeMachine.Workers.Tests;
 
-/// <summary>Checks rule 13, and the input and signals that <c>tm work</c> gives a command.</summary>
+/// <summary>Checks the input and signals that <c>tm work</c> gives a command.</summary>
 public sealed class CommandTests(SharedNode node)
 {
     [Theory, On(Tm)]

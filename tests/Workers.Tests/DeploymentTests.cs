@@ -85,6 +85,23 @@ public sealed class DeploymentTests(SharedNode node)
         Assert.Equal(1, run.Count(Told, "polite"));
     }
 
+    [Theory, On(Four | DotNetEmbedded, NeedsNewNode = true)]
+    public async Task A_job_that_fails_during_a_stop_returns_without_a_failure(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind, OneAttempt);
+        await run.Jobs.CreateAsync("job", "wait:gate fail");
+        var worker = run.Start();
+        await run.WaitForEventAsync(Began);
+
+        await worker.SignalAsync("TERM");
+        await run.WaitForLastPullAsync();
+        run.Open("gate");
+
+        Assert.Equal(0, await run.WaitForEndAsync(worker));
+        var job = await run.Jobs.GetAsync("job");
+        Assert.Equal(("retrying", "postponed"), (job.State, Assert.Single(job.Errors).Error));
+    }
+
     [Theory, On(Four)]
     public async Task An_at_most_once_job_that_a_stop_cuts_off_does_not_return(WorkerKind kind)
     {

@@ -50,6 +50,27 @@ public sealed class IsolationTests(SharedNode node)
         await run.WaitForStateAsync("job", "cancelled");
     }
 
+    [Theory, On(Libraries | PythonAsync, NeedsNewNode = true)]
+    public async Task A_lane_waits_for_a_cancelled_handler_whose_slot_serves_other_jobs(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAllAsync(
+        [
+            ScenarioJobs.SpecOf("stuck", "hang:gate") with { Lane = "ada" },
+            ScenarioJobs.SpecOf("next", "pass") with { Lane = "ada" },
+        ]);
+        run.Start(run.Usual with { Slots = 1 });
+        await run.WaitForEventAsync(Began);
+
+        await run.Jobs.CancelAsync("{ada}stuck");
+        await run.Jobs.CreateAsync("healthy", "pass");
+        await run.WaitForStateAsync("healthy", "delivered");
+
+        Assert.Equal(("claimed", 0), ((await run.Jobs.GetAsync("{ada}stuck")).State, run.Count(Began, "{ada}next")));
+        run.Open("gate");
+        await run.WaitForStateAsync("{ada}next", "delivered");
+    }
+
     [Theory, On(DotNet | TypeScript | Python)]
     public async Task A_handler_that_has_ended_is_not_told_to_stop(WorkerKind kind)
     {

@@ -17,7 +17,7 @@ for step in ${meta%\"}; do
         once) [ ! -e "$TM_JOB_ID.ran" ] || exit 0; : > "$TM_JOB_ID.ran" ;;
         only) [ "$value" = "$SCENARIO_NAME" ] || exit 0 ;;
         sleep) sleep "$value" ;;
-        wait | block) wait_for "$value" ;;
+        wait | loop | block) wait_for "$value" ;;
         hang) trap '' TERM; wait_for "$value" ;;
         progress) echo "$value" > "$TM_JOB_PROGRESS_FILE" ;;
         pipe) while [ -d "$PWD" ]; do echo x; sleep 0.1; done 2> /dev/null | head -n 1 > /dev/null ;;

@@ -6,6 +6,7 @@ import * as tm from '../../../Api/Clients/TypeScript/dist/index.js';
 const { env } = process;
 const lookEveryMs = 100;
 const finish = Symbol('The job is done without its further steps.');
+const leave = Symbol('The handler returns without saying that it is done.');
 const print = (...words) => writeSync(1, `@${words.join(' ')}\n`);
 const raise = (error) => Promise.reject(error);
 
@@ -24,6 +25,7 @@ const steps = {
   only: (name) => (name === env.SCENARIO_NAME ? undefined : finish),
   sleep: (seconds, _, signal) => sleep(seconds * 1_000, undefined, { signal }),
   wait: (gate, _, signal) => wait(gate, signal),
+  loop: (gate, _, signal) => wait(gate, signal).catch(() => leave),
   hang: (gate) => wait(gate),
   block(gate) {
     while (!existsSync(gate)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, lookEveryMs);
@@ -44,9 +46,12 @@ async function handle(job, signal) {
   for (const [step, value] of job.meta.split(' ').map((text) => text.split(':'))) {
     const result = steps[step](value, job, signal);
     // A step that does not wait must not let other handlers begin.
-    if ((result instanceof Promise ? await result : result) === finish) return;
+    const end = result instanceof Promise ? await result : result;
+    if (end === leave) return undefined;
+    if (end === finish) return tm.Done;
   }
   print('finished', job.id);
+  return tm.Done;
 }
 
 function watch(last) {

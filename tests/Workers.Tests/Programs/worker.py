@@ -29,17 +29,17 @@ def say(*words: str) -> None:
     os.write(1, f"@{' '.join(words)}\n".encode())
 
 
-def pauses_of(job: tm.PulledJob) -> Iterator[tuple[float, bool]]:
-    """Performs the steps. For each pause, it yields the seconds, and whether a stop may end the job."""
+def pauses_of(job: tm.PulledJob) -> Iterator[tuple[float, str]]:
+    """Performs the steps. For each pause, it yields the seconds and the step."""
     say("began", job["id"], json.dumps(job.get("progress")))
     for step, _, value in (text.partition(":") for text in job["meta"].split(" ")):
         if (step == "once" and is_repeat(job)) or (step == "only" and value != NAME):
             return
         if step == "sleep":
-            yield float(value), True
-        elif step in ("wait", "hang"):
+            yield float(value), step
+        elif step in ("wait", "loop", "hang"):
             while not Path(value).exists():
-                yield LOOK_EVERY, step == "wait"
+                yield LOOK_EVERY, step
         elif step not in ("pass", "once", "only", "listen"):
             perform(step, value)
     say("finished", job["id"])
@@ -86,25 +86,31 @@ def listen(job: tm.PulledJob, cancelled: threading.Event) -> None:
     say("told", job["id"])
 
 
-def handle(job: tm.PulledJob, cancelled: threading.Event) -> None:
+def handle(job: tm.PulledJob, cancelled: threading.Event) -> object:
     if job["meta"] == "listen":
         threading.Thread(target=listen, args=[job, cancelled], daemon=True).start()
-    for seconds, may_stop in pauses_of(job):
-        if not may_stop:
+    for seconds, step in pauses_of(job):
+        if step == "hang":
             time.sleep(seconds)
         elif cancelled.wait(seconds):
             say("told", job["id"])
+            if step == "loop":
+                return None
             raise InterruptedError
+    return tm.DONE
 
 
-async def handle_async(job: tm.PulledJob, _cancelled: object) -> None:
-    for seconds, may_stop in pauses_of(job):
+async def handle_async(job: tm.PulledJob, _cancelled: object) -> object:
+    for seconds, step in pauses_of(job):
         try:
             await asyncio.sleep(seconds)
         except asyncio.CancelledError:
             say("told", job["id"])
-            if may_stop:
+            if step == "loop":
+                return None
+            if step != "hang":
                 raise
+    return tm.DONE
 
 
 def watch() -> None:
