@@ -47,6 +47,7 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
             throw new ArgumentException("An outbox cannot store Mode or ExpireAfter.", nameof(options));
         }
 
+        Delays.RequireFinite(options.After);
         var timed = options.At is null
             ? options with { At = time.GetUtcNow() + (options.After ?? TimeSpan.Zero), After = null }
             : options;

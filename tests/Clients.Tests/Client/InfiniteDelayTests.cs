@@ -1,3 +1,7 @@
+using Microsoft.EntityFrameworkCore;
+using TimeMachine.Clients.Tests.Options;
+using TimeMachine.EntityFrameworkCore;
+
 namespace TimeMachine.Clients.Tests.Client;
 
 /// <summary><see cref="Timeout.InfiniteTimeSpan"/> is -1 ms, and must not be taken for a time in the past.</summary>
@@ -54,6 +58,17 @@ public sealed class InfiniteDelayTests
 
         Assert.Throws<ArgumentOutOfRangeException>(() => JobOutcome.Postpone(Infinite));
         Assert.Throws<ArgumentOutOfRangeException>(() => JobOutcome.RetryAfter(Infinite));
+    }
+
+    [Fact]
+    public async Task The_outbox_refuses_an_infinite_delay()
+    {
+        await using var app = await StartAsync();
+        using var db = new NoteDb(new DbContextOptionsBuilder<NoteDb>().UseSqlite("Data Source=:memory:").Options);
+        var outbox = new JobOutbox<NoteDb>(db, app.Services.GetRequiredService<JobTypes>(), app.Cluster.Time);
+
+        Assert.Throws<ArgumentOutOfRangeException>(() => outbox.Schedule(Job, Infinite));
+        Assert.Empty(db.ChangeTracker.Entries());
     }
 
     [Theory]
