@@ -39,7 +39,8 @@ public static class WebhookExtensions
             options.ReportExceptions ?? false,
             services.GetRequiredService<ILogger<WebhookEndpoint>>());
         types.HasWebhookEndpoint = true;
-        RequestDelegate handle = endpoint.HandleAsync;
+        var running = services.GetRequiredService<RunningJobs>();
+        RequestDelegate handle = http => running.TrackAsync(() => endpoint.HandleAsync(http));
         return endpoints.MapMethods(pattern, [HttpMethods.Post, HttpMethods.Put, HttpMethods.Patch], handle)
             .AllowAnonymous().DisableAntiforgery().ExcludeFromDescription();
     }

@@ -44,10 +44,6 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Calls <see cref="Declarations.SupplyRoutesAsync"/>. It is null if nothing is declared.</summary>
     internal Func<RequestError, CancellationToken, Task<RequestError?>>? SupplyRoutes { get; init; }
 
-    /// <summary>Notes the jobs that are written during the start. It is null if the application has no workers.
-    /// </summary>
-    internal OwnJobs? OwnJobs { get; init; }
-
     /// <summary>Returns the operations on a collection's jobs. <see cref="IJobScheduler"/> offers them with types.
     /// </summary>
     public JobsClient Jobs(string collection, string? database = null) => new(this, database ?? Database, collection);
@@ -96,7 +92,6 @@ public sealed partial class TimeMachineClient : IDisposable
         if (request.IsChange)
         {
             Warnings.Note(request, response);
-            OwnJobs?.Note(request, response, Database);
         }
 
         return response;
@@ -107,11 +102,6 @@ public sealed partial class TimeMachineClient : IDisposable
         try
         {
             return await new RestCall(_connection, request).RunAsync(token).ConfigureAwait(false);
-        }
-        catch (TimeMachineException refusal) when (refusal.Code is RequestError.JobExists or RequestError.TooLate)
-        {
-            OwnJobs?.NoteExisting(request, Database);
-            throw;
         }
         catch (TimeMachineException refusal)
             when (request.NeedsRoute && refusal.Error.LacksRoute && SupplyRoutes is not null)

@@ -12,8 +12,6 @@ public sealed class TimeMachineOptions
 
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(1);
 
-    private bool? _runsJobs;
-
     /// <summary>The REST addresses of the nodes, or of a load balancer: at least one. They may contain a path.
     /// </summary>
     public IList<string> Urls { get; } = [];
@@ -41,11 +39,7 @@ public sealed class TimeMachineOptions
 
     /// <summary>Whether this instance of an application runs its workers, and declares its routes and schedules. Set it
     /// to false for an instance that only schedules jobs. Default: true.</summary>
-    public bool RunsJobs
-    {
-        get => _runsJobs ?? true;
-        set => _runsJobs = value;
-    }
+    public bool RunsJobs { get; set; } = true;
 
     /// <summary>The name under which the database remembers what this application declares: up to 200 characters,
     /// without braces. Give each program or role in a database its own. Default: the host's application name.</summary>
@@ -95,7 +89,11 @@ public sealed class TimeMachineOptions
     /// <summary>The key without the name and the scheme of its header; null for none.</summary>
     internal string? BearerToken => string.IsNullOrWhiteSpace(ApiKey) ? null : ApiKey.Trim().Split(' ')[^1];
 
-    internal bool HasChosenRunsJobs => _runsJobs is not null;
+    /// <summary>Set under a tool, and in a test host that has not chosen its cluster.</summary>
+    internal RefusedCalls? Refused { get; set; }
+
+    /// <summary>In a test host, the addresses that the application's own code has added.</summary>
+    internal List<string> UrlsOfApplication { get; } = [];
 
     /// <summary>Removes the addresses of a cluster, and all that serves to reach it.</summary>
     internal void ForgetCluster()
@@ -127,7 +125,7 @@ public sealed class TimeMachineOptions
     internal void ReadOfInstance(IConfiguration section)
     {
         Application = section[nameof(Application)] ?? Application;
-        _runsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? _runsJobs;
+        RunsJobs = FlagOf(section.GetSection(nameof(RunsJobs))) ?? RunsJobs;
         HandlersMax = NumberOf(section.GetSection(nameof(HandlersMax))) ?? HandlersMax;
     }
 

@@ -50,7 +50,8 @@ public sealed class FirstRoundTests : DeploymentTestBase
 
         var start = Task.Run(next.StartAsync);
         await round.Task.WaitAsync(Patience);
-        var hasBegunEarly = next.App.Services.GetRequiredService<EarlyWork>().IsOver || pull.Task.IsCompleted;
+        var hasBegunEarly = next.App.Services.GetRequiredService<ApplicationStart>().IsReadyForJobs
+            || pull.Task.IsCompleted;
         await (isAnswered ? Task.CompletedTask : next.RunUntilAsync(() => Task.FromResult(pull.Task.IsCompleted)));
         answer.SetResult();
         await pull.Task.WaitAsync(Patience);

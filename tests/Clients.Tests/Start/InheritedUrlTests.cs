@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
@@ -16,9 +17,7 @@ public sealed class InheritedUrlTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _developers = await TimeMachineTestServer.StartAsync();
-        await File.WriteAllTextAsync(
-            Path.Combine(_root, "appsettings.Development.json"),
-            $$$"""{"TimeMachine":{"Urls":["{{{_developers.Url}}}"]}}""");
+        await WriteSettingsAsync("Development");
     }
 
     public async ValueTask DisposeAsync()
@@ -36,6 +35,55 @@ public sealed class InheritedUrlTests : IAsyncLifetime
         Assert.False(options.RunsJobs);
         Assert.Contains("inherited the developer's Urls", Assert.Single(_log), StringComparison.Ordinal);
         Assert.Empty(await _developers.Client.Routes().ListAsync().ToListAsync());
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("RunsJobs off")]
+    [InlineData("RunsJobs on in the file")]
+    [InlineData("a handler for the network")]
+    [InlineData("Production")]
+    [InlineData("Staging")]
+    public async Task A_test_host_changes_no_job_of_that_cluster(string more)
+    {
+        var real = _developers.Client.Jobs("orders");
+        await _developers.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
+        var job = new JobSpec { Id = "real", Route = "work", Meta = "1", Delay = TimeSpan.FromDays(1) };
+        await real.CreateAsync(job);
+        var environment = more is "Production" or "Staging" ? more : "Development";
+        await WriteSettingsAsync(environment, more == "RunsJobs on in the file" ? ""","RunsJobs":true""" : "");
+        using var handler = new SocketsHttpHandler();
+
+        var jobs = StartHost(host => host.UseEnvironment(environment).ConfigureTestServices(services =>
+            services.Configure<TimeMachineOptions>(options =>
+            {
+                options.Handler = more == "a handler for the network" ? handler : null;
+                if (more == "RunsJobs off")
+                {
+                    options.RunsJobs = false;
+                }
+            }))).GetRequiredService<TimeMachineClient>().Jobs("orders");
+
+        var refusal = await Assert.ThrowsAsync<TimeMachineException>(() => jobs.CancelAsync("real"));
+        await Assert.ThrowsAsync<TimeMachineException>(() => jobs.CreateAsync(job with { Id = "test" }));
+        Assert.Contains("set TimeMachine:Urls in the test", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(JobState.Scheduled, (await real.GetAsync("real"))!.State);
+        Assert.Null(await real.GetAsync("test"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_address_in_code_is_used_only_if_the_code_is_the_tests(bool isOfTest)
+    {
+        File.Delete(Path.Combine(_root, "appsettings.Development.json"));
+        Expression<Action<TimeMachineOptions>> code = options => options.Urls.Add(_developers.Url);
+
+        // A compiled expression belongs to no test's assembly.
+        var configure = isOfTest ? options => options.Urls.Add(_developers.Url) : code.Compile();
+        var options = Start(host => host.ConfigureTestServices(services => services.AddTimeMachine(configure)));
+
+        Assert.Equal(isOfTest, options.RunsJobs);
     }
 
     [Theory]
@@ -68,9 +116,16 @@ public sealed class InheritedUrlTests : IAsyncLifetime
         Assert.Empty(_log);
     }
 
-    private TimeMachineOptions Start(Action<IWebHostBuilder> configure) => _shop.WithWebHostBuilder(host =>
+    private Task WriteSettingsAsync(string environment, string more = "") => File.WriteAllTextAsync(
+        Path.Combine(_root, $"appsettings.{environment}.json"),
+        $$$"""{"TimeMachine":{"Urls":["{{{_developers.Url}}}"]{{{more}}}}}""");
+
+    private TimeMachineOptions Start(Action<IWebHostBuilder> configure) =>
+        StartHost(configure).GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+
+    private IServiceProvider StartHost(Action<IWebHostBuilder> configure) => _shop.WithWebHostBuilder(host =>
     {
         host.UseContentRoot(_root).ConfigureTestServices(services => _log.AddTo(services.AddTimeMachine(_ => { })));
         configure(host);
-    }).Services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+    }).Services;
 }

@@ -12,65 +12,52 @@ namespace TimeMachine.Clients.Tests.Start;
 public sealed class InspectionTests
 {
     [Fact]
-    public async Task An_inspected_program_can_use_its_client_but_reaches_no_cluster()
+    public async Task Each_call_of_an_inspected_program_throws_and_reaches_no_cluster()
     {
         await using var application = await StartingApplication.CreateAsync();
-        application.Build(services =>
-        {
-            services.AddSingleton(typeof(IServer), CreateToolsServer());
-            services.AddTimeMachine(_ => { }).AddJobType((PaymentTimeout job) => { });
-        });
+        application.Build(services => services.AddSingleton(typeof(IServer), CreateToolsServer())
+            .AddTimeMachine(_ => { }).AddJobType((PaymentTimeout job) => { }));
         var jobs = application.Jobs;
         var chore = new Chore("new");
+        Func<Task>[] calls =
+        [
+            () => jobs.ScheduleAsync(chore, TimeSpan.Zero),
+            () => jobs.ScheduleManyAsync([new NewJob<Chore>(chore, DateTimeOffset.UnixEpoch)]),
+            () => jobs.SetAsync(chore, TimeSpan.Zero, "a/b"),
+            () => jobs.DebounceAsync(chore, TimeSpan.Zero, "a"),
+            () => jobs.RepeatAsync(chore, new() { Every = TimeSpan.FromDays(1) }, "daily"),
+            () => jobs.CancelAllAsync("tag", "value"),
+            () => jobs.CancelAsync<Chore>("old"),
+            () => jobs.GetAsync<Chore>("old"),
+            () => jobs.CountAsync<Chore>(),
+        ];
 
-        await jobs.ScheduleAsync(chore, TimeSpan.Zero);
-        await jobs.ScheduleAsync(new PaymentTimeout(1), TimeSpan.Zero, "a");
-        await jobs.ScheduleManyAsync([new NewJob<Chore>(chore, DateTimeOffset.UnixEpoch)]);
-        await jobs.SetAsync(chore, TimeSpan.Zero, "a/b");
-        await jobs.DebounceAsync(chore, TimeSpan.Zero, "a");
-        await jobs.RunAsync<Chore>("a");
-        await jobs.RepeatAsync(chore, new() { Every = TimeSpan.FromDays(1) }, "daily");
-        await jobs.SchedulesOf<Chore>().RunAsync("daily");
-        await jobs.SchedulesOf<Chore>().PauseAsync("daily");
-        await jobs.CancelAllAsync("tag", "value");
-        await application.Host.Services.GetRequiredService<TimeMachineClient>().Routes()
-            .PutAsync("other", RouteSpec.ForWorkers);
+        foreach (var call in calls)
+        {
+            var refusal = await Assert.ThrowsAnyAsync<TimeMachineException>(call);
+            Assert.Contains("only to inspect it", refusal.Message, StringComparison.Ordinal);
+        }
+
         await application.Host.StartAsync();
-
-        Assert.Null(await jobs.GetAsync<Chore>("old"));
-        Assert.Equal(CancelOutcome.NotFound, await jobs.CancelAsync<Chore>("old"));
-        Assert.Empty(await jobs.ListAsync<Chore>().ToListAsync());
-        Assert.Equal(0, (await jobs.CountAsync<Chore>()).Total);
-        Assert.False(await jobs.SchedulesOf<Chore>().DeleteAsync("daily"));
         await application.Host.StopAsync();
         var cluster = application.Cluster.Client;
-        Assert.Contains("this change was not stored", Assert.Single(application.Log), StringComparison.Ordinal);
+        Assert.Empty(application.Log);
         Assert.Equal((0, 1), (application.PullCount, (await cluster.CountAsync()).Total));
         Assert.Equal("work", Assert.Single(await cluster.Routes().ListAsync().ToListAsync()).Id);
         Assert.Empty(await cluster.ListSchedulesAsync().ToListAsync());
     }
 
     [Fact]
-    public async Task A_tool_gets_the_endpoints_of_a_program_whose_start_waits_for_a_job()
+    public async Task A_tool_gets_the_endpoints_of_a_program_whose_background_service_fails_to_schedule_a_job()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.Services.AddRouting().AddSingleton(typeof(IServer), CreateToolsServer());
-        builder.Services
-            .AddTimeMachine(options => options.RetryClock = new StartClock(TimeProvider.System) { IsImpatient = true })
-            .AddJobType((Chore job) => { });
-        builder.Services.AddSingleton<IHostedService>(services => new StartStep(async () =>
-        {
-            await services.GetRequiredService<IJobScheduler>().ScheduleAsync(new Chore("new"), TimeSpan.Zero);
-            await new TaskCompletionSource().Task;
-        }));
-        await using var app = builder.Build();
+        builder.Services.AddHostedService<Seeding>().AddTimeMachine().AddJobType((Chore job) => { });
+        var app = builder.Build();
         app.MapGet("/hello", () => "hello");
 
-        var start = app.StartAsync();
-        await StartingApplication.UntilAsync(
-            () => Task.FromResult(app.Lifetime.ApplicationStarted.IsCancellationRequested || start.IsCompleted));
+        await app.RunAsync().WaitAsync(StartingApplication.Patience);
 
-        Assert.False(start.IsCompleted);
         Assert.Single(app.Services.GetRequiredService<EndpointDataSource>().Endpoints);
     }
 
@@ -92,6 +79,12 @@ public sealed class InspectionTests
             .DefineDynamicModule("SomeTool");
         module.DefineType("Microsoft.Extensions.Hosting.HostFactoryResolver").CreateType();
         return module.DefineType("Server", TypeAttributes.Public, typeof(NoopServer)).CreateType();
+    }
+
+    private sealed class Seeding(IJobScheduler jobs) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero, cancellationToken: stoppingToken);
     }
 
     public class NoopServer : IServer

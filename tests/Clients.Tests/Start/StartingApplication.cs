@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using TimeMachine.Clients.Tests.Client;
 
 namespace TimeMachine.Clients.Tests.Start;
@@ -8,6 +9,9 @@ namespace TimeMachine.Clients.Tests.Start;
 /// <summary>An application whose own workers pull from a test server. A test supplies a step of its start.</summary>
 internal sealed class StartingApplication : IAsyncDisposable
 {
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private readonly LogLines _notes = new() { LevelMin = LogLevel.Information };
     private readonly FaultyNetwork _network = new();
     private IHost? _host;
     private int _pullCount;
@@ -28,6 +32,9 @@ internal sealed class StartingApplication : IAsyncDisposable
     /// <summary>The names of the jobs whose handlers have run, in order.</summary>
     public ConcurrentQueue<string> Handled { get; } = new();
 
+    /// <summary>The work of each job.</summary>
+    public Func<CancellationToken, Task> Handle { get; set; } = _ => Task.CompletedTask;
+
     public int PullCount => _pullCount;
 
     public IHost Host => _host!;
@@ -35,19 +42,19 @@ internal sealed class StartingApplication : IAsyncDisposable
     public IJobScheduler Jobs => Host.Services.GetRequiredService<IJobScheduler>();
 
     /// <summary>Creates a cluster in which the job "old" is due.</summary>
-    public static async Task<StartingApplication> CreateAsync(RouteSpec? route = null, JobLane? lane = null)
+    public static async Task<StartingApplication> CreateAsync()
     {
         var cluster = await TimeMachineTestServer.StartAsync();
-        await cluster.Client.Routes().PutAsync("work", route ?? RouteSpec.ForWorkers);
+        await cluster.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
         var old = new JobSpec { Id = "old", Route = "work", Meta = """{"name":"old"}""", Delay = TimeSpan.Zero };
-        await cluster.Client.Jobs("chores").CreateAsync(old with { Lane = lane });
+        await cluster.Client.Jobs("chores").CreateAsync(old);
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
         return new(cluster);
     }
 
     public static async Task UntilAsync(Func<Task<bool>> isMet)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        using var patience = new CancellationTokenSource(Patience);
         using var timer = new PeriodicTimer(StartClock.Tick);
         while (!await isMet())
         {
@@ -65,6 +72,7 @@ internal sealed class StartingApplication : IAsyncDisposable
         });
         builder.AddJob<Chore>("chores", "work").AddWorker("work", new() { Slots = 1 }, _ => HandleAsync);
         Log.AddTo(builder);
+        _notes.AddTo(builder);
     }
 
     public void Build(Action<IServiceCollection>? configure = null)
@@ -85,12 +93,13 @@ internal sealed class StartingApplication : IAsyncDisposable
 
     public Task WaitForAsync(string name) => UntilAsync(() => Task.FromResult(Handled.Contains(name)));
 
-    /// <summary>Skips some time, and lets the client look at its start's jobs a few times.</summary>
+    /// <summary>Skips some time, and waits until the log says again why the workers wait.</summary>
     public Task PassAsync(TimeSpan time)
     {
+        _notes.Clear();
         Time.Skip(time);
-        var countMin = Time.PauseCount + 5;
-        return UntilAsync(() => Task.FromResult(Time.PauseCount >= countMin));
+        return UntilAsync(() => Task.FromResult(
+            _notes.Any(line => line.Contains("wait for the application's start", StringComparison.Ordinal))));
     }
 
     public async Task<Job> ReadOldAsync() => (await Cluster.Client.Jobs("chores").GetAsync("old"))!;
@@ -106,10 +115,11 @@ internal sealed class StartingApplication : IAsyncDisposable
         await Cluster.DisposeAsync();
     }
 
-    private Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
     {
         Handled.Enqueue(System.Text.Json.Nodes.JsonNode.Parse(job.Meta)!["name"]!.GetValue<string>());
-        return Task.FromResult(JobResult.Done);
+        await Handle(token);
+        return JobResult.Done;
     }
 
     /// <summary>A test server ends each pull at once, so an idle worker would use a whole core.</summary>

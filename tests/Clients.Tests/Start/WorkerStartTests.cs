@@ -38,7 +38,7 @@ public sealed class WorkerStartTests
         await Assert.ThrowsAsync<IOException>(() => application.StartAsync(async () =>
         {
             await application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero);
-            await application.PassAsync(TimeSpan.FromSeconds(8));
+            await application.PassAsync(Migration);
             throw new IOException("The migration has failed.");
         }));
         application.Time.Skip(Migration);
@@ -54,126 +54,33 @@ public sealed class WorkerStartTests
     [InlineData("set")]
     [InlineData("batch")]
     [InlineData("schedule")]
-    public async Task A_start_that_waits_for_its_own_job_gets_only_that_job_after_a_warning(string way)
+    [InlineData("other client")]
+    public async Task The_job_of_a_long_migration_runs_only_after_the_start(string way)
     {
-        var route = RouteSpec.ForWorkers with { Mode = DeliveryMode.AtMostOnce };
-        await using var application = await StartingApplication.CreateAsync(route);
+        await using var application = await StartingApplication.CreateAsync();
 
         await application.StartAsync(async () =>
         {
             await ScheduleAsync(application, way);
-            await application.PassAsync(ApplicationStart.Patience);
-            await application.WaitForAsync("new");
-            await StartingApplication.UntilAsync(async () => await IsIdleAsync(application));
-            Assert.Equal(["new"], application.Handled);
-        });
-
-        Assert.Single(application.Log, line => line.Contains("may be waiting for a job", StringComparison.Ordinal));
-        Assert.Equal(0, (await application.ReadOldAsync()).AttemptCount);
-        await application.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
-        await application.WaitForAsync("old");
-    }
-
-    [Fact]
-    public async Task A_start_can_wait_for_the_first_run_of_its_own_schedule()
-    {
-        var period = TimeSpan.FromHours(1);
-        await using var application = await StartingApplication.CreateAsync();
-
-        await application.StartAsync(async () =>
-        {
-            await application.Jobs.RepeatAsync(new Chore("new"), new() { Every = period }, "hourly");
-            await application.PassAsync(ApplicationStart.Patience);
-            Assert.Equal(0, application.PullCount);
-            await application.Cluster.AdvanceAsync(period);
-            await application.PassAsync(ApplicationStart.Patience);
-            await application.WaitForAsync("new");
-            Assert.Equal(["new"], application.Handled);
-        });
-    }
-
-    [Fact]
-    public async Task A_start_can_wait_for_a_job_of_another_client_which_runs_after_five_minutes()
-    {
-        await using var application = await StartingApplication.CreateAsync();
-
-        await application.StartAsync(async () =>
-        {
-            var job = new JobSpec { Route = "work", Meta = """{"name":"new"}""", Delay = TimeSpan.FromMinutes(1) };
-            await application.Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
-            await application.Cluster.Client.Jobs("chores").CreateAsync(job);
-            await application.Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
-            await application.PassAsync(TimeSpan.Zero);
-            Assert.Equal(0, application.PullCount);
-            await application.PassAsync(2 * OwnJobSearch.OtherClientPatience);
-            await application.WaitForAsync("new");
-            Assert.Equal(["new"], application.Handled);
-        });
-    }
-
-    [Fact]
-    public async Task A_start_can_wait_for_the_job_that_already_has_its_id()
-    {
-        await using var application = await StartingApplication.CreateAsync();
-
-        await application.StartAsync(async () =>
-        {
-            await Assert.ThrowsAsync<TimeMachineException>(
-                () => application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero, "old"));
-            await application.PassAsync(ApplicationStart.Patience);
-            await application.WaitForAsync("old");
-        });
-    }
-
-    [Fact]
-    public async Task A_job_that_another_instance_has_finished_starts_no_worker()
-    {
-        await using var application = await StartingApplication.CreateAsync();
-
-        await application.StartAsync(async () =>
-        {
-            await application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero, "new");
-            await application.Cluster.Client.Jobs("chores").CancelAsync("new");
+            await application.PassAsync(Migration);
             await application.PassAsync(Migration);
             Assert.Equal(0, application.PullCount);
         });
 
+        await application.WaitForAsync("new");
         Assert.Empty(application.Log);
     }
 
     [Fact]
-    public async Task A_start_whose_job_waits_in_a_lane_also_gets_the_job_in_front_but_later()
+    public async Task The_log_says_why_the_workers_wait_even_if_their_services_have_not_started()
     {
-        var lane = new JobLane("key");
-        await using var application = await StartingApplication.CreateAsync(lane: lane);
+        await using var application = await StartingApplication.CreateAsync();
+        var migration = new StartStep(() => application.PassAsync(Migration));
+        application.Build(services => services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(migration)));
 
-        await application.StartAsync(async () =>
-        {
-            var options = new NewJobOptions { Id = "new", After = TimeSpan.Zero, Lane = lane };
-            await application.Jobs.ScheduleAsync(new Chore("new"), options);
-            await application.PassAsync(ApplicationStart.Patience);
-            Assert.Empty(application.Handled);
-            await application.PassAsync(OwnJobSearch.LanePatience);
-            await application.WaitForAsync("new");
-        });
+        await application.Host.StartAsync();
 
-        Assert.Equal(["old", "new"], application.Handled);
-    }
-
-    [Fact]
-    public async Task An_old_job_that_might_not_survive_a_decline_runs_early()
-    {
-        var route = RouteSpec.ForWorkers with { RetryFor = TimeSpan.FromMilliseconds(1) };
-        await using var application = await StartingApplication.CreateAsync(route);
-
-        await application.StartAsync(async () =>
-        {
-            await application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero);
-            await application.PassAsync(ApplicationStart.Patience);
-            await application.WaitForAsync("new");
-        });
-
-        Assert.Equal(["old", "new"], application.Handled);
+        await application.WaitForAsync("old");
     }
 
     [Theory]
@@ -242,15 +149,9 @@ public sealed class WorkerStartTests
             "create" => jobs.ScheduleAsync(chore, TimeSpan.Zero),
             "set" => jobs.SetAsync(chore, TimeSpan.Zero, "a/b %41"),
             "batch" => jobs.ScheduleManyAsync([new NewJob<Chore>(chore, application.Cluster.Time.GetUtcNow())]),
+            "other client" => application.Cluster.Client.Jobs("chores")
+                .CreateAsync(new() { Route = "work", Meta = """{"name":"new"}""", Delay = TimeSpan.Zero }),
             _ => (Task)jobs.SchedulesOf<Chore>().RunAsync("daily"),
         });
-    }
-
-    /// <summary>Returns whether the worker has stopped pulling again, and has reported its jobs.</summary>
-    private static async Task<bool> IsIdleAsync(StartingApplication application)
-    {
-        var pullCount = application.PullCount;
-        await application.PassAsync(TimeSpan.Zero);
-        return application.PullCount == pullCount && (await application.ReadOldAsync()).State != JobState.Claimed;
     }
 }

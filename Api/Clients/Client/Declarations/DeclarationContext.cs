@@ -43,6 +43,9 @@ internal sealed class DeclarationContext
     /// <summary>Whether this instance has listed itself in the record.</summary>
     public bool HasJoined { get; set; }
 
+    /// <summary>The recorded routes that no running code has declared at the last round.</summary>
+    public IReadOnlyList<string> FormerRoutes { get; set; } = [];
+
     public bool WasPutByCall(DeclaredKey key) => _client.PutSchedules.Has(key.PathIn(_client.Database));
 
     /// <summary>Logs each distinct text once.</summary>

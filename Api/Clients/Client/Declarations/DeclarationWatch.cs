@@ -43,7 +43,7 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
 #pragma warning disable VSTHRD011 // The task needs no particular thread.
             var begun = new Lazy<Task>(() => BeginAsync(declarations, time));
 #pragma warning restore VSTHRD011
-            services.GetRequiredService<EarlyWork>().WaitForFirstRound =
+            services.GetRequiredService<ApplicationStart>().WaitForFirstRound =
                 () => started.IsCancellationRequested ? begun.Value : Task.CompletedTask;
             started.Register(() => HoldStart(begun.Value, declarations));
         }

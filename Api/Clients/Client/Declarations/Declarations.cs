@@ -43,6 +43,9 @@ internal sealed class Declarations(
     /// <summary>The time from one round to the next.</summary>
     public TimeSpan Pause => _rounds?.Pause ?? Rounds.UsualPause;
 
+    /// <inheritdoc cref="DeclarationContext.FormerRoutes"/>
+    public IReadOnlyList<string> FormerRoutes => _context?.FormerRoutes ?? [];
+
     public bool IsDisposed => _disposed.IsCancellationRequested;
 
     public ILogger Log { get; } = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
@@ -129,6 +132,14 @@ internal sealed class Declarations(
             _rounds ??= new(context, Log);
             hasSucceeded = _hasLeft || await _rounds.TryRunAsync(pause, token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns whether the record of another application in the database declares a route.</summary>
+    /// <exception cref="NoRecordException">The records cannot be read.</exception>
+    public async Task<bool> IsDeclaredByOthersAsync(string route, CancellationToken token)
+    {
+        var others = await Context.Store.ReadOthersAsync(token).ConfigureAwait(false);
+        return others.Values.Any(other => other.Find(DeclaredKey.OfRoute(route)) is { State: EntryState.Declared });
     }
 
     /// <summary>Tells the other instances that this one has stopped. If that fails, they find it out later.</summary>

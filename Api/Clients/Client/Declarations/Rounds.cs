@@ -37,6 +37,12 @@ internal sealed class Rounds(DeclarationContext context, ILogger log)
         }
     }
 
+    private static List<string> FindFormerRoutes(DeclarationRecord record) =>
+    [
+        .. record.Entries.Keys.Select(static path => new DeclaredKey(path))
+            .Where(key => key.IsRoute && !record.IsDeclaredByRunningCode(key)).Select(static key => key.Id),
+    ];
+
     private async Task RunAsync(TimeSpan pause, CancellationToken token)
     {
         var record = await context.Store.ReadAsync(token).ConfigureAwait(false);
@@ -57,6 +63,7 @@ internal sealed class Rounds(DeclarationContext context, ILogger log)
 
         _isFirst = false;
         context.HasJoined = true;
+        context.FormerRoutes = FindFormerRoutes(renewed);
         Pause = renewed is { Codes.Count: > 1, IsShared: false } ? OverlapPause : UsualPause;
         if (context.Wanted.FindAll(one => IsDue(one, renewed)) is { Count: > 0 } due)
         {

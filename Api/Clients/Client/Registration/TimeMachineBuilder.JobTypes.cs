@@ -91,7 +91,6 @@ public sealed partial class TimeMachineBuilder
         Services.AddScoped(scope => handler.In<TJob>(scope));
         Services.AddSingleton(new HandlerCheck(typeof(TJob), handler.FindProblems));
         NoteHandler<TJob>();
-        Services.AddHostedService<StrandedJobs>();
         var worker = options.Worker ?? new();
         if (group is not null)
         {

@@ -21,11 +21,17 @@ internal sealed class RestConnection : IDisposable
 
     private readonly TimeSpan _tryTimeout;
     private readonly TokenCache? _tokens;
+    private readonly RequestError? _refusal;
 
     public RestConnection(TimeMachineOptions options)
     {
         (Time, RetryFor, _tryTimeout) = (options.RetryClock, options.RetryFor, options.TryTimeout);
         Gate = options.Gate;
+        if (options.Refused is { } refused && options.Urls.Any(refused.Urls.Contains))
+        {
+            _refusal = new RequestError { Message = refused.Reason, IsFinal = true };
+        }
+
         Nodes = new NodeAddresses(options.Urls, Time);
         Repeats = [.. options.Urls.Select(_ => new RepeatSlots(_tryTimeout, Time))];
         _tokens = options is { BearerToken: null, TokenProvider: { } provider } ? new TokenCache(provider, Time) : null;
@@ -52,9 +58,17 @@ internal sealed class RestConnection : IDisposable
     /// <summary>Sends a request to one node.</summary>
     /// <returns>Either a successful response or an error.</returns>
     public Task<(RestResponse? Response, RequestError? Error)> TryAsync(
-        string url, RestRequest request, string? key, CancellationToken cancellationToken) => _tokens is null
-        ? SendAsync(url, request, key, accessToken: null, cancellationToken)
-        : TryWithTokenAsync(_tokens, url, request, key, cancellationToken);
+        string url, RestRequest request, string? key, CancellationToken cancellationToken)
+    {
+        if (_refusal is not null)
+        {
+            return Task.FromResult<(RestResponse?, RequestError?)>((null, _refusal));
+        }
+
+        return _tokens is null
+            ? SendAsync(url, request, key, accessToken: null, cancellationToken)
+            : TryWithTokenAsync(_tokens, url, request, key, cancellationToken);
+    }
 
     public void Dispose()
     {

@@ -9,35 +9,34 @@ namespace TimeMachine.Client;
 /// <summary>Lets background work wait until the application has started, and so until after its migrations.</summary>
 /// <remarks>Ask it in a hosted service's <c>StartAsync</c> or later. If a program starts its hosted services by hand,
 /// there is no start to wait for.</remarks>
-internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProvider services) : IHostedLifecycleService
+internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProvider services)
+    : IHostedLifecycleService, IDisposable
 {
-    /// <summary>A start that takes this much longer than some work of its own may be waiting for that work.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FirstReminder = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LaterReminders = TimeSpan.FromMinutes(1);
 
     private readonly IHostApplicationLifetime? _lifetime = services.GetService<IHostApplicationLifetime>();
     private readonly ILogger _log = services.GetService<ILogger<JobWorker>>() ?? NullLogger<JobWorker>.Instance;
-    private CancellationToken _ofHost;
-    private Task _inspection = Task.CompletedTask;
-    private volatile bool _haveServicesStarted;
+    private bool _isByGenericHost;
+    private ITimer? _reminders;
 
     /// <summary>Whether a tool has loaded the program only to inspect it. It then never counts as started.</summary>
     public bool IsInspected => purpose.Inspector is not null;
 
-    /// <summary>Whether background work may run.</summary>
-    public bool HasStarted => !IsInspected && (!IsByHost || _lifetime!.ApplicationStarted.IsCancellationRequested);
+    /// <summary>Whether the workers may take jobs.</summary>
+    public bool IsReadyForJobs => HasStarted && WaitForFirstRound().IsCompleted;
 
-    /// <summary>Whether the host has given up its start.</summary>
-    public bool HasFailed => IsByHost && IsOver(_ofHost) && !_lifetime!.ApplicationStarted.IsCancellationRequested;
+    /// <summary>After the start, waits for a limited time until the options that the code has removed are reset.
+    /// <see cref="DeclarationWatch"/> sets it if it runs rounds.</summary>
+    public Func<Task> WaitForFirstRound { get; set; } = static () => Task.CompletedTask;
 
-    /// <summary>The clock for <see cref="Patience"/>.</summary>
-    public TimeProvider Time => services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RetryClock;
+    private bool HasStarted => !IsInspected && (!IsByHost || _lifetime!.ApplicationStarted.IsCancellationRequested);
 
-    /// <summary>A generic host passes its own token. The older web host has its own lifetime, and makes no such call.
-    /// </summary>
+    /// <summary>The older web host has its own lifetime, and does not call <see cref="StartingAsync"/>.</summary>
     private bool IsByHost => _lifetime is not null
-        && (_ofHost.CanBeCanceled || _lifetime.GetType().Namespace == "Microsoft.AspNetCore.Hosting");
+        && (_isByGenericHost || _lifetime.GetType().Namespace == "Microsoft.AspNetCore.Hosting");
 
-    /// <summary>Waits until <see cref="HasStarted"/>. After a failed start, only the token ends the wait.</summary>
+    /// <summary>Waits until the host has started. After a failed start, only the token ends the wait.</summary>
     public async Task WaitAsync(CancellationToken token)
     {
         if (HasStarted)
@@ -51,25 +50,11 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
         await started.Task.WaitAsync(token).ConfigureAwait(false);
     }
 
-    /// <summary>Waits for the start, unless the start may itself be waiting for the work. The wait then ends after
-    /// <see cref="Patience"/>, with a warning.</summary>
-    /// <param name="name">The subject of the warning, such as "The outbox".</param>
-    /// <param name="hasWork">Completes when this process has created some of the work.</param>
-    /// <param name="token">Cancels the wait.</param>
-    public async Task WaitAsync(string name, Task hasWork, CancellationToken token)
+    /// <summary>Waits until <see cref="IsReadyForJobs"/>.</summary>
+    public async Task WaitUntilReadyForJobsAsync(CancellationToken token)
     {
-        var started = WaitAsync(token);
-        if (await Task.WhenAny(started, hasWork.WaitAsync(token)).ConfigureAwait(false) != started)
-        {
-            await started.WaitAsync(Patience, Time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!started.IsCompleted && !token.IsCancellationRequested && !IsInspected && !HasFailed)
-            {
-                LogEarly(name);
-                return;
-            }
-        }
-
-        await started.ConfigureAwait(false);
+        await WaitAsync(token).ConfigureAwait(false);
+        await WaitForFirstRound().WaitAsync(token).ConfigureAwait(false);
     }
 
     /// <summary>Makes the host's start wait for some work. A stop ends the wait without an error, because the host
@@ -94,46 +79,45 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        _ofHost = cancellationToken;
-        if (IsInspected && IsByHost)
-        {
-            _inspection = new InspectedStart(services, _log).EndIfStuckAsync(_lifetime!, () => _haveServicesStarted);
-        }
-
+        // A generic host passes its own token.
+        _isByGenericHost = cancellationToken.CanBeCanceled;
+        BeginReminders();
         return Task.CompletedTask;
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public Task StartAsync(CancellationToken cancellationToken)
     {
-        _haveServicesStarted = true;
+        BeginReminders();
         return Task.CompletedTask;
     }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StopAsync(CancellationToken cancellationToken) => _inspection.WaitAsync(cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken)
+    {
+        Dispose();
+        return Task.CompletedTask;
+    }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>A host has no event for a failed start. But it disposes of the token's source when it leaves the start.
-    /// </summary>
-    private static bool IsOver(CancellationToken ofStart)
+    public void Dispose() => _reminders?.Dispose();
+
+    private void BeginReminders()
     {
-        try
+        var options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+        if (_reminders is null && !HasStarted && options.RunsJobs && services.GetServices<RegisteredWorker>().Any())
         {
-            return ofStart.WaitHandle.WaitOne(0);
-        }
-        catch (ObjectDisposedException)
-        {
-            return true;
+            _reminders = options.RetryClock.CreateTimer(_ => LogWaiting(), null, FirstReminder, LaterReminders);
+            _lifetime!.ApplicationStarted.Register(Dispose);
         }
     }
 
     [LoggerMessage(
-        LogLevel.Warning,
-        "{Name} begins before the application has started, because the start has given it work, and may be waiting "
-        + "for that. To avoid this, create the work after ApplicationStarted.")]
-    private partial void LogEarly(string name);
+        LogLevel.Information,
+        "The workers wait for the application's start. No job runs until all hosted services have started, so a "
+        + "service that waits for a job must do that after ApplicationStarted.")]
+    private partial void LogWaiting();
 }

@@ -6,7 +6,32 @@ namespace TimeMachine.Client;
 /// </summary>
 internal static class DeveloperSettings
 {
-    private static readonly string[] Files = ["'appsettings.json'", "'appsettings.Development.json'", "'secrets.json'"];
+    /// <summary>A host that a test assembles itself has the environment Production, unless it chooses another.
+    /// </summary>
+    private static readonly string[] Files =
+    [
+        "'appsettings.json'", "'appsettings.Development.json'", "'appsettings.Local.json'",
+        "'appsettings.Staging.json'", "'appsettings.Production.json'", "'secrets.json'",
+    ];
+
+    /// <summary>Runs the argument of <c>AddTimeMachine</c>, and notes the addresses that a tested program adds.
+    /// </summary>
+    public static void Apply(Action<TimeMachineOptions> configure, TimeMachineOptions options, HostPurpose purpose)
+    {
+        var earlier = options.Urls.ToList();
+        configure(options);
+        if (purpose.IsOfFactory && configure.Method.Module.Assembly is var author
+            && author != typeof(DeveloperSettings).Assembly && !HostPurpose.IsTestCode(author))
+        {
+            options.UrlsOfApplication.AddRange(options.Urls.Except(earlier));
+        }
+    }
+
+    /// <summary>Returns whether the test itself has turned the workers on, and so accepts the developer's cluster.
+    /// </summary>
+    public static bool AsksForWorkers(IConfiguration? configuration) => ListAll(configuration).Any(static setting =>
+        setting.Key.Equals($"{TimeMachineOptions.Section}:RunsJobs", StringComparison.OrdinalIgnoreCase)
+        && !setting.IsInherited && bool.TryParse(setting.Value, out var isOn) && isOn);
 
     /// <summary>Lists the settings in force that have a value.</summary>
     public static IEnumerable<Setting> ListAll(IConfiguration? configuration)
@@ -17,29 +42,36 @@ internal static class DeveloperSettings
             {
                 // Only a provider's description has the name of its file without a dependency on its package.
                 var source = SourceOf(configuration!, key)?.ToString() ?? "";
-                var isInherited = Array.Exists(Files, file => source.Contains(file, StringComparison.Ordinal));
+                var isInherited =
+                    Array.Exists(Files, file => source.Contains(file, StringComparison.OrdinalIgnoreCase));
                 var isVariable = source.StartsWith("EnvironmentVariables", StringComparison.Ordinal);
                 yield return new(key, value, isInherited, isVariable);
             }
         }
     }
 
-    /// <summary>Returns the addresses of a client that come only from the developer's files.</summary>
+    /// <summary>Returns the addresses of a client that come only from the developer's files or code.</summary>
     public static List<string> FindInheritedUrls(TimeMachineOptions options, IConfiguration? configuration)
     {
         var sources = ListAll(configuration)
-            .SelectMany(static one => one.Value.Split(',').Select(url => (Url: url.Trim(), one.IsInherited)))
-            .ToLookup(static source => source.Url, static source => source.IsInherited);
+            .SelectMany(static one => one.Value.Split(',').Select(url => (Url: url, one.IsInherited)))
+            .Concat(options.UrlsOfApplication.Select(static url => (Url: url, IsInherited: true)))
+            .ToLookup(static source => KeyOf(source.Url), static source => source.IsInherited);
+        return UsesNetwork(options.Handler) ? [.. options.Urls.Where(url => IsInherited(KeyOf(url)))] : [];
 
-        // A test that supplies a handler decides where the requests go.
-        return options.Handler is null
-            ? [.. options.Urls.Where(url => sources.Contains(url) && !sources[url].Contains(false))]
-            : [];
+        bool IsInherited(string key) => sources.Contains(key) && !sources[key].Contains(false);
+
+        static string KeyOf(string url) => url.Trim().TrimEnd('/');
     }
 
-    /// <summary>Returns whether a client has addresses, and all come from the developer's files.</summary>
+    /// <summary>Returns whether a client has addresses, and the test has chosen none of them.</summary>
     public static bool HasOnlyInheritedUrls(TimeMachineOptions options, IConfiguration? configuration) =>
         options.Urls.Count > 0 && FindInheritedUrls(options, configuration).Count == options.Urls.Count;
+
+    /// <summary>Any other handler is a test's, and decides itself where the requests go.</summary>
+    private static bool UsesNetwork(HttpMessageHandler? handler) => handler is DelegatingHandler outer
+        ? outer.InnerHandler is { } inner && UsesNetwork(inner)
+        : handler is null or SocketsHttpHandler or HttpClientHandler;
 
     private static IConfigurationProvider? SourceOf(IConfiguration configuration, string key) =>
         (configuration as IConfigurationRoot)?.Providers.LastOrDefault(provider => provider.TryGet(key, out _));

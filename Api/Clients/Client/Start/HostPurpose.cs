@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Client;
 
@@ -9,27 +8,25 @@ namespace TimeMachine.Client;
 /// <remarks>.NET has no flag for that. But tools and tests replace the web server, and that shows.</remarks>
 internal sealed class HostPurpose
 {
+    /// <summary>Tools load a host with their own copy of this class, so it is recognised by its name.</summary>
+    public const string Resolver = "Microsoft.Extensions.Hosting.HostFactoryResolver";
+
     private const string Server = "Microsoft.AspNetCore.Hosting.Server.IServer";
     private const string TestServerAssembly = "Microsoft.AspNetCore.TestHost";
-    private const string FactoryAssembly = "Microsoft.AspNetCore.Mvc.Testing";
-
-    /// <summary>Tools load a host with their own copy of this class, so it is recognised by its name.</summary>
-    private const string Resolver = "Microsoft.Extensions.Hosting.HostFactoryResolver";
+    private const string FactoryAssembly = TestFactory.AssemblyName;
 
     /// <summary><c>dotnet ef</c> is not among them. It never starts a host, and the jobs that it seeds are real.
     /// </summary>
     private static readonly string[] Tools = ["GetDocument.Insider", "dotnet-swagger", "NSwag.AspNetCore.Launcher"];
 
     /// <param name="all">The application's final services.</param>
-    /// <param name="environment">Null without a host.</param>
-    public HostPurpose(IServiceCollection all, IHostEnvironment? environment)
+    /// <param name="isOfFactory">The result of <see cref="TestFactory.IsCaller"/> during the registration.</param>
+    public HostPurpose(IServiceCollection all, bool isOfFactory)
     {
         var entry = Assembly.GetEntryAssembly()?.GetName().Name;
         var servers = all.Where(static service => !service.IsKeyedService && service.ServiceType.FullName == Server)
             .Select(AssemblyOf).ToList();
-
-        // With Kestrel, a factory leaves no service behind. It only names the application after the tested assembly.
-        IsOfFactory = environment is not null && environment.ApplicationName != entry && IsLoaded(FactoryAssembly);
+        IsOfFactory = isOfFactory;
         IsTest = servers.Exists(IsTestServer) || (IsOfFactory && servers.Count > 0);
         Inspector = Tools.Contains(entry) ? entry : servers.LastOrDefault(IsTool)?.GetName().Name;
     }
@@ -53,9 +50,6 @@ internal sealed class HostPurpose
         var type = service.ImplementationType ?? service.ImplementationInstance?.GetType();
         return type?.Assembly ?? service.ImplementationFactory!.Target?.GetType().Assembly ?? typeof(object).Assembly;
     }
-
-    private static bool IsLoaded(string name) =>
-        Array.Exists(AppDomain.CurrentDomain.GetAssemblies(), assembly => assembly.GetName().Name == name);
 
     private static bool IsTestServer(Assembly assembly) =>
         assembly.GetName().Name is TestServerAssembly or FactoryAssembly;

@@ -10,6 +10,13 @@ namespace TimeMachine.Client;
 internal sealed partial class SettingsByPurpose(HostPurpose purpose, IServiceProvider services)
     : IPostConfigureOptions<TimeMachineOptions>
 {
+    /// <summary>Valid settings need an address. Nothing connects to this one.</summary>
+    private const string NoCluster = "http://no-cluster.invalid";
+
+    private const string Inherited =
+        "This test host has inherited the developer's Urls, so it runs no workers, and its calls are refused. Use the "
+        + "test server, or set TimeMachine:Urls in the test, for example with UseSetting.";
+
     private ILogger? _log = services.GetService<ILogger<TimeMachineClient>>();
 
     public void PostConfigure(string? name, TimeMachineOptions options)
@@ -18,10 +25,11 @@ internal sealed partial class SettingsByPurpose(HostPurpose purpose, IServicePro
         {
             LogInspected(TakeLog(), tool);
             options.ForgetCluster();
-            options.Urls.Add(InspectionHandler.Url);
-            options.Handler = new InspectionHandler(tool, options.RetryClock);
-            options.Gather = false;
-            options.RunsJobs = false;
+            options.Urls.Add(NoCluster);
+            Refuse(
+                options,
+                $"The tool {tool} has loaded the program only to inspect it, so no job can be stored or read. Make "
+                + "this call in a BackgroundService, or skip it if Assembly.GetEntryAssembly() is that tool.");
         }
         else if (purpose.IsTest && services.GetService<SteppedWorkers>() is null)
         {
@@ -29,18 +37,27 @@ internal sealed partial class SettingsByPurpose(HostPurpose purpose, IServicePro
         }
     }
 
+    private static void Refuse(TimeMachineOptions options, string reason)
+    {
+        options.Refused = new([.. options.Urls], reason);
+        options.RunsJobs = false;
+    }
+
     private void SpareInheritedCluster(TimeMachineOptions options)
     {
-        var inherited = DeveloperSettings.FindInheritedUrls(options, services.GetService<IConfiguration>());
+        var configuration = services.GetService<IConfiguration>();
+        var inherited = DeveloperSettings.FindInheritedUrls(options, configuration);
         if (inherited.Count < options.Urls.Count)
         {
             // The configuration has joined the test's list and the developer's.
             inherited.ForEach(url => options.Urls.Remove(url));
         }
-        else if (inherited.Count > 0 && !options.HasChosenRunsJobs && services.GetService<LocalNodeOffer>() is null)
+        else if (inherited.Count > 0
+            && !DeveloperSettings.AsksForWorkers(configuration)
+            && services.GetService<LocalNodeOffer>() is null)
         {
             LogSpared(TakeLog());
-            options.RunsJobs = false;
+            Refuse(options, Inherited);
         }
     }
 
@@ -49,12 +66,9 @@ internal sealed partial class SettingsByPurpose(HostPurpose purpose, IServicePro
 
     [LoggerMessage(
         LogLevel.Information,
-        "The tool {Tool} has loaded the program only to inspect it. No job runs, and nothing is stored or declared.")]
+        "The tool {Tool} has loaded the program only to inspect it. No job runs, and the client refuses each call.")]
     private static partial void LogInspected(ILogger log, string tool);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "This test host has inherited the developer's Urls, so it runs no workers and declares nothing. The jobs that "
-        + "it schedules still go to that cluster. Use the test server, or set Urls or RunsJobs in the test.")]
+    [LoggerMessage(LogLevel.Warning, Inherited)]
     private static partial void LogSpared(ILogger log);
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -30,8 +29,11 @@ public static class TimeMachineServices
     public static TimeMachineBuilder AddTimeMachine(
         this IServiceCollection services, Action<TimeMachineOptions> configure)
     {
+        ArgumentNullException.ThrowIfNull(configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IConfigureOptions<TimeMachineOptions>, OfInstance>());
-        services.AddOptions<TimeMachineOptions>().Configure(configure).ValidateOnStart();
+        services.AddOptions<TimeMachineOptions>()
+            .Configure<HostPurpose>((options, purpose) => DeveloperSettings.Apply(configure, options, purpose))
+            .ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TimeMachineOptions>, Validator>());
         AddStart(services);
         services.TryAddSingleton(static provider =>
@@ -39,7 +41,6 @@ public static class TimeMachineServices
                 provider.GetRequiredService<IOptions<TimeMachineOptions>>().Value,
                 provider.GetService<ILogger<TimeMachineClient>>())
             {
-                OwnJobs = HasWorkers(provider) ? provider.GetRequiredService<OwnJobs>() : null,
                 SupplyRoutes = provider.GetServices<Declaration>().Any()
                     ? (refusal, token) => provider.GetRequiredService<Declarations>().SupplyRoutesAsync(refusal, token)
                     : null,
@@ -64,20 +65,19 @@ public static class TimeMachineServices
 
     private static void AddStart(IServiceCollection services)
     {
-        services.TryAddSingleton(provider => new HostPurpose(services, provider.GetService<IHostEnvironment>()));
-        services.TryAddSingleton<ApplicationStart>();
-        services.TryAddSingleton<EarlyWork>();
-        services.TryAddSingleton(static provider => new OwnJobs(provider.GetRequiredService<ApplicationStart>().Time));
-        services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
-        services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>());
-    }
+        if (services.Any(static service => service.ServiceType == typeof(HostPurpose)))
+        {
+            return;
+        }
 
-    /// <summary>A test server runs the workers itself.</summary>
-    private static bool HasWorkers(IServiceProvider services) =>
-        services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs
-        && services.GetServices<RegisteredWorker>().Any()
-        && services.GetService<SteppedWorkers>() is null;
+        var isOfFactory = TestFactory.IsCaller();
+        services.AddSingleton(_ => new HostPurpose(services, isOfFactory));
+        services.AddSingleton<ApplicationStart>().AddSingleton<RunningJobs>().AddSingleton<StrandedJobs>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
+        services.AddHostedService(static provider => provider.GetRequiredService<StrandedJobs>());
+        services.AddSingleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>();
+        JobsFirstHost.AddTo(services);
+    }
 
     private sealed class OfInstance(IConfiguration? configuration = null) : IConfigureOptions<TimeMachineOptions>
     {

@@ -5,6 +5,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Checks all workers of an application, as <see cref="JobWorker.CheckHealthAsync"/> checks one. Register it
 /// with <c>AddHealthChecks().AddCheck&lt;WorkerHealthCheck&gt;("workers")</c>.</summary>
+/// <remarks>It also fails while a job type that the application no longer has still has due jobs.</remarks>
 /// <param name="services">The application's hosted services.</param>
 public sealed class WorkerHealthCheck(IEnumerable<IHostedService> services) : IHealthCheck
 {
@@ -12,7 +13,8 @@ public sealed class WorkerHealthCheck(IEnumerable<IHostedService> services) : IH
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var problems = services.OfType<WorkerService>().SelectMany(static worker => worker.FindProblems());
+        var problems = services.OfType<WorkerService>().SelectMany(static worker => worker.FindProblems())
+            .Concat(services.OfType<StrandedJobs>().SelectMany(static stranded => stranded.Problems));
         return Task.FromResult(WorkerHealth.ResultOf(problems, context));
     }
 }

@@ -5,19 +5,17 @@ using Microsoft.Extensions.Options;
 namespace TimeMachine.Client;
 
 /// <summary>Runs a registered worker once the application's host has started, and never stops that host.</summary>
-/// <remarks>A host stops its services one after the other. So the worker's stop begins at the first sign of a shutdown,
-/// together with that of all other workers, and <see cref="StopAsync"/> only waits for it.</remarks>
+/// <remarks>The worker's stop begins at the first sign of a shutdown. <see cref="JobsFirstHost"/> waits for it before
+/// the other services stop.</remarks>
 internal sealed class WorkerService(RegisteredWorker registered, IServiceProvider services)
-    : IHostedLifecycleService, IDisposable
+    : IHostedService, IDisposable
 {
+    private readonly ApplicationStart _start = services.GetRequiredService<ApplicationStart>();
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _hurry = new();
     private CancellationTokenRegistration _onStopping;
-    private CancellationTokenRegistration _onTimeout;
     private JobWorker? _worker;
     private Task _run = Task.CompletedTask;
-
-    private EarlyWork EarlyWork => field ??= services.GetRequiredService<EarlyWork>();
 
     public IEnumerable<WorkerProblem> FindProblems()
     {
@@ -31,12 +29,10 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
             return [];
         }
 
-        return EarlyWork.IsOver
+        return _start.IsReadyForJobs
             ? _worker.FindProblems()
             : [new(registered.Route, "The worker waits for the application's start.", IsSevere: false)];
     }
-
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -48,38 +44,26 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
             _onStopping = stopping.Register(_stop.Cancel);
             _worker = worker;
             _run = RunAsync(worker, handler);
+            services.GetRequiredService<RunningJobs>().Add(this);
         }
 
         return Task.CompletedTask;
     }
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
     /// <param name="cancellationToken">Canceled at the host's <c>ShutdownTimeout</c>. The running jobs are then cut off
     /// and postponed, because their leases would otherwise lapse.</param>
-    public async Task StoppingAsync(CancellationToken cancellationToken)
-    {
-        if (!_run.IsCompleted && _onTimeout == default)
-        {
-            await _stop.CancelAsync().ConfigureAwait(false);
-            _onTimeout = cancellationToken.Register(_hurry.Cancel);
-        }
-    }
-
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await StoppingAsync(cancellationToken).ConfigureAwait(false);
+        await _stop.CancelAsync().ConfigureAwait(false);
+        using var onTimeout = cancellationToken.Register(_hurry.Cancel);
         await _run.WaitAsync(CancellationToken.None).ConfigureAwait(false);
     }
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>A host may be disposed of without a stop. The sources have no timers, and the run still uses them.
     /// </summary>
     public void Dispose()
     {
         _onStopping.Dispose();
-        _onTimeout.Dispose();
         _stop.Cancel();
         _hurry.Cancel();
     }
@@ -88,14 +72,18 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
     {
         try
         {
-            await EarlyWork.RunAsync(registered.Route, handler, RunWithAsync, _stop.Token).ConfigureAwait(false);
+            await _start.WaitUntilReadyForJobsAsync(_stop.Token).ConfigureAwait(false);
+            await worker.RunAsync(handler, _stop.Token, _hurry.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException error) when (error.CancellationToken == _stop.Token)
+        {
+            // The application has stopped during its start.
+            return;
         }
         catch (Exception error)
         {
             worker.Log.Error("The worker has ended because of an internal error. Restart the application.", error);
             throw;
         }
-
-        Task RunWithAsync(JobHandler chosen, CancellationToken stop) => worker.RunAsync(chosen, stop, _hurry.Token);
     }
 }
