@@ -114,25 +114,15 @@ public sealed class LocalFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_store_is_logged_once_with_the_store_beside_the_program()
+    public async Task A_new_store_is_logged_once()
     {
-        var name = Path.GetFileName(_tm.Directory);
-        var beside = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, name, "node1")).Parent!;
-        try
-        {
-            await using var application = new LocalApplication(Path.Combine(_tm.Directory, name));
-            await application.StartAsync();
-            application.KillNode();
-            await application.Log.SeenAsync("has ended with status");
-            await application.WaitForHealthAsync(HealthStatus.Healthy);
+        await using var application = new LocalApplication(Data);
+        await application.StartAsync();
+        application.KillNode();
+        await application.Log.SeenAsync("has ended with status");
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
 
-            Assert.Equal(2, application.Log.All.Split("creates a new, empty store").Length);
-            Assert.Contains($"Warning: Another store of jobs is in {beside.FullName},", application.Log.All);
-        }
-        finally
-        {
-            beside.Delete(recursive: true);
-        }
+        Assert.Equal(2, application.Log.All.Split("creates a new, empty store").Length);
     }
 
     private static async Task<string> RunAsync(params string[] command)

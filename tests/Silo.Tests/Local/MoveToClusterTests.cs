@@ -18,7 +18,7 @@ public sealed partial class MoveToClusterTests : IDisposable
     public void Dispose() => _tm.Dispose();
 
     [Fact]
-    public async Task Jobs_are_reported_until_they_are_moved_to_three_nodes()
+    public async Task The_start_is_refused_until_the_jobs_are_moved_to_three_nodes()
     {
         await using (var local = new LocalApplication(Data))
         {
@@ -38,11 +38,9 @@ public sealed partial class MoveToClusterTests : IDisposable
         _tm.Variables["TIME_MACHINE_URLS"] = urls;
         await using (var early = new LocalApplication(Data, $"Urls={urls}"))
         {
-            await early.StartAsync();
-            await early.Log.SeenAsync("schedules: 1. They do not run.");
-            Assert.Matches($"Warning: .*{Data}. Waiting jobs: 2, dead jobs: 0, schedules: 1", early.Log.All);
-            Assert.Null(await early.Jobs.GetAsync<Greeting>("ada", cancellationToken: Token));
-            await early.StopAsync();
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(early.StartAsync);
+            Assert.Matches($"{Data}.*Unfinished jobs: 2, schedules: 1", refusal.Message);
+            Assert.Empty(await early.Client.Routes().ListAsync(Token).ToListAsync(Token));
         }
 
         await FollowTheGuideAsync();
@@ -58,7 +56,7 @@ public sealed partial class MoveToClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_directory_without_work_causes_no_warning()
+    public async Task A_directory_without_work_does_not_refuse_the_start()
     {
         await using (var local = new LocalApplication(Data))
         {
@@ -72,8 +70,7 @@ public sealed partial class MoveToClusterTests : IDisposable
         await using var moved = new LocalApplication(Data, $"Urls={cluster.Url}");
         await moved.StartAsync();
 
-        await moved.Log.SeenAsync("has no waiting jobs and no schedules");
-        Assert.DoesNotContain("left behind", moved.Log.All);
+        await moved.Log.SeenAsync("has no unfinished jobs and no schedules");
     }
 
     private async Task FollowTheGuideAsync()
@@ -84,9 +81,7 @@ public sealed partial class MoveToClusterTests : IDisposable
         Directory.Move(Data, Data + ".moved");
         foreach (var command in commands)
         {
-            // The application has already used the cluster.
-            var merge = command.StartsWith("backup restore", StringComparison.Ordinal) ? " --merge" : "";
-            await _tm.OutputAsync(command.Replace("data/jobs", Data).Replace("move.backup", "~/move.backup") + merge);
+            await _tm.OutputAsync(command.Replace("data/jobs", Data).Replace("move.backup", "~/move.backup"));
         }
     }
 

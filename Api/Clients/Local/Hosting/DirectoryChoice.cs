@@ -28,14 +28,11 @@ internal sealed class DirectoryChoice(string argument, Assembly? caller, IServic
     /// <summary>Returns the full path for one that may begin at the content root.</summary>
     public string Resolve(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path, Root));
 
-    /// <summary>Lists the directories that the program would use with another content root, or without the setting.
-    /// </summary>
-    public IEnumerable<string> ListOtherPlaces()
-    {
-        string[] roots = [AppContext.BaseDirectory, Root, Environment.CurrentDirectory];
-        return roots.SelectMany(root => new[] { Path.Combine(root, Given), Path.Combine(root, argument) })
-            .Select(Resolve).Distinct().Where(place => place != FullPath);
-    }
+    /// <summary>Lists the directories that the program would use with another content root.</summary>
+    public IEnumerable<string> ListUnderOtherRoots() => ListOtherPlaces(Given);
+
+    /// <summary>Lists the directories that the program would use without the setting.</summary>
+    public IEnumerable<string> ListReplaced() => ListOtherPlaces(argument).Except(ListUnderOtherRoots());
 
     /// <summary>Returns whether the host is a test's, and the test has had no say in the directory.</summary>
     public bool IsInheritedByTest()
@@ -60,6 +57,15 @@ internal sealed class DirectoryChoice(string argument, Assembly? caller, IServic
         return settings.Count > 0 || !IsFromTestCode();
 
         bool IsFromTestCode() => !purpose.IsOfFactory || (caller is not null && HostPurpose.IsTestCode(caller));
+    }
+
+    /// <summary>The developer's stores are of no concern to a test.</summary>
+    private IEnumerable<string> ListOtherPlaces(string path)
+    {
+        string[] roots = [AppContext.BaseDirectory, Root, Environment.CurrentDirectory];
+        return services.GetRequiredService<HostPurpose>().IsTest
+            ? []
+            : roots.Select(root => Resolve(Path.Combine(root, path))).Except([FullPath]);
     }
 
     private bool IsInside(string folder) =>

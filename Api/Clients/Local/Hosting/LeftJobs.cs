@@ -1,44 +1,35 @@
-using Microsoft.Extensions.Logging;
 using TimeMachine.Client;
 
 namespace TimeMachine.Local;
 
-/// <summary>Reports the work that a local node still holds after its application has changed to a cluster.</summary>
-internal sealed partial class LeftJobs(LocalDirectory directory, ILogger log)
+/// <summary>The work that a store holds in all its databases.</summary>
+internal sealed record LeftJobs(long UnfinishedCount, long DeadCount, long ScheduleCount)
 {
     private static readonly JobState[] Unfinished = [JobState.Scheduled, JobState.Claimed, JobState.Retrying];
-    private static readonly JobState[] Failed = [JobState.Dead, JobState.Unknown];
-    private long _jobCount;
-    private long _failedCount;
-    private long _scheduleCount;
+    private static readonly JobState[] Dead = [JobState.Dead, JobState.Unknown];
 
-    public async Task ReportAsync(CancellationToken stop)
+    /// <summary>Starts the store's node for a moment, unless it is running.</summary>
+    /// <exception cref="IOException">The node does not start.</exception>
+    public static async Task<LeftJobs> CountAsync(LocalDirectory directory, CancellationToken token)
     {
-        try
+        var visit = new NodeVisit();
+        await using var _ = visit.ConfigureAwait(false);
+        await visit.OpenAsync(directory, token).ConfigureAwait(false);
+        using var handler = visit.Access.CreateHandler();
+        using var client = new TimeMachineClient(
+            new() { Urls = { visit.Access.Url }, ApiKey = visit.Access.Key, Handler = handler });
+        var left = new LeftJobs(0, 0, 0);
+        foreach (var database in await ListDatabasesAsync(client, token).ConfigureAwait(false))
         {
-            if (!directory.IsUsed)
-            {
-                return;
-            }
+            var jobs = await client.CountAsync(filter: null, database, token).ConfigureAwait(false);
+            var schedules = await client.ListSchedulesAsync(database, token).CountAsync(token).ConfigureAwait(false);
+            left = new(
+                left.UnfinishedCount + Unfinished.Sum(state => jobs.States.GetValueOrDefault(state)),
+                left.DeadCount + Dead.Sum(state => jobs.States.GetValueOrDefault(state)),
+                left.ScheduleCount + schedules);
+        }
 
-            await CountAsync(stop).ConfigureAwait(false);
-        }
-        catch (Exception error) when (
-            error is IOException or UnauthorizedAccessException or TimeMachineException or OperationCanceledException)
-        {
-            var reason = stop.IsCancellationRequested ? "The application has stopped." : error.Message;
-            LogUncounted(directory.FullPath, reason);
-            return;
-        }
-
-        if (_jobCount + _failedCount + _scheduleCount == 0)
-        {
-            LogEmpty(directory.FullPath);
-        }
-        else
-        {
-            LogLeft(directory.FullPath, _jobCount, _failedCount, _scheduleCount);
-        }
+        return left;
     }
 
     private static async Task<List<string>> ListDatabasesAsync(TimeMachineClient client, CancellationToken stop)
@@ -58,42 +49,4 @@ internal sealed partial class LeftJobs(LocalDirectory directory, ILogger log)
 
         return names;
     }
-
-    private async Task CountAsync(CancellationToken stop)
-    {
-        var visit = new NodeVisit();
-        await using (visit.ConfigureAwait(false))
-        {
-            await visit.OpenAsync(directory, stop).ConfigureAwait(false);
-            using var handler = visit.Access.CreateHandler();
-            using var client = new TimeMachineClient(
-                new() { Urls = { visit.Access.Url }, ApiKey = visit.Access.Key, Handler = handler });
-            foreach (var database in await ListDatabasesAsync(client, stop).ConfigureAwait(false))
-            {
-                var jobs = await client.CountAsync(filter: null, database, stop).ConfigureAwait(false);
-                _jobCount += Unfinished.Sum(state => jobs.States.GetValueOrDefault(state));
-                _failedCount += Failed.Sum(state => jobs.States.GetValueOrDefault(state));
-                var schedules = client.ListSchedulesAsync(database, stop);
-                _scheduleCount += await schedules.CountAsync(stop).ConfigureAwait(false);
-            }
-        }
-    }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The settings name a cluster, but jobs are left behind in the local node's directory {Directory}. Waiting "
-        + "jobs: {JobCount}, dead jobs: {DeadCount}, schedules: {ScheduleCount}. They do not run. Move them as "
-        + "docs/local-node.md describes. If you have done that, move the directory away.")]
-    private partial void LogLeft(string directory, long jobCount, long deadCount, long scheduleCount);
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "The settings name a cluster, and jobs may be left behind in the local node's directory {Directory}. They "
-        + "could not be counted. {Reason}")]
-    private partial void LogUncounted(string directory, string reason);
-
-    [LoggerMessage(
-        LogLevel.Information,
-        "The settings name a cluster. The local node's directory {Directory} has no waiting jobs and no schedules.")]
-    private partial void LogEmpty(string directory);
 }

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using TimeMachine.Client;
 
 namespace TimeMachine.Local;
 
 /// <summary>The node is unhealthy if it cannot serve requests. It is degraded if it has a problem that a restart of the
-/// application would not solve, such as a full disk.</summary>
-internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory directory) : IHealthCheck
+/// application would not solve, such as a full disk, or due jobs without a handler.</summary>
+internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory directory, StrandedJobs stranded) : IHealthCheck
 {
     public const string Name = "time-machine-node";
 
@@ -32,14 +33,16 @@ internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory director
 
         // A directory of tm dev asks for three copies, which a local node never gets.
         var problems = health.RootElement.GetProperty("problems").EnumerateArray()
-            .Where(static problem => !problem.GetProperty("code").ValueEquals("too_few_nodes")).ToList();
+            .Where(static problem => !problem.GetProperty("code").ValueEquals("too_few_nodes"))
+            .Select(static problem => problem.GetProperty("message").GetString())
+            .Concat(stranded.Problems.Select(static problem => $"Route {problem.Route}: {problem.Text}"))
+            .ToList();
         if (problems.Count == 0)
         {
             return HealthCheckResult.Healthy();
         }
 
-        var messages = problems.Select(static problem => problem.GetProperty("message").GetString());
-        var description = directory.DescribeShortage() + string.Join(' ', messages);
+        var description = directory.DescribeShortage() + string.Join(' ', problems);
         return health.RootElement.GetProperty("status").ValueEquals("red")
             ? HealthCheckResult.Unhealthy(description)
             : HealthCheckResult.Degraded(description);

@@ -24,10 +24,10 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly TestDirectory? _temporary;
     private readonly LocalDirectory _directory;
     private readonly DiskWarning _disk;
+    private readonly AbandonedStores _abandoned;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
     private volatile Task? _supervision;
-    private Task _report = Task.CompletedTask;
 
     /// <exception cref="InvalidOperationException">The configuration changes a setting that is fixed.</exception>
     public LocalNodeService(DirectoryChoice choice, IServiceProvider services)
@@ -39,10 +39,8 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _disk = new DiskWarning(_directory.FullPath, services);
         var settings = ChosenSettings.Read(services.GetService<IConfiguration>(), choice, _temporary is not null);
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
-        _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested)
-        {
-            NewStore = new NewStoreNotice(_temporary is null ? choice.ListOtherPlaces() : [], _log),
-        };
+        _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
+        _abandoned = new AbandonedStores(choice, _log);
         Handler = new LocalNodeHandler(Start);
     }
 
@@ -64,7 +62,8 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         return _supervisor.Status;
     }
 
-    public IHealthCheck CreateHealthCheck() => _disk.AddTo(new LocalNodeHealth(Start(), _directory));
+    public IHealthCheck CreateHealthCheck() =>
+        _disk.AddTo(new LocalNodeHealth(Start(), _directory, _services.GetRequiredService<StrandedJobs>()));
 
     public void WarnAboutTokens() => LogTokensUnused(_directory.FullPath);
 
@@ -72,6 +71,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         if (!IsInUse)
         {
+            await RefuseLeftJobsAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
 
@@ -89,19 +89,15 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     /// programs then read the node's address or health, and expect its failure as the error of the start.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        var start = _services.GetRequiredService<ApplicationStart>();
         if (Gate.HasNode)
         {
+            var start = _services.GetRequiredService<ApplicationStart>();
             await start.HoldAsync(Gate.WaitForNodeAsync(CancellationToken.None), cancellationToken)
                 .ConfigureAwait(false);
             if (Gate.NodeFailure is { } failure)
             {
                 await FailAsync(failure).ConfigureAwait(false);
             }
-        }
-        else if (!IsInUse && !start.IsInspected && _temporary is null && _services.GetService<SteppedWorkers>() is null)
-        {
-            _report = new LeftJobs(_directory, _log).ReportAsync(_stop.Token);
         }
     }
 
@@ -139,6 +135,19 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         }
     }
 
+    /// <summary>Runs before the application declares anything in its cluster, so that a move finds that empty.
+    /// </summary>
+    private async Task RefuseLeftJobsAsync(CancellationToken token)
+    {
+        var usesCluster = _temporary is null
+            && !_services.GetRequiredService<ApplicationStart>().IsInspected
+            && _services.GetService<SteppedWorkers>() is null;
+        if (usesCluster && await _abandoned.FindBesideClusterAsync(token).ConfigureAwait(false) is { } refusal)
+        {
+            throw new InvalidOperationException(refusal);
+        }
+    }
+
     private async Task FailAsync(string failure)
     {
         await StopNodeAsync().ConfigureAwait(false);
@@ -171,10 +180,20 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         try
         {
+            if (await _abandoned.FindBesideNodeAsync(_stop.Token).ConfigureAwait(false) is { } refusal)
+            {
+                _supervisor.Status.SetFailed(refusal, failsTheStart: true);
+                return;
+            }
+
             WarnAboutMemory();
             _disk.Log(_log);
             using var temporary = _temporary?.Open();
             await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            _supervisor.Status.SetStopped();
         }
         catch (Exception error)
         {
@@ -186,7 +205,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private async Task StopNodeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        await (_supervision ?? _report).WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        await (_supervision ?? Task.CompletedTask).WaitAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     [LoggerMessage(

@@ -4,6 +4,9 @@ namespace TimeMachine.Local;
 
 internal sealed partial class NodeSupervisor
 {
+    [LoggerMessage(LogLevel.Information, "The local node creates a new, empty store in {Directory}.")]
+    private partial void LogNewStore(string directory);
+
     [LoggerMessage(
         LogLevel.Information,
         "The local node runs in {Directory}. Its console is at {Url}/console: sign in with the content of {KeyFile}")]

@@ -29,8 +29,6 @@ internal sealed partial class NodeSupervisor(
 
     public NodeStatus Status { get; } = new();
 
-    public required NewStoreNotice NewStore { get; init; }
-
     private ProcessFile Process => field ??= new(directory, TimeProvider.System, LogProcessFileUnused);
 
     /// <summary>Runs until the token is canceled, and then stops the node.</summary>
@@ -166,7 +164,7 @@ internal sealed partial class NodeSupervisor(
         if (!_isStoreNew && !directory.IsUsed)
         {
             _isStoreNew = true;
-            NewStore.Log(directory);
+            LogNewStore(directory.FullPath);
         }
 
         var run = new NodeRun(directory, NodePurpose.Alone, settings, Forward);
