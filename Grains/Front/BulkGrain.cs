@@ -53,6 +53,12 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                 return new BulkReply { Error = tooNew };
             }
 
+            if (operation.Selector is { Collection: Locks.Home } or { Route: Locks.Home })
+            {
+                const string Rule = "must not select locks. To free a lock, cancel it by its id";
+                return new BulkReply { Error = InvalidField.Because("filter", Rule) };
+            }
+
             var warnings = new BulkWarnings(search, new StoppedRoutes(vnodes.KnownRoutes, spec.CreatedAt));
             if (operation.IsDryRun)
             {
@@ -137,11 +143,11 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     private static async Task<OperationSpec> CountAsync(VNodeSearch search, OperationSpec spec, TimeSpan timeMax)
     {
         var limit = spec.Limit == 0 ? long.MaxValue : spec.Limit;
-        var parts = await search.CountAsync(new VNodeQuery(QueryKind.Count, spec.Filter), timeMax, limit);
+        var parts = await CountCoveredAsync(search, spec.Filter, timeMax, limit);
         var (quotas, left) = (new long[parts.Length], limit);
         for (var vnode = 0; vnode < parts.Length; vnode++)
         {
-            quotas[vnode] = Math.Min(left, parts[vnode].Counts.Sum());
+            quotas[vnode] = Math.Min(left, parts[vnode].Count);
             left -= quotas[vnode];
         }
 
@@ -155,6 +161,20 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
         var expected = isExact || left == 0 ? limit - left : -1;
         return spec with { ExpectedCount = expected, Quotas = spec.Limit == 0 ? [] : quotas };
+    }
+
+    /// <summary>Counts the jobs that match a filter in each vnode, without the locks.</summary>
+    private static async Task<(long Count, bool IsExact)[]> CountCoveredAsync(
+        VNodeSearch search, JobFilter filter, TimeSpan timeMax, long enough)
+    {
+        var ofLocks = new VNodeQuery(QueryKind.Count, filter with { Collection = Locks.Home });
+        var locks = filter.Collection.Length == 0 ? await search.CountAsync(ofLocks, timeMax, long.MaxValue) : [];
+        var lockCount = locks.Sum(static part => part.Counts.Sum());
+        var all = await search.CountAsync(
+            new VNodeQuery(QueryKind.Count, filter), timeMax, Math.Min(enough, long.MaxValue - lockCount) + lockCount);
+        return [.. all.Select((part, vnode) => (Math.Max(0, part.Counts.Sum() - LocksIn(vnode)), part.IsExact))];
+
+        long LocksIn(int vnode) => locks.Length == 0 ? 0 : locks[vnode].Counts.Sum();
     }
 
     /// <summary>Starts on vnode 0 first and uses the spec stored there, so concurrent repeats get the same quotas.

@@ -8,7 +8,7 @@ namespace TimeMachine.Client;
 internal sealed class ClusterLock(TimeMachineClient client, string group)
 {
     /// <summary>The collection and the route of all locks. With a route of their own, they do not count as waiting jobs
-    /// of a type, and an operator who cancels a type's backlog leaves them alone.</summary>
+    /// of a type. The node knows this name, and leaves locks out of bulk operations.</summary>
     public const string Home = "exclusive-locks";
 
     private static readonly TimeSpan Never = TimeSpan.FromDays(3_650);

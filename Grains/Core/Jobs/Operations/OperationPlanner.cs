@@ -62,6 +62,7 @@ internal sealed class OperationPlanner(ApplyContext vnode, OperationRow started)
     private bool Search(Func<RouteKey, bool> hasRoute)
     {
         _search.Step(ItemsMax - _items.Count, _found, BytesMax);
+        _found.RemoveAll(static job => job.Key.Collection == Locks.Home);
         _found.ForEach(job => Add(job.Key, job.Row, JobPosition.Of(job.Key, job.Row!), hasRoute));
         _found.Clear();
         return _search.IsAtEnd;
