@@ -61,13 +61,18 @@ public interface ISchedulesGrain : IGrainWithStringKey
     [Alias("resume")]
     public Task<ScheduleReply> ResumeAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Creates an extra job that is due now, even during a pause or an overlap.</summary>
+    /// <summary>Creates an extra job that is due now, even during a pause. Unless the schedule allows an overlap, it is
+    /// refused with <see cref="ErrorCodes.TooLate"/> while a job of the schedule is unfinished.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("run")]
     public Task<JobReply> RunAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Like <see cref="RunAsync"/>, but is refused with <see cref="ErrorCodes.TooLate"/> while a job of the
-    /// schedule is unfinished.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, but also runs beside an unfinished job, whatever the policy.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("force-run")]
+    public Task<JobReply> ForceRunAsync(string id, RequestOptions? options = null);
+
+    /// <summary>Like <see cref="RunAsync"/>, but never runs beside an unfinished job, whatever the policy.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("run-if-idle")]
     public Task<JobReply> RunIfIdleAsync(string id, RequestOptions? options = null);

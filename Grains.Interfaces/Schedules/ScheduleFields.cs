@@ -86,4 +86,7 @@ public enum ScheduleFields
 
     /// <summary><see cref="ScheduleSpec.ReplacesRetries"/>.</summary>
     ReplacesRetries = 1 << 25,
+
+    /// <summary><see cref="ScheduleSpec.Lane"/>.</summary>
+    Lane = 1 << 26,
 }

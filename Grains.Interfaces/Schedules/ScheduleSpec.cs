@@ -68,4 +68,9 @@ public sealed record ScheduleSpec
     /// for <see cref="Overlap"/>. It needs feature level 6.</summary>
     [Id(14)]
     public bool ReplacesRetries { get; init; }
+
+    /// <summary>The lane of its jobs; null for none. Its key is the schedule's id, because a schedule and its jobs are
+    /// in one vnode. Each job sets the lane's limits, unless they are fixed.</summary>
+    [Id(15)]
+    public LaneSpec? Lane { get; init; }
 }

@@ -38,6 +38,14 @@ public static class FlowRules
         ? InvalidField.Because("limit", "must be from 1 to 100", "1 to 100")
         : null;
 
+    /// <summary>Returns the error if the lane of a schedule with this id is invalid; otherwise null.</summary>
+    internal static ErrorReply? CheckOfSchedule(LaneSpec? lane, string id) => lane switch
+    {
+        null => null,
+        { Key: { } key } when key != id => InvalidField.Because(KeyField, "must be the schedule's id"),
+        _ => CheckRanges(lane, "lane."),
+    };
+
     private static ErrorReply? CheckRanges(LaneSpec lane, string path) => lane switch
     {
         { Concurrency: < 1 or > Limits.LaneConcurrencyMax } =>

@@ -27,6 +27,7 @@ public static class ScheduleRules
             ?? JobRules.CheckMode(schedule.Mode)
             ?? JobRules.CheckExpiry(schedule.ExpireAfterMs)
             ?? TagRules.Check(schedule.Tags)
+            ?? FlowRules.CheckOfSchedule(schedule.Lane, schedule.Id)
             ?? CheckPolicies(schedule)
             ?? CheckAlert(schedule.Alert);
 

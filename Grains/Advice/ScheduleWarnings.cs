@@ -17,13 +17,6 @@ internal static class ScheduleWarnings
         : TimingWarnings.Join(
             OfAlert(view.Row.Definition, routes), new StoppedRoutes(routes, now).OfExpiry(view, zones));
 
-    /// <summary>Returns the warning about a run that was created beside an unfinished job.</summary>
-    public static string? OfRun(ScheduleRow row, string name) =>
-        row.Definition.Overlap != OverlapPolicy.Allow && row.Open.IndexOf(name) > 0
-            ? "A run ignores overlap, so this one starts beside an unfinished job of the schedule. To prevent that, "
-                + "use if_idle."
-            : null;
-
     private static string? OfAlert(ScheduleDefinition definition, RouteTable routes) => definition.Alert switch
     {
         null => null,

@@ -14,6 +14,7 @@ internal static class ScheduleChecks
         var fields = wanted switch
         {
             { ReplacesRetries: true } => "replace_retries",
+            { Content.Lane.IsSet: true, Alert: null } => "a lane",
             { Alert: null } => "dialect, interval, tags and pause_with_route",
             { Alert.OnRecovery: true } => "alert.on_recovery",
             _ => "an alert",

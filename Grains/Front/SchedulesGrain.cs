@@ -98,7 +98,26 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             : reply;
     }
 
-    public Task<JobReply> RunAsync(string id, RequestOptions? options = null) =>
+    public async Task<JobReply> RunAsync(string id, RequestOptions? options = null)
+    {
+        if (Check(id, options) is { } error)
+        {
+            return new JobReply { Error = error };
+        }
+
+        var get = new GetSchedule { Key = KeyOf(id) };
+        var found = await vnodes.AskAsync(get);
+        if (!found.IsOk && found.Code != ErrorCode.ScheduleNotFound)
+        {
+            return new JobReply { Error = ErrorOf(found) };
+        }
+
+        // A deleted schedule still responds to a repeat, so that run is sent too.
+        var allowsOverlap = found.BodyOf(get)?.Row.Definition.Overlap == OverlapPolicy.Allow;
+        return await RunAsync(new RunSchedule { IfIdle = !allowsOverlap }, id, options);
+    }
+
+    public Task<JobReply> ForceRunAsync(string id, RequestOptions? options = null) =>
         RunAsync(new RunSchedule(), id, options);
 
     public Task<JobReply> RunIfIdleAsync(string id, RequestOptions? options = null) =>
@@ -187,7 +206,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         },
         ErrorCode.TooLate => Replies.ErrorOf(answer.Code) with
         {
-            Message = "The schedule has an unfinished job, so no run was created.",
+            Message = "The schedule has an unfinished job, so no run was created. To run beside it, force the run: "
+                + "if_idle=false, --force or ForceRunAsync.",
         },
         ErrorCode.TooManyRequests => Replies.ErrorOf(answer.Code) with
         {
@@ -213,9 +233,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
         var name = OccurrenceId.NameOfRun(answer.Version);
         var job = answer with { State = JobState.Scheduled, Body = null };
-        var warning = answer.Body is not ScheduleView { Row: var row } ? null : TimingWarnings.Join(
-            run.IfIdle ? null : ScheduleWarnings.OfRun(row, name),
-            Stopped.OfJobDueNow(row.Definition.Content.Route, row.Definition.Content.ExpireAfterMs));
+        var warning = answer.Body is ScheduleView { Row.Definition.Content: var content }
+            ? Stopped.OfJobDueNow(content.Route, content.ExpireAfterMs)
+            : null;
         return Replies.JobReplyOf(OccurrenceId.Of(id, name), job) with { Warning = warning };
     }
 
@@ -368,12 +388,18 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             Command = command with { IfMatch = RequestIds.IfMatchOf(options) },
         };
 
-        // Tries with several versions are one request.
+        // Tries with several versions are one request. So are those of a run whose schedule has changed its policy.
         var content = options?.VersionsHash is null ? request : request with { Command = command };
+        if (content.Command is RunSchedule run)
+        {
+            content = content with { Command = run with { IfIdle = false } };
+        }
+
+        var kind = content.Command.Kind.ToString();
         return vnodes.AskAsync(request with
         {
             RequestId = RequestIds.RequestIdOf(
-                options, content.Fingerprint(), 0, command.Kind.ToString(), Name.Database, Name.Collection, id),
+                options, content.Fingerprint(), 0, kind, Name.Database, Name.Collection, id),
         });
     }
 

@@ -24,6 +24,7 @@ internal static class ScheduleMapper
             Meta = spec.Meta,
             Tags = SearchMapper.TagsOf(spec.Tags),
             ExpireAfterMs = spec.ExpireAfterMs ?? 0,
+            Lane = LaneMapper.TermsOf(spec.Lane),
         },
         Missed = (MissedPolicy)spec.Missed,
         MissedWindowMs = spec.MissedWindowMs,
@@ -103,6 +104,7 @@ internal static class ScheduleMapper
         JitterMs = definition.JitterMs,
         KeepLast = definition.KeepLast,
         Tags = SearchMapper.TagsOf(definition.Content.Tags),
+        Lane = definition.Content.Lane.IsSet ? LaneMapper.SpecOf(id, definition.Content.Lane) : null,
         PausesWithRoute = definition.PausesWithRoute,
         ReplacesRetries = definition.ReplacesRetries,
         Alert = definition.Alert is { } alert

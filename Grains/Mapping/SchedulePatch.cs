@@ -43,6 +43,11 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
             parts = [.. parts, nameof(own.ReplacesRetries)];
         }
 
+        if (own.Lane is { } lane)
+        {
+            parts = [.. parts, nameof(own.Lane), lane.Concurrency, lane.GapMs];
+        }
+
         var text = string.Join('\0', parts.Select(static part => Convert.ToString(part, CultureInfo.InvariantCulture)));
         return XxHash64.HashToUInt64(
             [.. Encoding.UTF8.GetBytes(text), 0, .. SearchMapper.TagsOf(own.Tags).Bytes, 0, .. own.Meta.Span]);

@@ -86,8 +86,10 @@ class FlowTests(unittest.TestCase):
     def test_a_schedule_runs_only_if_it_is_idle_on_request(self):
         self.client.schedules("c").run("s")
         self.client.schedules("c").run("s", if_idle=True)
+        self.client.schedules("c").run("s", if_idle=False)
 
-        self.assertEqual(self.lines, ["POST /schedule/default/c/s/run", "POST /schedule/default/c/s/run?if_idle=true"])
+        run = "POST /schedule/default/c/s/run"
+        self.assertEqual(self.lines, [run, f"{run}?if_idle=true", f"{run}?if_idle=false"])
 
     def test_the_other_operations_of_flow_control_send_their_parameters(self):
         self.client.debounce("c", 1, route="hook", id="a", after=SOON, wait_max=timedelta())

@@ -13,7 +13,8 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private const int PreviewLimitDefault = 10;
     private const string IdPrefix = "Only schedules whose id begins with this text, of up to 200 characters.";
     private const string SkipPrefix = "Leaves out the collections that begin with this text, of up to 200 characters.";
-    private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished. Default: false.";
+    private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished, and false to force "
+        + "it. Default: true, unless the schedule's overlap is allow.";
     private const string StateOnly = "id db collection state version";
 
     /// <summary>The .NET client keeps its records here. They never run, and an export must not copy them.</summary>
@@ -22,7 +23,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
     private const string OwnDefinition = StateOnly + " cron every_ms anchor_at dates time_zone start_at end_at count"
         + " exclude_dates route meta mode expire_after_ms missed missed_window_ms overlap jitter_ms keep_last"
-        + " dialect interval unit anchor_local tags pause_with_route replace_retries alert description warning"
+        + " dialect interval unit anchor_local tags pause_with_route replace_retries lane alert description warning"
         + " next skipped open_jobs finished_jobs filled";
 
     public void Map(RouteGroupBuilder api)
@@ -191,9 +192,8 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         ShowAsync(db, collection, schedules => schedules.ResumeAsync(id, call.Options));
 
     /// <summary>Run a schedule now</summary>
-    /// <remarks>Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not
-    /// change. The response describes the job, and warns if it starts beside another one despite <c>overlap</c>.
-    /// </remarks>
+    /// <remarks>Creates an extra job that is due now, even during a pause. It obeys <c>overlap</c> unless you force
+    /// it. The schedule's times do not change. The response describes the job.</remarks>
     [Errors(ErrorCodes.ScheduleNotFound, ErrorCodes.TooManyRequests, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull, ErrorCodes.TooLate)]
     private async Task<ApiResult<JobChangeResponse>> RunAsync(
@@ -204,7 +204,12 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         ApiCall call)
     {
         var all = grains.Schedules(db, collection);
-        var reply = await (ifIdle == true ? all.RunIfIdleAsync(id, call.Options) : all.RunAsync(id, call.Options));
+        var reply = await (ifIdle switch
+        {
+            null => all.RunAsync(id, call.Options),
+            true => all.RunIfIdleAsync(id, call.Options),
+            false => all.ForceRunAsync(id, call.Options),
+        });
         return new(new JobChangeResponse(call.MayRead(db) ? reply : reply with { Warning = null }), reply.Error);
     }
 

@@ -1,3 +1,4 @@
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Schedules;
@@ -15,6 +16,10 @@ internal abstract record ScheduleRequest : TimingRequest
     /// <summary>Up to 8 tags that each job gets, such as <c>{"customer":"7"}</c>.</summary>
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set => field = Note(value, ScheduleFields.Tags); }
+
+    /// <summary>Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane,
+    /// unless they are fixed. Default: no lane.</summary>
+    public LaneSpecRequest? Lane { get; set => field = Note(value, ScheduleFields.Lane); }
 
     /// <summary>How often each job may be sent. Default: the <c>mode</c> of the route.</summary>
     [Modes]
@@ -80,6 +85,7 @@ internal abstract record ScheduleRequest : TimingRequest
         Route = route!,
         Meta = meta.Bytes,
         Tags = Tags,
+        Lane = Lane?.ToSpec(keepsLimits: false),
         Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
         ExpireAfterMs = ExpireAfterMs,
         Missed = Missed is null ? default : Enum.Parse<ScheduleMissed>(Missed, ignoreCase: true),

@@ -1,3 +1,4 @@
+using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Schedules;
@@ -113,6 +114,9 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
 
     /// <summary>True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent.</summary>
     public bool? ReplaceRetries => Spec.ReplacesRetries ? true : null;
+
+    /// <summary>The lane of its jobs. Absent if they have none.</summary>
+    public LaneResponse? Lane => Spec.Lane is { } lane ? new(lane) : null;
 
     /// <summary>The limit of <c>delay_ms</c>.</summary>
     public long JitterMs => Spec.JitterMs;

@@ -35,6 +35,9 @@ internal sealed class ScheduleCommands(Session session)
     [
         Field.Json("--data", "meta", "The data that each job's handler or webhook gets. Default: {}"),
         Field.Tags("A tag of each job, such as customer=7. Up to 8"),
+        Field.Text("--lane", "lane.key", "key", "Puts the jobs into this lane. Its key must be the schedule's id"),
+        Field.Number("--lane-concurrency", "lane.concurrency", "How many jobs of the lane may run at once. Default: 1"),
+        Field.Duration("--lane-gap", "lane.gap_ms", "The least time between two attempts in the lane"),
         Field.Choice("--mode", "mode", "Default: the mode of the route", "at_least_once", "at_most_once"),
         Field.Duration("--expire-after", "expire_after_ms", "A job is not sent if it would be later than this"),
         Field.Choice(
@@ -162,14 +165,22 @@ internal sealed class ScheduleCommands(Session session)
     {
         var ifIdle = new Option<bool>("--if-idle")
         {
-            Description = "Fails if a job of the schedule is unfinished. Without it, a run ignores --overlap",
+            Description = "Fails if a job of the schedule is unfinished, even with '--overlap allow'",
         };
+        var force = new Option<bool>("--force") { Description = "Runs beside an unfinished job, despite --overlap" };
         return session.Command(
             "run",
             "Create an extra job now",
-            [.. Target, ifIdle, _shared.IdempotencyKey],
-            () => _warnings.ShowAsync(
-                Post(session.Get(ifIdle) ? "run?if_idle=true" : "run") with { Options = _shared.Change }));
+            [.. Target, ifIdle, force, _shared.IdempotencyKey],
+            () => _warnings.ShowAsync(Post(ChooseAction()) with { Options = _shared.Change }));
+
+        string ChooseAction() => (session.Get(ifIdle), session.Get(force)) switch
+        {
+            (true, true) => throw new FormatException("Give either --if-idle or --force, but not both."),
+            (true, false) => "run?if_idle=true",
+            (false, true) => "run?if_idle=false",
+            (false, false) => "run",
+        };
     }
 
     private Command Backfill()

@@ -15,6 +15,7 @@ internal sealed class MarkedTour(MarkedApi api)
     private const string Lane = "/lane/~db/~collection/~lane";
     private const string Content = """ "meta":"~meta","tags":{"~tag-name":"~tag-value"} """;
     private const string Later = $$""" "route":"~hook","delay_ms":86400000000,{{Content}} """;
+    private const string ScheduleLane = """ "lane":{"key":"~schedule"} """;
     private const string Schedule = $$"""
         "route":"~hook","every_ms":1000,"meta":"~schedule-meta","tags":{"~schedule-tag":"~schedule-tag"},
         "alert":{"after_ms":60000,"route":"~notices","on_recovery":true}
@@ -165,9 +166,11 @@ internal sealed class MarkedTour(MarkedApi api)
     {
         var nowMs = api.Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds();
         await api.OkAsync($"POST {Schedules}/preview", """{"every_ms":1000}""");
-        await api.OkAsync($"POST {Schedules}", $$"""{"id":"~schedule",{{Schedule}}}""");
-        await api.OkAsync($"PUT {Schedules}/~second-schedule", $$"""{ {{Schedule}} }""");
-        await api.OkAsync($"PATCH {Schedules}/~schedule", $$"""{"id":"~schedule",{{Schedule}},"keep_last":2}""");
+        await api.OkAsync($"POST {Schedules}", $$"""{"id":"~schedule",{{ScheduleLane}},{{Schedule}}}""");
+        await api.OkAsync(
+            $"PUT {Schedules}/~second-schedule", $$"""{"lane":{"key":"~second-schedule"},{{Schedule}}}""");
+        await api.OkAsync(
+            $"PATCH {Schedules}/~schedule", $$"""{"id":"~schedule",{{ScheduleLane}},{{Schedule}},"keep_last":2}""");
         Wait();
         await api.OkAsync($"POST {Schedules}/~schedule/pause");
         await api.OkAsync($"POST {Schedules}/~schedule/run");

@@ -22,6 +22,7 @@ public sealed class FieldFlagTests
         MissedWindowMs = 2,
         PausesWithRoute = true,
         ReplacesRetries = true,
+        Lane = new() { Concurrency = 2 },
         Overlap = ScheduleOverlap.Wait,
         JitterMs = 3,
         KeepLast = 4,

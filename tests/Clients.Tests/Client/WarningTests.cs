@@ -116,15 +116,15 @@ public sealed class WarningTests : IDisposable
     [Theory]
     [InlineData("ada", 8)]
     [InlineData("", 1)]
-    public async Task A_schedule_that_cannot_have_the_tags_of_its_type_keeps_its_own(string customer, int tagCount)
+    public async Task A_schedule_that_cannot_have_the_tags_of_its_type_is_refused(string customer, int tagCount)
     {
         await using var app = await StartWithTagsAsync();
         var tags = Enumerable.Range(0, tagCount).ToDictionary(number => $"t{number}", _ => "1");
 
-        var schedule = await app.Jobs.RepeatAsync(customer, new() { Every = Day, Tags = tags }, "daily");
+        var refusal = await Assert.ThrowsAsync<TimeMachineException>(
+            () => app.Jobs.RepeatAsync(customer, new() { Every = Day, Tags = tags }, "daily"));
 
-        Assert.Equal(tags, schedule.Tags);
-        Assert.Contains("does not get the tags of String", Assert.Single(_log), StringComparison.Ordinal);
+        Assert.StartsWith("tags", refusal.Error.Details!.Field, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -129,6 +129,7 @@ internal static class ClientCalls
         await schedules.ResumeAsync("a", Conditions);
         await schedules.RunAsync("a");
         await schedules.RunIfIdleAsync("a");
+        await schedules.ForceRunAsync("a");
         await schedules.BackfillAsync("a", Time, Time);
     }
 

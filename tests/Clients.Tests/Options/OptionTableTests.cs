@@ -12,6 +12,9 @@ public sealed class OptionTableTests
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly NewJobOptions Plain = new() { Id = "a", After = Hour };
+
+    /// <summary>A schedule in a lane has that lane's key as its id.</summary>
+    private static readonly NewJobOptions OfAda = Plain with { Id = "ada" };
     private static readonly Dictionary<string, string> Tags = new() { ["customer"] = "ada" };
 
     /// <summary>The options of one call have the names of the properties of <see cref="NewJobOptions"/>.</summary>
@@ -38,9 +41,14 @@ public sealed class OptionTableTests
         new("AddJob", HasTag) { TagsOf = _ => Tags },
         new("AddJobType", job => HasTag(job) && job.Lane?.Key == "ada")
         {
+            Call = OfAda,
             OfOneCall = new() { Tags = _ => Tags, Lane = Customer },
         },
-        new("AddLane", job => job.Lane?.Key == "ada") { Register = builder => builder.AddLane<Note>(Customer) },
+        new("AddLane", job => job.Lane?.Key == "ada")
+        {
+            Call = OfAda,
+            Register = builder => builder.AddLane<Note>(Customer),
+        },
         new("ShareLanes", job => job is { Lane.Key: "ada", Collection: "customers" })
         {
             Register = builder => builder.AddLane<Note>(Customer).ShareLanes<Note>("customers"),
@@ -60,12 +68,8 @@ public sealed class OptionTableTests
     {
         [("Schedule", "Mode")] = "refused",
         [("Schedule", "ExpireAfter")] = "refused",
-        [("RepeatAsync", "AddJobType")] = "warned",
-        [("RepeatAsync", "AddLane")] = "warned",
-        [("RepeatAsync", "ShareLanes")] = "warned",
-        [("AddSchedule", "AddJobType")] = "warned",
-        [("AddSchedule", "AddLane")] = "warned",
-        [("AddSchedule", "ShareLanes")] = "warned",
+        [("RepeatAsync", "ShareLanes")] = "refused",
+        [("AddSchedule", "ShareLanes")] = "refused",
         [("AddSchedule", "AddSchedulingMiddleware")] = "warned",
     };
 
@@ -123,6 +127,23 @@ public sealed class OptionTableTests
 
     private static async Task<string> TryAsync(SchedulingWay way, Option option)
     {
+        try
+        {
+            return await RunAsync(way, option);
+        }
+        catch (ArgumentException refusal) when (refusal.Message.Contains(option.Name, StringComparison.Ordinal))
+        {
+            return "refused";
+        }
+        catch (InvalidOperationException refusal)
+            when (refusal.Message.Contains("shares its lanes", StringComparison.Ordinal))
+        {
+            return "refused";
+        }
+    }
+
+    private static async Task<string> RunAsync(SchedulingWay way, Option option)
+    {
         var inbox = new Inbox();
         using var log = new LogLines();
         await using var connection = new SqliteConnection("Data Source=:memory:");
@@ -140,15 +161,7 @@ public sealed class OptionTableTests
             }
         });
 
-        try
-        {
-            await CallAsync(app, way, option.Call);
-        }
-        catch (ArgumentException refusal) when (refusal.Message.Contains(option.Name, StringComparison.Ordinal))
-        {
-            return "refused";
-        }
-
+        await CallAsync(app, way, option.Call);
         await app.Cluster.AdvanceAsync(4 * Hour);
         var isThere = option.IsIn(Assert.IsType<Job>(Assert.Single(inbox)));
         return (isThere, log.Count) switch

@@ -107,24 +107,26 @@ public sealed class MistakeTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("skip", "use if_idle")]
-    [InlineData("wait", "use if_idle")]
+    [InlineData("skip", 409)]
+    [InlineData("wait", 409)]
     [InlineData("allow", null)]
-    public async Task A_run_beside_an_unfinished_job_warns_and_one_with_if_idle_is_refused(
-        string overlap, string? warning)
+    public async Task A_run_beside_an_unfinished_job_obeys_the_overlap_policy_unless_it_is_forced(
+        string overlap, int? refusal)
     {
         var body = $$"""{"cron":"@yearly","route":"office","meta":1,"overlap":"{{overlap}}"}""";
         await _rest.SendAsync("PATCH", Route, """{"hours":null}""");
         await _rest.SendAsync("PUT", Schedule, body);
 
-        var first = await _rest.SendAsync("POST", Schedule + "/run?if_idle=true");
-        var refused = await _rest.SendAsync("POST", Schedule + "/run?if_idle=true", status: 409);
-        var second = await _rest.SendAsync("POST", Schedule + "/run");
+        var first = await _rest.SendAsync("POST", Schedule + "/run");
+        var ifIdle = await _rest.SendAsync("POST", Schedule + "/run?if_idle=true", status: 409);
+        var plain = await _rest.SendAsync("POST", Schedule + "/run", status: refusal);
+        var forced = await _rest.SendAsync("POST", Schedule + "/run?if_idle=false");
 
         AssertWarning(null, first);
-        Assert.Contains("has an unfinished job", refused.ToJsonString());
-        AssertWarning(warning, second);
-        Assert.Equal(2, (await _rest.GetAsync(Schedule))["open_jobs"]!.AsArray().Count);
+        AssertWarning(null, forced);
+        Assert.Contains("has an unfinished job", ifIdle.ToJsonString());
+        Assert.Equal(refusal is not null, plain.ToJsonString().Contains("if_idle=false", StringComparison.Ordinal));
+        Assert.Equal(refusal is null ? 3 : 2, (await _rest.GetAsync(Schedule))["open_jobs"]!.AsArray().Count);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal static class Meetings
             [JobOperation.Create, JobOperation.Put, JobOperation.Debounce, JobOperation.Batch, JobOperation.OwnId],
             "only a schedule can write the ids of its jobs"),
         ([JobOption.Schedule, JobOption.Overlap, JobOption.Alert], [JobOperation.LaneLimits],
-            "a schedule has no lane"),
+            "the shops' schedules have no lane"),
         ([JobOption.Debounce], [JobOperation.Create, JobOperation.Batch], "a create cannot debounce"),
         ([JobOption.Webhook], [JobOperation.Postpone, JobOperation.Release], "only a worker has these outcomes"),
         ([JobOption.Healthy], [JobOperation.GiveUp], "a give-up needs a failed attempt"),

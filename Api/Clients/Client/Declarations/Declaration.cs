@@ -18,10 +18,14 @@ internal sealed record Declaration(
     public Func<JobTypes, Declaration>? WithTypes { get; init; }
 
     /// <summary>Returns a text for each of the application's settings that does not apply to it.</summary>
-    public Func<JobTypes, IEnumerable<string>> WarningsOf { get; init; } = static _ => [];
+    public Func<IEnumerable<string>> WarningsOf { get; init; } = static () => [];
 
     /// <summary>Runs first, and throws if the declaration must not be applied.</summary>
     public Func<TimeMachineClient, CancellationToken, Task>? CheckAsync { get; init; }
+
+    /// <summary>The same schedule under an earlier id. This one is created only after that one has been deleted, so
+    /// that no time runs twice, and an operator's pause lasts.</summary>
+    public DeclaredKey? Predecessor { get; init; }
 
     public bool IsPullRoute { get; private init; }
 

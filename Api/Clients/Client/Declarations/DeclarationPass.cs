@@ -17,7 +17,13 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
         {
             // The record is read first. So if it is still the same at the intent, it explains what was read after it.
             var record = await context.Store.ReadAsync(token).ConfigureAwait(false);
-            var plans = await PlanAsync(wanted, record, token).ConfigureAwait(false);
+            var ready = wanted.Where(one => !AwaitsPredecessor(one, record)).ToList();
+            if (ready.Count == 0)
+            {
+                return;
+            }
+
+            var plans = await PlanAsync(ready, record, token).ConfigureAwait(false);
             if (await TryNoteIntentAsync(plans, record.EntriesToJson(), token).ConfigureAwait(false)
                 && await TryApplyAsync(plans, token).ConfigureAwait(false))
             {
@@ -27,6 +33,11 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
 
         throw RecordStore.Contended();
     }
+
+    private static bool AwaitsPredecessor(WantedState wanted, DeclarationRecord record) =>
+        wanted.Declaration.Predecessor is { } former
+        && record.Find(former) is { State: not EntryState.Gone }
+        && record.Find(wanted.Key) is not { State: EntryState.Declared };
 
     private static bool IsConflict(TimeMachineException refusal, FieldPlan plan) =>
         refusal.Code is RequestError.VersionMismatch or DeclaredRequests.ScheduleNotFound

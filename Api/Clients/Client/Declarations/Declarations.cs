@@ -222,7 +222,7 @@ internal sealed class Declarations(
         {
             foreach (var declared in all.Where(one => one.Key.IsRoute == routes))
             {
-                foreach (var warning in declared.WarningsOf(types))
+                foreach (var warning in declared.WarningsOf())
                 {
                     client.Warnings.Note($"The {declared.Name}", warning);
                 }

@@ -65,13 +65,15 @@ internal sealed class Rounds(DeclarationContext context, ILogger log)
         context.HasJoined = true;
         context.FormerRoutes = FindFormerRoutes(renewed);
         Pause = renewed is { Codes.Count: > 1, IsShared: false } ? OverlapPause : UsualPause;
-        if (context.Wanted.FindAll(one => IsDue(one, renewed)) is { Count: > 0 } due)
-        {
-            await new DeclarationPass(context, hasStarted: true).RunAsync(due, token).ConfigureAwait(false);
-        }
-
+        var due = context.Wanted.FindAll(one => IsDue(one, renewed));
+        await ApplyAsync(due.FindAll(static one => one.Declaration.Predecessor is null), token).ConfigureAwait(false);
         await _removals.RunAsync(renewed, token).ConfigureAwait(false);
+        await ApplyAsync(due.FindAll(static one => one.Declaration.Predecessor is not null), token)
+            .ConfigureAwait(false);
     }
+
+    private Task ApplyAsync(List<WantedState> due, CancellationToken token) =>
+        due.Count == 0 ? Task.CompletedTask : new DeclarationPass(context, hasStarted: true).RunAsync(due, token);
 
     private bool IsDue(WantedState wanted, DeclarationRecord record)
     {

@@ -29,7 +29,8 @@ public sealed record JobTypeOptions<T>
     /// <summary>Returns the tags of a job, by which searches and bulk operations find it.</summary>
     public Func<T, Dictionary<string, string>>? Tags { get; init; }
 
-    /// <summary>A job that recurs. If you remove it later, the schedule is deleted.</summary>
+    /// <summary>A job that recurs. If you remove it later, the schedule is deleted. If the job has a lane, the
+    /// schedule's id is that lane's key.</summary>
     public JobSchedule<T>? Schedule { get; init; }
 
     /// <summary>Further fields of the route, such as <c>RouteSpec.ForWorkers with { OnDead = "alerts" }</c>. A route

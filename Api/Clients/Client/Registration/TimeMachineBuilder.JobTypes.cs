@@ -134,7 +134,7 @@ public sealed partial class TimeMachineBuilder
 
         if (options.Schedule is { } schedule)
         {
-            AddSchedule(schedule.Job, schedule.Recurrence, name);
+            AddOwnSchedule(schedule, name, options.Lane?.Invoke(schedule.Job));
         }
     }
 

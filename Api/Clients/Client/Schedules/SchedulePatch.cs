@@ -15,6 +15,9 @@ public sealed record SchedulePatch : Recurrence
     /// <summary>The delivery mode of its jobs.</summary>
     public DeliveryMode? Mode { get; init; }
 
+    /// <inheritdoc cref="ScheduleSpec.Lane"/>
+    public JobLane? Lane { get; init; }
+
     /// <summary>The fields that return to their defaults, by their names in REST, such as <c>end_at</c>.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> Reset { get; init; } = [];

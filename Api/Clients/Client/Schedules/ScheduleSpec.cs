@@ -25,4 +25,8 @@ public record ScheduleSpec : Recurrence
 
     /// <summary>Null for the mode of the route.</summary>
     public DeliveryMode? Mode { get; init; }
+
+    /// <summary>The lane of its jobs. Its key must be the schedule's id. Each job sets the lane's limits, unless they
+    /// are fixed.</summary>
+    public JobLane? Lane { get; init; }
 }

@@ -4,19 +4,20 @@ namespace TimeMachine.Client;
 
 /// <summary>Finds out whether a schedule already does the work of a job that is about to be enqueued.</summary>
 /// <param name="client">The client.</param>
-/// <param name="type">The job's type. Its own schedule has its collection as the id.</param>
+/// <param name="type">The job's type. Its own schedule has the type's collection or a lane's key as its id.</param>
 internal sealed class ScheduledRuns(TimeMachineClient client, JobType type)
 {
     private const int ScheduleIdCharsMax = 200;
 
     /// <summary>Returns whether the schedule with the job's id has an unfinished run, or the type's own schedule has
     /// one with the job's meta. A key that may not read finds none.</summary>
-    public async Task<bool> IsAnyUnfinishedAsync(string id, string meta, CancellationToken token)
+    public async Task<bool> IsAnyUnfinishedAsync(string id, JobSpec job, CancellationToken token)
     {
         try
         {
             return await HasRunAsync(id, meta: null, token).ConfigureAwait(false)
-                || (id != type.Collection && await HasRunAsync(type.Collection, meta, token).ConfigureAwait(false));
+                || (id != type.Collection && await HasRunAsync(type.Collection, job.Meta, token).ConfigureAwait(false))
+                || (job.Lane is { Key: var key } && await HasRunAsync(key, job.Meta, token).ConfigureAwait(false));
         }
         catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
         {

@@ -67,13 +67,18 @@ public sealed class SchedulesClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         ChangeAsync(ActionOf(id, "resume", options), cancellationToken);
 
-    /// <summary>Creates an extra job that is due now, even during a pause or an overlap.</summary>
+    /// <summary>Creates an extra job that is due now, even during a pause. Unless <see cref="Recurrence.Overlap"/>
+    /// allows it, this fails with E005 while a job of the schedule is unfinished.</summary>
     public Task<JobChange> RunAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         _client.ReadAsync(ActionOf(id, "run", options), ClientJson.Default.JobChange, cancellationToken);
 
-    /// <summary>Like <see cref="RunAsync"/>, but fails with E005 while a job of the schedule is unfinished. It needs
-    /// feature level 5.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, but also runs beside an unfinished job, whatever the policy.</summary>
+    public Task<JobChange> ForceRunAsync(
+        string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        _client.ReadAsync(ActionOf(id, "run?if_idle=false", options), ClientJson.Default.JobChange, cancellationToken);
+
+    /// <summary>Like <see cref="RunAsync"/>, but never runs beside an unfinished job, whatever the policy.</summary>
     public Task<JobChange> RunIfIdleAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         _client.ReadAsync(ActionOf(id, "run?if_idle=true", options), ClientJson.Default.JobChange, cancellationToken);

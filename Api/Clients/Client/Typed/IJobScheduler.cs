@@ -62,7 +62,7 @@ public interface IJobScheduler
 
     /// <summary>Creates or replaces a schedule that sends this object at each of its times. An equal schedule is left
     /// as it is, so an application can call this at each start. Its jobs get the tags of the type and of the
-    /// recurrence, but no lane.</summary>
+    /// recurrence. If the job has a lane, the id must be that lane's key.</summary>
     public Task<Schedule> RepeatAsync<T>(
         T job, Recurrence recurrence, string id, CancellationToken cancellationToken = default);
 

@@ -122,7 +122,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         var type = specs.TypeOf(job);
         var spec = specs.Create(job, options);
         var runs = new ScheduledRuns(client, type);
-        if (await runs.IsAnyUnfinishedAsync(options.Id, spec.Meta, cancellationToken).ConfigureAwait(false))
+        if (await runs.IsAnyUnfinishedAsync(options.Id, spec, cancellationToken).ConfigureAwait(false))
         {
             return false;
         }

@@ -44,40 +44,17 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
         return type.Shared?.Place(prepared) ?? prepared with { Id = prepared.FullId };
     }
 
-    /// <summary>Returns a schedule that sends the object, and warns of each setting that it cannot have.</summary>
+    /// <summary>Returns a schedule that sends the object.</summary>
     internal ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id, WarningLog warnings)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = TypeOf(job);
         var ofType = type.Accept(new SpecOfObject(job!));
-        var first = ofType.WithTags(recurrence.Tags) with
-        {
-            Id = id,
-            ExpireAfter = recurrence.ExpireAfter,
-            Lane = null,
-        };
+        var first = ofType.WithTags(recurrence.Tags) with { Id = id, ExpireAfter = recurrence.ExpireAfter };
         var spec = Prepare(first, job!);
-        if (spec.Lane is not null)
-        {
-            throw new InvalidOperationException("A middleware has set Lane for a schedule. Use Recurrence.Overlap.");
-        }
-
-        if (ofType.Lane is not null)
-        {
-            warnings.Note(id, ScheduleWarnings.NoLane(type.DataType));
-        }
-
         if (spec is not { TriggerTime: null, Delay: null })
         {
             warnings.Note(id, ScheduleWarnings.NoTime(type.DataType));
-        }
-
-        // Earlier releases left the type's tags out, and a schedule that they stored must not be refused now.
-        if (ofType.Tags is { Count: > 0 } && !JobSpecTags.AreValid(spec.Tags))
-        {
-            warnings.Note(id, ScheduleWarnings.NoTags(type.DataType));
-            var onlyOfType = ofType.Tags.Where(tag => recurrence.Tags?.ContainsKey(tag.Key) != true);
-            spec = spec with { Tags = spec.Tags!.Except(onlyOfType).ToDictionary() };
         }
 
         return new ScheduleSpec(recurrence)
@@ -86,6 +63,7 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
             Route = spec.Route,
             Meta = spec.Meta,
             Mode = spec.Mode,
+            Lane = ScheduleLane.Checked(spec.Lane, type, spec.Id!),
             Tags = spec.Tags is { Count: 0 } ? null : spec.Tags,
             ExpireAfter = spec.ExpireAfter,
         };

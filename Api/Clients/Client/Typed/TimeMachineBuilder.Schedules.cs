@@ -12,10 +12,21 @@ public sealed partial class TimeMachineBuilder
     /// <summary>Declares a schedule that sends this object at each of its times. Each start creates it, or sets the
     /// properties that are not null. A property that you remove returns to its default, and a schedule that you remove
     /// is deleted. An operator's other changes and a pause stay. The schedule gets the tags of the type and of the
-    /// recurrence. If both have a tag, the recurrence's value is used.</summary>
+    /// recurrence. If both have a tag, the recurrence's value is used. If the job has a lane, the id must be that
+    /// lane's key.</summary>
     /// <exception cref="ArgumentException">The schedule is already declared.</exception>
     /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
-    public TimeMachineBuilder AddSchedule<T>(T job, Recurrence recurrence, string id)
+    public TimeMachineBuilder AddSchedule<T>(T job, Recurrence recurrence, string id) =>
+        DeclareSchedule(job, recurrence, id, formerId: null);
+
+    /// <summary>Declares the schedule of the option <see cref="JobTypeOptions{T}.Schedule"/>.</summary>
+    private void AddOwnSchedule<T>(JobSchedule<T> schedule, string name, JobLane? lane)
+    {
+        var id = lane?.Key ?? name;
+        DeclareSchedule(schedule.Job, schedule.Recurrence, id, formerId: id == name ? null : name);
+    }
+
+    private TimeMachineBuilder DeclareSchedule<T>(T job, Recurrence recurrence, string id, string? formerId)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = new JobTypes(Registered<JobType>()).Of<T>();
@@ -26,28 +37,28 @@ public sealed partial class TimeMachineBuilder
         var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
         return Declare(Declaration.OfSchedule(type.Collection, schedule) with
         {
-            WithTypes = WithFinalMeta,
+            WithTypes = WithFinalType,
             WarningsOf = FindWarnings,
         });
 
-        IEnumerable<string> FindWarnings(JobTypes types)
+        IEnumerable<string> FindWarnings()
         {
-            if (types.Of<T>().LaneOf?.Invoke(job) is not null)
-            {
-                yield return ScheduleWarnings.NoLane(typeof(T));
-            }
-
             if (Services.Any(static service => service.ServiceType == typeof(ISchedulingMiddleware)))
             {
                 yield return ScheduleWarnings.NoMiddleware(typeof(T));
             }
         }
 
-        Declaration WithFinalMeta(JobTypes types) =>
-            Declaration.OfSchedule(type.Collection, schedule with { Meta = declared.MetaFor(types.Of<T>()) }) with
+        Declaration WithFinalType(JobTypes types)
+        {
+            var final = types.Of<T>();
+            var meta = declared.MetaFor(final);
+            var lane = ScheduleLane.Checked(final.LaneOf?.Invoke(job), final, id);
+            return Declaration.OfSchedule(type.Collection, schedule with { Meta = meta, Lane = lane }) with
             {
-                CheckAsync = (client, token) =>
-                    new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
+                CheckAsync = (client, token) => new StoredJobs<T>(client, final).RequireOwnScheduleAsync(id, token),
+                Predecessor = formerId is null ? null : DeclaredKey.OfSchedule(type.Collection, formerId),
             };
+        }
     }
 }

@@ -18,7 +18,7 @@ public sealed partial class TimeMachineBuilder
     }
 
     /// <summary>Gives each job of a type its lane, however it is scheduled. <see cref="NewJobOptions.Lane"/> takes
-    /// precedence. The jobs of a schedule have no lane, so a schedule of this type logs a warning.</summary>
+    /// precedence. A schedule of this type must have the lane's key as its id.</summary>
     /// <param name="lane">Returns the lane of a job, such as <c>job => job.Customer</c>; null for none. The key becomes
     /// a part of the id, so pass it to the methods of <see cref="JobSchedulerLanes"/> too.</param>
     /// <exception cref="ArgumentException">The type already has a lane.</exception>

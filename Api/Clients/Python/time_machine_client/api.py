@@ -1866,6 +1866,8 @@ class Schedule(TypedDict):
     """What happens to a time while an earlier job is unfinished."""
     replace_retries: NotRequired['bool | None']
     """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
+    lane: NotRequired['Lane | None']
+    """The lane of its jobs. Absent if they have none."""
     jitter_ms: 'int'
     """The limit of `delay_ms`."""
     delay_ms: 'int'
@@ -1974,6 +1976,8 @@ class ScheduleChange(TypedDict):
     """What happens to a time while an earlier job is unfinished."""
     replace_retries: NotRequired['bool | None']
     """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
+    lane: NotRequired['Lane | None']
+    """The lane of its jobs. Absent if they have none."""
     jitter_ms: NotRequired['int']
     """The limit of `delay_ms`."""
     delay_ms: NotRequired['int']
@@ -2066,6 +2070,9 @@ class SchedulePatch(TypedDict):
     """The id of the schedule: 1 to 200 code points, without braces. Required unless the path has it."""
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags that each job gets, such as `{'customer':'7'}`."""
+    lane: NotRequired['LaneSpec | None']
+    """Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless
+    they are fixed. Default: no lane."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often each job may be sent. Default: the `mode` of the route."""
     expire_after_ms: NotRequired['int | None']
@@ -2190,6 +2197,9 @@ class ScheduleSpec(TypedDict):
     """The id of the schedule: 1 to 200 code points, without braces. Required unless the path has it."""
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags that each job gets, such as `{'customer':'7'}`."""
+    lane: NotRequired['LaneSpec | None']
+    """Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless
+    they are fixed. Default: no lane."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often each job may be sent. Default: the `mode` of the route."""
     expire_after_ms: NotRequired['int | None']
@@ -2418,8 +2428,8 @@ class WrittenSchedule(TypedDict):
     """A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`,
     `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`,
     `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`,
-    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `alert`, `description`,
-    `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`."""
+    `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `lane`, `alert`,
+    `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`."""
     id: 'str'
     """The id of the schedule."""
     db: 'str'
@@ -2483,6 +2493,8 @@ class WrittenSchedule(TypedDict):
     """What happens to a time while an earlier job is unfinished."""
     replace_retries: NotRequired['bool | None']
     """True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent."""
+    lane: NotRequired['Lane | None']
+    """The lane of its jobs. Absent if they have none."""
     jitter_ms: 'int'
     """The limit of `delay_ms`."""
     delay_ms: NotRequired['int']
@@ -3865,15 +3877,15 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /schedule/{db}/{collection}/preview": ["description", "time_zone_data", "times", "warning"],
-    "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
     "GET /schedule/{db}": ["cursor", "schedules"],
-    "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "GET /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "GET /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "DELETE /schedule/{db}/{collection}/{id}": ["id"],
-    "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
-    "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/pause": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
+    "POST /schedule/{db}/{collection}/{id}/resume": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "POST /schedule/{db}/{collection}/{id}/run": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count", "warning"],
     "POST /route/{db}": ["version", "warning"],

@@ -42,9 +42,10 @@ class Schedules:
         """Ends a pause. The field "missed" decides about the times that have passed."""
         return self._api.resume_schedule(*self._names, id)
 
-    def run(self, id: str, *, if_idle: bool = False) -> api.JobChange:
-        """Creates an extra job that is due now, even during a pause. With `if_idle`, an unfinished job causes E005."""
-        return self._api.run_schedule(*self._names, id, if_idle=if_idle or None)
+    def run(self, id: str, *, if_idle: bool | None = None) -> api.JobChange:
+        """Creates an extra job that is due now, even during a pause. An unfinished job causes E005, unless the
+        schedule allows an overlap. `if_idle` overrides that policy, so `False` forces the run."""
+        return self._api.run_schedule(*self._names, id, if_idle=if_idle)
 
     def backfill(self, id: str, from_: Time, to: Time) -> api.BackfillResult:
         """Creates the missing jobs of a past range. The range includes both ends, and may have up to 1,000 times."""

@@ -45,9 +45,12 @@ export class Schedules {
     return dataOf(this.api.POST(`${one}/resume`, this.#schedule(id)));
   }
 
-  /** Creates an extra job that is due now, even during a pause. With `ifIdle`, an unfinished job causes E005. */
+  /**
+   * Creates an extra job that is due now, even during a pause. An unfinished job causes E005, unless the schedule
+   * allows an overlap. `ifIdle` overrides that policy, so `false` forces the run.
+   */
   run(id: string, { ifIdle }: { ifIdle?: boolean } = {}): Promise<Schemas['JobChange']> {
-    const params = { ...this.#schedule(id).params, query: ifIdle ? { if_idle: true } : {} };
+    const params = { ...this.#schedule(id).params, query: ifIdle === undefined ? {} : { if_idle: ifIdle } };
     return dataOf(this.api.POST(`${one}/run`, { params }));
   }
 

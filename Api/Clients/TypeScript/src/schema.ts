@@ -615,7 +615,7 @@ export interface paths {
         put?: never;
         /**
          * Run a schedule now
-         * @description Creates an extra job that is due now, even during a pause or an overlap. The schedule's times do not change. The response describes the job, and warns if it starts beside another one despite `overlap`.
+         * @description Creates an extra job that is due now, even during a pause. It obeys `overlap` unless you force it. The schedule's times do not change. The response describes the job.
          */
         post: operations["runSchedule"];
         delete?: never;
@@ -4448,6 +4448,8 @@ export interface components {
             overlap: "allow" | "skip" | "wait";
             /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
             replace_retries?: boolean | null;
+            /** @description The lane of its jobs. Absent if they have none. */
+            lane?: components["schemas"]["Lane"] | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.
@@ -4655,6 +4657,8 @@ export interface components {
             overlap?: "allow" | "skip" | "wait";
             /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
             replace_retries?: boolean | null;
+            /** @description The lane of its jobs. Absent if they have none. */
+            lane?: components["schemas"]["Lane"] | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.
@@ -4795,6 +4799,8 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
+            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless they are fixed. Default: no lane. */
+            lane?: components["schemas"]["LaneSpec"] | null;
             /**
              * @description How often each job may be sent. Default: the `mode` of the route.
              * @enum {string|null}
@@ -4995,6 +5001,8 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
+            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless they are fixed. Default: no lane. */
+            lane?: components["schemas"]["LaneSpec"] | null;
             /**
              * @description How often each job may be sent. Default: the `mode` of the route.
              * @enum {string|null}
@@ -5315,7 +5323,7 @@ export interface components {
              */
             running: number;
         };
-        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
+        /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `lane`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
         WrittenSchedule: {
             /**
              * @description The id of the schedule.
@@ -5451,6 +5459,8 @@ export interface components {
             overlap: "allow" | "skip" | "wait";
             /** @description True if the job of a new time cancels earlier jobs that wait for a retry. Otherwise absent. */
             replace_retries?: boolean | null;
+            /** @description The lane of its jobs. Absent if they have none. */
+            lane?: components["schemas"]["Lane"] | null;
             /**
              * Format: int64
              * @description The limit of `delay_ms`.
@@ -8314,7 +8324,7 @@ export interface operations {
     runSchedule: {
         parameters: {
             query?: {
-                /** @description True to refuse the run while a job of the schedule is unfinished. Default: false. */
+                /** @description True to refuse the run while a job of the schedule is unfinished, and false to force it. Default: true, unless the schedule's overlap is allow. */
                 if_idle?: boolean;
             };
             header?: {

@@ -106,8 +106,9 @@ test('a schedule runs only if it is idle on request', async () => {
   const [client, seen] = connect();
   await client.schedules('c').run('s');
   await client.schedules('c').run('s', { ifIdle: true });
+  await client.schedules('c').run('s', { ifIdle: false });
 
-  assert.deepEqual(seen.map(({ line }) => line.split('/').at(-1)), ['run', 'run?if_idle=true']);
+  assert.deepEqual(seen.map(({ line }) => line.split('/').at(-1)), ['run', 'run?if_idle=true', 'run?if_idle=false']);
 });
 
 test('the other operations of flow control send their parameters in whole milliseconds', async () => {

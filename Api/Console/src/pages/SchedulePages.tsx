@@ -214,14 +214,18 @@ const afterPause = {
 function confirm(change: keyof typeof changes, schedule: Schedule) {
   const { db, collection, id, missed } = schedule;
   const { verb, effect, result } = changes[change];
+  const isForced = change === "run" && schedule.overlap !== "allow" && schedule.open_jobs.length > 0;
   const params = { path: { db, collection, id }, header: { "Idempotency-Key": randomText() } };
   const submit = async () => {
-    await ok<unknown>(rest.POST(`/schedule/{db}/{collection}/{id}/${change}`, { params }));
+    await ok<unknown>(isForced
+      ? rest.POST("/schedule/{db}/{collection}/{id}/run", { params: { ...params, query: { if_idle: false } } })
+      : rest.POST(`/schedule/{db}/{collection}/{id}/${change}`, { params }));
     return result;
   };
   open(
-    <Dialog title={`${verb}: ${scheduleText(schedule)}`} confirm={verb} onSubmit={submit}>
+    <Dialog title={`${verb}: ${scheduleText(schedule)}`} confirm={isForced ? "Run beside it" : verb} onSubmit={submit}>
       <p>{effect} {change === "resume" && afterPause[missed]}</p>
+      {isForced && <p>A job of this schedule is unfinished, and the schedule allows no overlap.</p>}
     </Dialog>,
   );
 }
@@ -262,6 +266,7 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     "Missed times": { latest: "the latest one gets a job", all: "all get a job", none: "are skipped" }[schedule.missed],
     "Paused route": schedule.pause_with_route && "its times count as missed",
     Tags: schedule.tags && Object.entries(schedule.tags).map((tag) => tag.join("=")).join(", "),
+    Lane: schedule.lane?.key,
     Overlap: schedule.overlap,
     Retries: schedule.replace_retries && "a new run cancels earlier ones that wait for a retry",
     "Delay by jitter": schedule.delay_ms > 0 && duration(schedule.delay_ms),

@@ -163,6 +163,11 @@ internal sealed class JobProbe(JobTable jobs)
             Alerts.HasSuccess(key);
         }
 
+        if (row is { Definition.Content.Lane: { IsSet: true } terms })
+        {
+            Lanes.Visit(OccurrenceId.KeyOf(key, name: ""), command.Time, terms);
+        }
+
         var open = row?.Open ?? [];
         foreach (var name in open.AsSpan(0, Math.Min(open.Length, OpenJobsMax)))
         {

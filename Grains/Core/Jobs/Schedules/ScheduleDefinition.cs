@@ -68,6 +68,7 @@ public sealed record ScheduleDefinition
         .With(FeatureLevel.ScheduleOptions, PausesWithRoute || !Content.Tags.IsEmpty)
         .With(FeatureLevel.ScheduleOptions, Timetable is not { Dialect: CronDialect.None, Calendar: null })
         .With(FeatureLevel.Alerts, Alert is not null)
+        .With(FeatureLevel.Lanes, Content.Lane.IsSet)
         .With(FeatureLevel.OpenAlerts, Alert is { OnRecovery: true })
         .With(FeatureLevel.ReplacedRuns, ReplacesRetries);
 

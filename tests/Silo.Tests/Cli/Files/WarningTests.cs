@@ -35,7 +35,8 @@ public sealed class WarningTests(TutorialNode node) : FileTests(node)
         AssertWarned("does not exist", await Tm.RunAsync($"schedule pause {Db} c s"));
         await Tm.OutputAsync($"schedule run {Db} c s --if-idle");
         AssertRefused("has an unfinished job", await Tm.RunAsync($"schedule run {Db} c s --if-idle"));
-        AssertWarned("ignores overlap", await Tm.RunAsync($"schedule run {Db} c s"));
+        AssertRefused("--force", await Tm.RunAsync($"schedule run {Db} c s"));
+        await Tm.OutputAsync($"schedule run {Db} c s --force");
     }
 
     [Fact]

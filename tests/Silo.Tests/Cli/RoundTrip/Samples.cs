@@ -74,7 +74,7 @@ internal static class Samples
              "start_at":3786912000001,"end_at":3886912000002,"count":31,"exclude_dates":["2090-12-24"],
              "tags":{"a":"1","b":"true"},"mode":"at_least_once","expire_after_ms":32000,"missed":"all",
              "missed_window_ms":33000,"pause_with_route":true,"overlap":"wait","jitter_ms":34,"keep_last":35,
-             "replace_retries":true,
+             "replace_retries":true,"lane":{"key":"cron","concurrency":1,"gap_ms":37000},
              "alert":{"after_ms":36000,"route":"pager","on_recovery":true},"route":"hook","meta":{"report":"sales"}}
             """),
     ];

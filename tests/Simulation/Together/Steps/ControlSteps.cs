@@ -87,7 +87,8 @@ internal sealed class ControlSteps(Shop shop)
     private async Task RunScheduleAsync()
     {
         var askedUs = shop.NowUs;
-        var reply = await ChangeAsync((node, once) => node.Schedules(Tenant.Orders).RunAsync(Schedule.Spec.Id, once));
+        var reply = await ChangeAsync(
+            (node, once) => node.Schedules(Tenant.Orders).ForceRunAsync(Schedule.Spec.Id, once));
         var position = new Position(reply.TriggerTimeMs, shop.NextRequest());
         shop.Ledger.Add(new Promise(reply.Id, reply.Version, Schedule.Work, position, shop.Since(askedUs)));
     }
