@@ -17,6 +17,16 @@ public sealed partial class MissingMemberTests
     }
 
     [Fact]
+    public void Where_Native_AOT_hides_the_fields_a_private_setter_shows_in_the_value()
+    {
+        var contract = JsonSerializerOptions.Web.GetTypeInfo(typeof(Charge));
+
+        var losses = ValueLosses.Find(new Charge().With(1999), new Charge(), contract, areFieldsHidden: true);
+
+        Assert.StartsWith("Charge.Cents arrives with another value", Assert.Single(losses).Text);
+    }
+
+    [Fact]
     public async Task A_job_whose_optional_member_was_renamed_keeps_its_data_and_does_not_run()
     {
         var inbox = new Inbox();
@@ -63,7 +73,17 @@ public sealed partial class MissingMemberTests
 
     private sealed class Charge
     {
-        public int Cents { get; private set; } = 1999;
+        private static int _readCount;
+
+        public int Cents { get; private set; }
+
+        public int Ticket => Cents + Interlocked.Increment(ref _readCount);
+
+        public Charge With(int cents)
+        {
+            Cents = cents;
+            return this;
+        }
     }
 
     private sealed record Order(int Id, string? Voucher);

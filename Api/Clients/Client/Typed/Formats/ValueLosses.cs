@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 
@@ -18,9 +19,16 @@ internal sealed class ValueLosses
     private int _depth;
     private bool _hasCopy = true;
 
-    public static IReadOnlyList<ValueLoss> Find(object? job, object? copy, JsonTypeInfo contract)
+    /// <summary>Native AOT hides fields, so <see cref="TypeLosses"/> cannot tell a private setter from a computed
+    /// member. The values of such members are then compared too.</summary>
+    private bool _areFieldsHidden;
+
+    public static IReadOnlyList<ValueLoss> Find(object? job, object? copy, JsonTypeInfo contract) =>
+        Find(job, copy, contract, areFieldsHidden: !RuntimeFeature.IsDynamicCodeSupported);
+
+    public static IReadOnlyList<ValueLoss> Find(object? job, object? copy, JsonTypeInfo contract, bool areFieldsHidden)
     {
-        var finder = new ValueLosses();
+        var finder = new ValueLosses { _areFieldsHidden = areFieldsHidden };
         finder.Compare(job, copy, Contracts.OfValues(contract), Place.Job);
         return finder._losses;
     }
@@ -145,20 +153,27 @@ internal sealed class ValueLosses
 
         foreach (var member in contract.Properties)
         {
-            if (member is { Get: { } get, IsExtensionData: false } && Contracts.IsRead(member, contract))
+            var isRead = Contracts.IsRead(member, contract);
+            if (member is not { Get: { } get, IsExtensionData: false } || !(isRead || _areFieldsHidden))
             {
-                var part = PublicState.Read(get, value);
-                var inner = new Place(contract.Type, member.AttributeProvider as MemberInfo, member.Name)
-                {
-                    IsConverted = place.IsConverted || member.CustomConverter is not null,
-                };
-                if (!IsLeftOut(member, value, part))
-                {
-                    Compare(part, PublicState.Read(get, copy), Contracts.Of(member), inner);
-                }
+                continue;
+            }
+
+            var part = PublicState.Read(get, value);
+            var partCopy = PublicState.Read(get, copy);
+            var inner = new Place(contract.Type, member.AttributeProvider as MemberInfo, member.Name)
+            {
+                IsConverted = place.IsConverted || member.CustomConverter is not null,
+            };
+            if (!IsLeftOut(member, value, part) && (isRead || IsSteady(part, PublicState.Read(get, value))))
+            {
+                Compare(part, partCopy, Contracts.Of(member), inner);
             }
         }
     }
+
+    /// <summary>A getter that gives a new value each time, such as an age, has no stored state.</summary>
+    private static bool IsSteady(object? first, object? second) => Equals(first, second);
 
     private static Type StoredTypeOf(object value, JsonTypeInfo declared) =>
         declared.PolymorphismOptions?.DerivedTypes.Any(derived => derived.DerivedType == value.GetType()) == true
@@ -232,7 +247,8 @@ internal sealed class ValueLosses
     {
         var cause = place.IsConverted
             ? "from its converter"
-            : "because it is not stored or not read back in full: make it a plain property, or add [JsonIgnore]";
+            : "because it is not stored or not read back in full: make it a plain property with init, or add "
+                + "[JsonIgnore]";
         _losses.Add(new($"{place} arrives with another value, {cause}.", $"{place}", place.IsConverted));
     }
 
