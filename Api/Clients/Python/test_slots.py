@@ -2,6 +2,7 @@
 import threading
 
 from test_node import PATIENCE, NodeTests, job_of, wait_for
+from time_machine_client import PulledJob
 
 
 class BusyTests(NodeTests):
@@ -46,3 +47,25 @@ class SuspectTests(NodeTests):
         outcome = self.node.report_of("b")["outcome"]
         self.node.responses["settle"] = usual
         self.assertEqual(outcome, "decline")
+
+    def test_a_job_whose_next_crash_is_its_last_waits_for_the_running_jobs_and_runs_alone(self) -> None:
+        self.patch("solo.DRAIN_MAX", PATIENCE)
+        self.patch("solo.RETURN_MAX", PATIENCE)
+        self.patch("solo.ALONE_MAX", PATIENCE)
+        events = []
+        pulls = [{"jobs": [job_of("new"), job_of("last", suspect=True, lapses=3)], "protocol": 2}] * 2
+
+        def handler(job: PulledJob, _cancelled: threading.Event) -> None:
+            events.append(f"{job['id']} begins")
+            if job["id"] == "running":
+                self.node.responses["pull"] = lambda body: (200, pulls.pop()) if pulls else self.node.pull(body)
+                self.node.report_of("last")
+            elif job["id"] == "last":
+                self.node.jobs += [job_of("later")]
+            events.append(f"{job['id']} ends")
+
+        self.work(handler, job_of("running"))
+        self.assertEqual(self.node.report_of("last")["outcome"], "release")
+        self.node.report_of("later")
+        order = ("running", "last", "later")
+        self.assertEqual(events, [f"{name} {end}" for name in order for end in ("begins", "ends")])

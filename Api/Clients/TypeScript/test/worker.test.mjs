@@ -125,7 +125,7 @@ test('a renewal outside its range is refused', async (t) => {
 const loop = (signal) => until(() => signal.aborted);
 const swallow = (job, next) => next().catch(() => undefined);
 for (const [name, outcome, handlerOf, middleware] of [
-  ['takes the signal', 'postpone', (finish) => (job, _signal) => finish()],
+  ['takes the signal', 'postpone', (finish) => (job, signal) => finish(job, signal)],
   ['hides the signal in a rest parameter', 'postpone', () => (...all) => loop(all[1])],
   ['gives the signal a default', 'postpone', () => (job, signal = null) => loop(AbortSignal.any([signal]))],
   ['has a middleware that drops errors', 'postpone', () => untilAborted, [swallow]],
@@ -133,8 +133,8 @@ for (const [name, outcome, handlerOf, middleware] of [
   ['returns Done', 'done', () => (job, signal) => loop(signal).then(() => Done)],
   ['returns Done inside a middleware', 'done', () => (job, signal) => loop(signal).then(() => Done), [swallow]],
   ['has a middleware that returns Done', 'done', () => untilAborted, [(job, next) => next().catch(() => Done)]],
-  ['does not take the signal', 'done', (finish) => (_job) => finish()],
-  ['does not take the signal, unlike its middleware', 'done', (finish) => finish, [(job, next, _signal) => next()]],
+  ['does not take the signal', 'done', (finish) => (job) => finish(job)],
+  ['does not take the signal, unlike its middleware', 'done', (finish) => finish, [(job, next, signal) => next(signal)]],
 ]) {
   test(`after a stop, the return of a handler that ${name} is reported as ${outcome}`, async (t) => {
     const node = new FakeNode();
@@ -360,6 +360,29 @@ test('a suspect job keeps its place until the cluster has its report', async (t)
 
   await worker.logged(/settles jobs again/);
   assert.equal(hasBegun, false);
+});
+
+test('a job whose next crash is its last waits for the running jobs, and runs alone', async (t) => {
+  const [node, other] = [new FakeNode(), new FakeNode()];
+  const events = [];
+  const handler = async (job) => {
+    events.push(`${job.id} begins`);
+    if (job.id === 'running') await node.reportOf('last');
+    if (job.id === 'last') other.give(jobOf('later'));
+    await new Promise((resolve) => setImmediate(resolve));
+    events.push(`${job.id} ends`);
+  };
+  const pulled = () => Response.json({ jobs: [jobOf('new'), jobOf('last', { suspect: true, lapses: 3 })], protocol: 2 });
+  other.give(jobOf('running'));
+  other.start(t, handler);
+  await until(() => events.length > 0);
+
+  node.script.pull.push(pulled(), pulled());
+  node.start(t, handler);
+
+  assert.equal((await node.reportOf('last')).outcome, 'release');
+  await other.reportOf('later');
+  assert.deepEqual(events, ['running', 'last', 'later'].flatMap((id) => [`${id} begins`, `${id} ends`]));
 });
 
 test('a worker without a free slot says that it is busy, and later names the jobs', { timeout: 60_000 }, async (t) => {

@@ -89,6 +89,8 @@ class HeldJob:
     is_over: bool = False
     """Whether its timeout is over, its lease is lost, or its worker cannot wait any longer to stop."""
     has_suspect_place: bool = False
+    is_dropped: bool = False
+    """Whether the cluster has its report, or needs none."""
     has_handler_ended: bool = False
     interrupt: Callable[[], None] | None = None
     """Cancels the task of an async handler."""

@@ -58,18 +58,18 @@ class LeaseKeeper:
         return jobs
 
     def drop(self, jobs: list[HeldJob]) -> None:
-        with self._changed:
-            self._held.difference_update(jobs)
-            self.free_suspect_place(jobs)
-            self._changed.notify_all()
+        self.forget(jobs)
         self._process.drop([held.lease for held in jobs])
 
-    def free_suspect_place(self, jobs: list[HeldJob]) -> None:
+    def forget(self, jobs: list[HeldJob]) -> None:
+        """Frees their slots, and the process's place for a suspect."""
         with self._changed:
+            self._held.difference_update(jobs)
             for held in jobs:
-                if held.has_suspect_place:
-                    held.has_suspect_place = False
+                if held.has_suspect_place and not held.is_dropped:
                     workers.suspect_place.release()
+                held.is_dropped = True
+            self._changed.notify_all()
 
     def cancel_all(self, reason: str) -> None:
         for held in self.jobs():

@@ -9,6 +9,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
+from .solo import IsIdle, Solo
+
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
 SAME_STOP_WITHIN = 1
 """A launcher may pass on a signal that the process has got itself. So the handlers stay for so many seconds."""
@@ -32,6 +34,7 @@ class Member:
     """A running worker."""
 
     problems: Callable[[], list[str]]
+    is_idle: IsIdle
     fail: Callable[[BaseException], None] | None
     """Stops the worker with the error of another one. None if the application decides when it stops."""
 
@@ -43,6 +46,7 @@ class _Workers:
         self.members: list[Member] = []
         self.suspect_place = threading.Lock()
         """A job that may have killed other workers holds it until it is settled. No thread waits for it."""
+        self.solo = Solo()
         self._signalled_at = math.inf
         self._earlier_handlers: dict[signal.Signals, Any] = {}
         self._masks: dict[int, set[int | signal.Signals]] = {}
@@ -60,6 +64,7 @@ class _Workers:
             yield
         finally:
             self.members.remove(member)
+            self.solo.leave(member.is_idle)
 
     @contextmanager
     def handling_signals(self, is_wanted: bool) -> Iterator[bool]:
@@ -108,6 +113,7 @@ class _Workers:
     def _leave_parent(self) -> None:
         self.members = []
         self.suspect_place = threading.Lock()
+        self.solo = Solo()
         self._restore_signals()
         self._unblock()
 

@@ -56,6 +56,9 @@ class Pulls:
     def _free_count(self) -> int:
         return self.options.slots + len(self.attempts.unreported) - len(self.keeper)
 
+    def is_idle(self) -> bool:
+        return self.waiting_since < math.inf and len(self.keeper) == 0
+
     def holders(self) -> list[HeldJob]:
         """Returns the jobs that use a slot."""
         return [held for held in self.keeper.jobs() if held not in self.attempts.unreported]
@@ -63,10 +66,14 @@ class Pulls:
     def run(self) -> None:
         """Returns when the worker stops. Raises the error that ends a standalone worker."""
         while not self.is_stopping():
-            if self._can_begin_a_job() and not self.is_stopping():
+            if not self._can_begin_a_job() or self.is_stopping():
+                continue
+            if workers.solo.may_pull(self.is_idle, [member.is_idle for member in list(workers.members)]):
                 self.waiting_since = math.inf
                 self._pull()
                 self.waiting_since = time.monotonic()
+            else:
+                time.sleep(TICK)
 
     def _can_begin_a_job(self) -> bool:
         """Waits for about a tick before it returns false."""
@@ -106,7 +113,11 @@ class Pulls:
 
     def _take(self, pulled: PulledJobs, sent_at: float) -> None:
         pulled_at = time.monotonic()
-        jobs = [held for held in self.keeper.hold(pulled, pulled_at) if self._admit(held)]
+        arrived = self.keeper.hold(pulled, pulled_at)
+        chosen = workers.solo.choose(self.is_idle, arrived, workers.suspect_place.locked())
+        for held in set(arrived).difference(chosen):
+            self.attempts.report(held, RELEASED)
+        jobs = [held for held in chosen if self._admit(held)]
         if jobs and (pulled.get("awaits_receipts") or pulled_at - sent_at > PROMPT_PULL_MAX):
             self._confirm(jobs)
             return

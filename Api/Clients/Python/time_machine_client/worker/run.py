@@ -86,13 +86,13 @@ class WorkerRun:
             result.set_exception(error)
 
     def _run(self, handles_signals: bool) -> None:
-        with workers.joined(Member(self._problems, self._fail if self._is_standalone else None)):
+        with workers.joined(Member(self._problems, self._pulls.is_idle, self._fail if self._is_standalone else None)):
             try:
                 self._work()
             finally:
                 self._ended.set()
                 self._reports.close()
-                self._keeper.free_suspect_place(self._keeper.jobs())
+                self._keeper.forget(self._keeper.jobs())
                 self._lease_process.close()
                 self._loop.close()
         if handles_signals and (workers.is_signalled or (self._error and self._is_standalone)):

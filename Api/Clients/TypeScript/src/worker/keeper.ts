@@ -7,7 +7,8 @@ import { Leases, type ArrivedJob } from './leases.js';
 import { pullWaitMs, type Holder, type News, type Order } from './messages.js';
 import { Receipts } from './receipts.js';
 import { Settler } from './settler.js';
-import { leavePlace, tryTakePlace } from './suspects.js';
+import { aloneFromLapses, type SoloJob } from './solo.js';
+import { isPlaceFree, leavePlace, tryTakePlace } from './suspects.js';
 import { sharedCells, tryClaim, Turns } from './turns.js';
 
 /** The leases of a slower pull may have lapsed, so they are extended before their jobs begin. */
@@ -47,7 +48,7 @@ export class Keeper {
   take(order: Order): void {
     switch (order.kind) {
       case 'pull':
-        return void this.#pull(order.max);
+        return void this.#pull(order.max, order.mayBeginSolo);
       case 'progress':
         return this.#leases.noteProgress(order.lease, order.json);
       case 'trace':
@@ -74,18 +75,21 @@ export class Keeper {
     this.#closed.abort();
   }
 
-  async #pull(max: number): Promise<void> {
+  async #pull(max: number, mayBeginSolo: boolean): Promise<void> {
     this.#busy.onPullBegun();
     try {
       const sentAt = performance.now();
       const pulled = await this.#calls.pull(max, this.#receipts.isOffered);
-      const arrived = this.#announce(pulled);
+      const lease = this.#soloLeaseOf(pulled);
+      const solo = lease === undefined ? undefined : { lease, hasBegun: mayBeginSolo };
+      const arrived = this.#announce(pulled, solo);
       const at = performance.now();
       const needsReceipts = pulled.awaits_receipts || at - sentAt > promptPullMsMax;
       const unconfirmed: ArrivedJob[] = [];
       for (const [index, job] of arrived.entries()) {
-        if (!this.#admit(job, pulled.jobs[index])) continue;
-        if (needsReceipts) unconfirmed.push(job);
+        if (solo && !(solo.hasBegun && job.lease === solo.lease)) this.#settler.add(job, { outcome: 'release' });
+        else if (!this.#admit(job, pulled.jobs[index])) continue;
+        else if (needsReceipts) unconfirmed.push(job);
         else this.#leases.hold(job, at, pulled.jobs[index].lease_ms);
       }
       this.#confirm(unconfirmed);
@@ -94,6 +98,12 @@ export class Keeper {
     } finally {
       this.#busy.onPullEnded();
     }
+  }
+
+  /** While another suspect runs, such a job is declined, and needs no pause. */
+  #soloLeaseOf({ jobs }: Schemas['PulledJobs']): string | undefined {
+    if (!isPlaceFree(this.holder.suspectPlace)) return undefined;
+    return jobs.find((job) => job.suspect && (job.lapses ?? 0) >= aloneFromLapses)?.lease;
   }
 
   /** Declines a second suspect before its receipt, so that a crash of the first one is not counted for it. */
@@ -119,7 +129,7 @@ export class Keeper {
     this.#leases.free(leases);
   }
 
-  #announce(pulled: Schemas['PulledJobs']): ArrivedJob[] {
+  #announce(pulled: Schemas['PulledJobs'], solo?: SoloJob): ArrivedJob[] {
     const jobs = pulled.jobs as WorkerJob[];
     const allowed = { hasProtocol2: (pulled.protocol ?? 1) >= 2, acceptsTraceId: pulled.accepts_trace_ids === true };
     const claims = sharedCells(jobs.length);
@@ -129,7 +139,7 @@ export class Keeper {
       timeoutAt: jobs[index].timeout_ms === noTimeoutMs ? Infinity : performance.now() + jobs[index].timeout_ms,
       tryClaim: () => tryClaim(claims, index),
     }));
-    this.tell({ kind: 'pulled', jobs, tickets, claims });
+    this.tell({ kind: 'pulled', jobs, tickets, claims, solo });
     return arrived;
   }
 

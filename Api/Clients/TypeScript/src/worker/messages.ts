@@ -5,6 +5,7 @@ import type { WorkerJob } from '../handler.js';
 import type { Options } from '../retries.js';
 import type { TokenCache } from '../tokens.js';
 import type { Schemas } from '../values.js';
+import type { SoloJob } from './solo.js';
 import type { SuspectPlace } from './suspects.js';
 import type { Wait } from './turns.js';
 
@@ -62,7 +63,7 @@ export const isCutOff = (reason: StopReason): boolean => reason === 'shutdown' |
 export type RequestFailure = Pick<TimeMachineError, 'message' | 'status' | 'code' | 'details'>;
 
 export type Order =
-  | { kind: 'pull'; max: number }
+  | { kind: 'pull'; max: number; mayBeginSolo: boolean }
   | { kind: 'progress'; lease: string; json: string }
   /** The keeper needs the trace of a running job in case it abandons the job. */
   | { kind: 'trace'; lease: string; traceId: string }
@@ -76,7 +77,7 @@ export type Order =
   | { kind: 'ping' };
 
 export type News =
-  | { kind: 'pulled'; jobs: WorkerJob[]; tickets: Ticket[]; claims: Int32Array }
+  | { kind: 'pulled'; jobs: WorkerJob[]; tickets: Ticket[]; claims: Int32Array; solo?: SoloJob }
   | { kind: 'pullFailed'; failure: RequestFailure }
   | { kind: 'begin'; lease: string; wait: Wait }
   | { kind: 'abort'; lease: string; reason: StopReason }

@@ -14,6 +14,7 @@ import { Link } from './link.js';
 import { Log } from './log.js';
 import { graceMs, isRefusal, pullWaitMs, type News, type RequestFailure } from './messages.js';
 import { stopOnSignal } from './signals.js';
+import { Solo } from './solo.js';
 import { joinSuspectPlace, leavePlace } from './suspects.js';
 import { loadTelemetry, Telemetry } from './telemetry.js';
 import { sharedCells, Turns } from './turns.js';
@@ -33,6 +34,7 @@ const timerMsMax = 2 ** 31 - 1;
 /** One run of a worker, from its first pull until its last job is settled. */
 export class WorkerRun<Meta> {
   readonly #stop = new AbortController();
+  readonly #solo: Solo = new Solo(() => !this.#isPulling && this.#jobs.unsettledCount === 0);
   readonly #slots: number;
   readonly #holder: VersionedHolder;
   readonly #log: Log;
@@ -110,12 +112,14 @@ export class WorkerRun<Meta> {
 
   async run(): Promise<void> {
     const stopListening = this.#listenForStop();
+    this.#solo.join();
     try {
       await this.#link.open();
       await this.#pullAll();
       await this.#endJobs();
     } finally {
       stopListening();
+      this.#solo.leave();
       this.#link.close();
       leavePlace(this.#holder.suspectPlace);
       this.#telemetry.close();
@@ -143,9 +147,14 @@ export class WorkerRun<Meta> {
         await this.#onLimit();
         continue;
       }
+      if (!this.#solo.mayPull()) {
+        await this.#untilStopOr(() => this.#solo.mayPull(), firstPauseMs);
+        continue;
+      }
       this.#isPulling = true;
       this.#busy = undefined;
-      this.#link.send({ kind: 'pull', max: Math.min(this.#slots - this.#jobs.usedSlotCount, jobsOfPullMax) });
+      const max = Math.min(this.#slots - this.#jobs.usedSlotCount, jobsOfPullMax);
+      this.#link.send({ kind: 'pull', max, mayBeginSolo: this.#solo.isOwnTurn });
       await this.#untilStopOr(() => !this.#isPulling);
       failureCount = this.#pullError ? failureCount + 1 : 0;
       if (failureCount > 0) await this.#pause(failureCount);
@@ -195,6 +204,7 @@ export class WorkerRun<Meta> {
     switch (news.kind) {
       case 'pulled':
         this.#jobs.add(news.jobs as WorkerJob<Meta>[], news.tickets, news.claims);
+        this.#solo.onPulled(news.solo);
         return this.#onPulled();
       case 'pullFailed':
         return this.#onPullFailed(errorOf(news.failure));
@@ -207,6 +217,7 @@ export class WorkerRun<Meta> {
         this.#jobs.abandon(news.ticket.lease, news.ending);
         return news.isDelayed ? this.#jobs.freeSlot(news.ticket.lease) : undefined;
       case 'freed':
+        this.#solo.onFreed(news.leases);
         return this.#jobs.free(news.leases);
       case 'failed':
         if (news.subject === 'settle') this.#noteReports(isRefusal(news.failure ?? {}) ? undefined : news.text);

@@ -15,6 +15,10 @@ export function joinSuspectPlace(): SuspectPlace {
   return { cell: processCell, worker: ++workerCount };
 }
 
+export function isPlaceFree({ cell }: SuspectPlace): boolean {
+  return Atomics.load(cell, 0) === 0;
+}
+
 export function tryTakePlace({ cell, worker }: SuspectPlace): boolean {
   return Atomics.compareExchange(cell, 0, 0, worker) === 0;
 }
