@@ -175,7 +175,7 @@ internal sealed class JobRunner(WorkerParts worker)
     private async Task<Settlement> DelayAsync(
         HeldJob held, Task<(JobResult?, Exception?)> call, Settlement abandonment, Action? onLateDone)
     {
-        await Task.WhenAny(call, held.WaitUntilOverAsync()).ConfigureAwait(false);
+        await Task.WhenAny(call.WaitAsync(CancellationToken.None), held.WaitUntilOverAsync()).ConfigureAwait(false);
         if (!call.IsCompleted)
         {
             _ = NoteLateDoneAsync(call, onLateDone);
