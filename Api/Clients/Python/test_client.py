@@ -297,3 +297,10 @@ class ClientTests(unittest.TestCase):
             codes = [result.get("code") for result in caught.exception.results]
             self.assertEqual(codes, [None] * 10_000 + [code] * (count - 10_000))
             self.assertIsNotNone(caught.exception.__cause__)
+
+    def test_a_timer_that_is_set_by_its_full_id_stays_in_its_lane(self):
+        stored = (200, {"id": "{k}a", "created": False, "lane": {"key": "k", "concurrency": 4}})
+        client = self.connect(stored, stored, MISSING, stored)
+        for id in ("{k}a", "{k}b"):
+            client.set("c", 1, route="r", id=id, after=timedelta())
+        self.assertEqual([json.loads(seen["body"]).get("lane") for seen in self.seen[1::2]], [{"key": "k"}, None])

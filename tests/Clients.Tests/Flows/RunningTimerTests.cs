@@ -54,6 +54,19 @@ public sealed class RunningTimerTests
     }
 
     [Fact]
+    public async Task A_timer_that_is_set_by_its_full_id_stays_in_its_lane()
+    {
+        await using var app = await StartAsync();
+        _duringFirst = jobs => jobs.SetAsync(new Close(2), Minute, "{ada}a");
+        await app.Jobs.SetAsync(new Close(1), Timer with { Lane = "ada" });
+
+        await app.Cluster.AdvanceAsync(1.5 * Minute);
+
+        var timer = (await app.Jobs.GetAsync<Close>("{ada}a"))!;
+        Assert.Equal((2, "ada"), (timer.Data!.Round, timer.Details.Lane?.Key));
+    }
+
+    [Fact]
     public async Task Of_more_sets_than_a_job_remembers_keys_the_last_one_fires()
     {
         await using var app = await StartAsync();

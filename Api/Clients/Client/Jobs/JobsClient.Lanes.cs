@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace TimeMachine.Client;
 
 public sealed partial class JobsClient
@@ -36,6 +38,27 @@ public sealed partial class JobsClient
     /// <inheritdoc cref="LaneCheck.RequireNoneAsync" path="/summary|/exception"/>
     internal Task RequireNoneInLanesAsync(string id, bool isMissing, CancellationToken token) =>
         _client.LaneCheck.RequireNoneAsync(_target, id, isMissing, token);
+
+    /// <summary>A handler knows its job by the full id, and a PUT without the lane would take the job out of it.
+    /// </summary>
+    private async Task<JobSpec> WithStoredLaneAsync(JobSpec job, CancellationToken token)
+    {
+        if (job is not { Lane: null, Id: { } id } || JobLane.KeyOf(id) is not { } key)
+        {
+            return job;
+        }
+
+        try
+        {
+            var stored = await GetAsync(id, token).ConfigureAwait(false);
+            return stored?.Lane is null ? job : job with { Lane = key };
+        }
+        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
+        {
+            // A key that may only write can still set the timer. The node warns if the job leaves a lane.
+            return job;
+        }
+    }
 
     private async Task<T> CheckMissAsync<T>(string? id, Func<Task<T>> call, CancellationToken token)
     {

@@ -67,10 +67,11 @@ public sealed partial class JobsClient
 
     /// <summary>Sets a timer: creates the job, or replaces it in any state. The job must have an id.</summary>
     /// <remarks>During an attempt of the old job, it works like <see cref="DebounceAsync"/>, and fails with E005 only
-    /// if the job has another route.</remarks>
+    /// if the job has another route. A job that is set by its full id stays in its lane.</remarks>
     /// <exception cref="JsonException">The data is not JSON.</exception>
     public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default)
     {
+        job = await WithStoredLaneAsync(job, cancellationToken).ConfigureAwait(false);
         var request = PutOf(job, null) with { IsSet = true };
         long? version = null;
         for (var tryCount = 1; ; tryCount++)

@@ -17,7 +17,7 @@ from .connections import Connections, proxies_of
 from .errors import TimeMachineError
 from .events import ChangeEvent, follow
 from .lane_check import LaneCheck
-from .lanes import LaneArgument, full_id_of, spec_of
+from .lanes import KEY_IN_BRACES, LaneArgument, full_id_of, spec_of
 from .operations import Operations
 from .responses import items_of, unless
 from .retries import Retries
@@ -134,6 +134,8 @@ class TimeMachine:
     def set(self, collection: str, meta: Any, *, route: str, id: str, **options: Unpack[JobOptions]) -> SetOutcome:
         """Sets a timer: creates the job, or replaces it in any state. A handler can set its own id again."""
         job, version, try_count = _job_of(meta, route, id, options), None, 0
+        if "lane" not in job and isinstance(id, str) and KEY_IN_BRACES.match(id):
+            job = self._with_stored_lane(collection, id, job)
         while True:
             try_count += 1
             try:
@@ -357,6 +359,13 @@ class TimeMachine:
 
     def _put(self, api: Api, collection: str, job: JobSpec, **options: Any) -> JobChange:
         return api.put_job(self.database, collection, cast(str, job["id"]), self._noted(collection, job), **options)
+
+    def _with_stored_lane(self, collection: str, id: str, job: JobSpec) -> JobSpec:
+        """A handler knows its job by the full id, and a PUT without the lane would take the job out of it."""
+        # A key that may only write can still set the timer. The node warns if the job leaves a lane.
+        stored = unless("E025", lambda: self.get(collection, id))
+        lane = stored.get("lane") if stored else None
+        return {**job, "lane": {"key": lane["key"]}} if lane else job
 
     def _noted(self, collection: str, job: JobSpec) -> JobSpec:
         if "lane" in job:

@@ -6,7 +6,7 @@ import type { RunningHandler, WorkerHandlers, WorkOptions } from './handler.js';
 import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
 import { LaneCheck } from './lane-check.js';
-import { fullIdOf, specOf, type JobId, type LaneLimits, type NewJob } from './lanes.js';
+import { fullIdOf, keylessIdOf, specOf, type JobId, type LaneLimits, type NewJob } from './lanes.js';
 import { Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
 import { Retries, type Options } from './retries.js';
@@ -86,6 +86,7 @@ export class TimeMachine {
 
   /** Sets a timer: creates the job, or replaces it in any state. A handler can set its own id again. */
   async set(collection: string, job: NewJob & { id: string }): Promise<SetOutcome> {
+    if (job.lane === undefined && keylessIdOf(job.id) !== job.id) job = await this.#withStoredLane(collection, job);
     for (let tryCount = 1, version: number | null | undefined; ; tryCount++) {
       try {
         // openapi-fetch copies isSet to the request, where Retries reads it.
@@ -309,6 +310,15 @@ export class TimeMachine {
     const target = this.#job(collection, body.id!);
     const request = { ...target, params: { ...target.params, query }, ...options, body };
     return dataOf(this.api.PUT('/job/{db}/{collection}/{id}', request));
+  }
+
+  /** A handler knows its job by the full id, and a PUT without the lane would take the job out of it. */
+  async #withStoredLane(collection: string, job: NewJob & { id: string }): Promise<NewJob & { id: string }> {
+    // A key that may only write can still set the timer. The node warns if the job leaves a lane.
+    const stored = await this.get(collection, job.id).catch((error: unknown) => {
+      if (!(error instanceof TimeMachineError && error.status === 403)) throw error;
+    });
+    return { ...job, lane: stored?.lane?.key };
   }
 
   #specOf(collection: string, job: NewJob): JobSpec {

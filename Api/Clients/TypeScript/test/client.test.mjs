@@ -282,3 +282,9 @@ for (const [name, storedMax, fieldsOf, count, code] of [
     assert.ok(error.results.every((result, index) => result.index === index && result.code === (index < 10_000 ? undefined : code)));
   });
 }
+
+test('a timer that is set by its full id stays in its lane', async (t) => {
+  const [client, seen] = connect(t, [responds(200, { id: '{k}a', lane: { key: 'k', concurrency: 4 } }), created, missing, created]);
+  for (const id of ['{k}a', '{k}b']) await client.set('c', { ...timer, id });
+  assert.deepEqual([seen[1], seen[3]].map((request) => request && JSON.parse(request.body).lane), [{ key: 'k' }, undefined]);
+});
