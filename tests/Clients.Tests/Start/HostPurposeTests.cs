@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Clients.Tests.Start;
 
@@ -32,6 +33,15 @@ public sealed class HostPurposeTests
         Assert.True(factory.Services.GetRequiredService<HostPurpose>().IsTest);
     }
 
+    [Fact]
+    public async Task A_factory_with_Kestrel_is_a_test_host_if_it_gets_a_builder_instead_of_an_entry_point()
+    {
+        await using var factory = new BuilderFactory();
+        factory.UseKestrel();
+
+        Assert.True(factory.Services.GetRequiredService<HostPurpose>().IsTest);
+    }
+
     /// <summary>After an <c>await</c>, a program goes on without a frame of the factory on its stack.</summary>
     [Fact]
     public async Task A_factory_is_recognized_on_another_thread_of_its_program()
@@ -51,5 +61,16 @@ public sealed class HostPurposeTests
 
         await using var provider = later.BuildServiceProvider();
         Assert.True(provider.GetRequiredService<HostPurpose>().IsOfFactory);
+    }
+
+    private sealed class BuilderFactory : WebApplicationFactory<Program>
+    {
+        protected override IHostBuilder CreateHostBuilder() => new HostBuilder()
+            .ConfigureWebHost(host => host.UseUrls("http://127.0.0.1:0").Configure(_ => { }))
+            .ConfigureServices(services => services.AddTimeMachine(options =>
+            {
+                options.Urls.Add("http://unused.invalid");
+                options.RunsJobs = false;
+            }));
     }
 }

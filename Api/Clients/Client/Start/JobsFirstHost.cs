@@ -12,6 +12,7 @@ namespace TimeMachine.Client;
 internal sealed class JobsFirstHost(IHost host) : IHost, IAsyncDisposable
 {
     private readonly RunningJobs _jobs = host.Services.GetRequiredService<RunningJobs>();
+    private readonly IHostApplicationLifetime _lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
     private readonly TimeSpan _shutdownTimeout = ReadShutdownTimeout(host.Services);
 
     /// <summary>A background service whose call is refused under a tool ends the host. The tool still reads its
@@ -37,6 +38,9 @@ internal sealed class JobsFirstHost(IHost host) : IHost, IAsyncDisposable
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(_shutdownTimeout);
+
+        // A handler may watch ApplicationStopping, so it comes first, as it does after a signal.
+        _lifetime.StopApplication();
 
         // The host stops each worker again, and then reports its failure.
         await _jobs.EndAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -14,9 +14,11 @@ internal static class TestFactory
         .Where(static assembly => assembly.GetName().Name == AssemblyName)
         .Any(static factory => IsOnStack(factory) || HasStartedEntryPoint(factory));
 
+    /// <summary>Only the start counts. The end of a factory's disposal can run unrelated code on its stack.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Tests are not trimmed.")]
     private static bool IsOnStack(Assembly factory) =>
-        new StackTrace().GetFrames().Any(frame => frame.GetMethod()?.Module.Assembly == factory);
+        new StackTrace().GetFrames().Select(static frame => frame.GetMethod())
+            .Any(method => method is { Name: "StartServer" or "EnsureServer" } && method.Module.Assembly == factory);
 
     /// <summary>The stack is lost at the program's first <c>await</c>, but the factory also marks its flow.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Tests are not trimmed.")]
