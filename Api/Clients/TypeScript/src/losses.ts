@@ -42,7 +42,7 @@ function lossOfObject(value: object): string | undefined {
   return `an object that would lose '${inherited}', which is not its own property. ${remedy}, or add toJSON`;
 }
 
-/** Looks for a getter or a value in the object's classes. If it has no own property, a method is a sign of private state. */
+/** Looks for a getter or a value in the object's classes. Methods without any own property imply private state. */
 function findInherited(value: object): string | undefined {
   const isEmpty = () => Object.keys(value).length === 0;
   // The last prototype is that of Object, of any realm.
