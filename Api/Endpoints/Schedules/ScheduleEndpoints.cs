@@ -13,8 +13,8 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private const int PreviewLimitDefault = 10;
     private const string IdPrefix = "Only schedules whose id begins with this text, of up to 200 characters.";
     private const string SkipPrefix = "Leaves out the collections that begin with this text, of up to 200 characters.";
-    private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished, and false to force "
-        + "it. Default: true, unless the schedule's overlap is allow.";
+    private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished, and false to "
+        + "force it. Default: true, unless the schedule's overlap is allow.";
     private const string StateOnly = "id db collection state version";
 
     /// <summary>The .NET client keeps its records here. They never run, and an export must not copy them.</summary>

@@ -83,11 +83,11 @@ public sealed class MissingLaneKeyTests
     public async Task The_run_of_a_schedule_is_found_by_its_id()
     {
         await using var app = await StartAsync();
-        await app.Jobs.RepeatAsync(new Invoice("ada"), new Recurrence { Cron = "0 9 1 1 *" }, "yearly");
-        var run = await app.Jobs.SchedulesOf<Invoice>().RunAsync("yearly");
+        await app.Jobs.RepeatAsync(new Invoice("ada"), new Recurrence { Cron = "0 9 1 1 *" }, "ada");
+        var run = await app.Jobs.SchedulesOf<Invoice>().RunAsync("ada");
 
         Assert.NotNull(await app.Jobs.GetAsync<Invoice>(run.Id));
-        Assert.Equal(CancelOutcome.NotFound, await app.Jobs.CancelAsync<Invoice>("{yearly}@none"));
+        Assert.Equal(CancelOutcome.NotFound, await app.Jobs.CancelAsync<Invoice>("{ada}@none"));
     }
 
     [Fact]
