@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
@@ -13,7 +14,8 @@ internal sealed class LocalAttempts(
     NodeMetrics metrics,
     RecentAttempts recent,
     RouteWatch routes,
-    TimeProvider time)
+    TimeProvider time,
+    ILogger<LocalAttempts> log)
 {
     private readonly Lock _gate = new();
 
@@ -22,7 +24,7 @@ internal sealed class LocalAttempts(
 
     /// <summary>Returns the sender for the node's host. It records each attempt.</summary>
     public IAttemptSender CreateSender(DatabaseTable databases) =>
-        new MeasuredSender(senders.Open(databases), metrics, recent, time);
+        new MeasuredSender(senders.Open(databases), metrics, recent, time, log);
 
     /// <inheritdoc cref="RecentAttempts.Read(string, int)"/>
     public NodeActivity Read(string database, int lastMinute)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Triggering;
@@ -6,9 +7,10 @@ using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Metrics;
 
-/// <summary>Records another sender's attempts, for the metrics and for the activity of databases.</summary>
-internal sealed class MeasuredSender(
-    IAttemptSender sender, NodeMetrics metrics, RecentAttempts recent, TimeProvider time) : IAttemptSender
+/// <summary>Records another sender's attempts, for the metrics and for the activity of databases. It logs the
+/// jobs that have ended with their worker, because no worker can.</summary>
+internal sealed partial class MeasuredSender(
+    IAttemptSender sender, NodeMetrics metrics, RecentAttempts recent, TimeProvider time, ILogger log) : IAttemptSender
 {
     public void Send(in SendRequest attempt, IAttemptLink link) =>
         sender.Send(attempt, new MeasuredLink(link, attempt.Route.Key, attempt.Key, attempt.LateFrom, this));
@@ -18,6 +20,11 @@ internal sealed class MeasuredSender(
         if (attempt.Result is { } result)
         {
             OnEnded(attempt.Route, attempt.Key, result, attempt.LatenessMs);
+            if (result.Error == AttemptError.LeaseExpired && attempt.State is JobState.Dead or JobState.Unknown)
+            {
+                var state = attempt.State == JobState.Dead ? "dead" : "unknown";
+                LogLostWorker(log, attempt.Key, state, result.Message ?? "Its worker was lost while it ran.");
+            }
         }
         else
         {
@@ -26,6 +33,9 @@ internal sealed class MeasuredSender(
     }
 
     public void RecordExpiry(JobKey job) => recent.AddExpiry(job);
+
+    [LoggerMessage(LogLevel.Warning, "The job {Job} is {State}. {Reason}")]
+    private static partial void LogLostWorker(ILogger log, JobKey job, string state, string reason);
 
     private long OnBegun(UnixMs due)
     {

@@ -112,10 +112,12 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
         }
     }
 
+    /// <summary>A third attempt ends at once, because a process runs such suspects one after the other.</summary>
     private ToolProcess StartWorker() => new(
     [
         "work", RunJobs.Database, Route, "--url", string.Join(',', cluster.Nodes.Select(static node => node.RestUrl)),
-        "--slots", $"{SlotCount}", "--", "sh", "-c", """exec flock -n -E 65 "$0/$TM_JOB_ID.lock" sleep "$1" """,
+        "--slots", $"{SlotCount}", "--", "sh", "-c",
+        """[ "$TM_JOB_ATTEMPT" -le 2 ] || set -- 0; exec flock -n -E 65 "$0/$TM_JOB_ID.lock" sleep "$1" """,
         options.Directory, $"{JobTime.TotalSeconds}",
     ]);
 

@@ -17,6 +17,8 @@ public sealed partial class JobStateMachine
             At = claim.At,
             TriedSince = row.TriedSinceOr(claim.At),
             FailedCount = row.FailedCount,
+            LapseCount = row.LapseCount,
+            Progress = row.Content.Progress,
             ExpiresAt = row.ExpiresAt,
             Salt = row.Salt,
             IsLease = claim.LeaseMs > 0,

@@ -16,7 +16,11 @@ public readonly record struct CallAnswer(ulong Token, JobAnswer Answer, NodeId L
 public readonly record struct NodeEnvelope(NodeId To, byte[] Bytes);
 
 /// <summary>A job that has left for a worker, or with a <paramref name="Result"/>, the end of that attempt.</summary>
-public readonly record struct WorkerAttempt(RouteKey Route, JobKey Key, long LatenessMs, AttemptResult? Result = null);
+public readonly record struct WorkerAttempt(RouteKey Route, JobKey Key, long LatenessMs, AttemptResult? Result = null)
+{
+    /// <summary>The job's state after the attempt; only valid with a result.</summary>
+    public JobState State { get; init; }
+}
 
 /// <summary>The output of a node's turn or of applying entries, as plain data. The lists are reused.</summary>
 public sealed class NodeOutput

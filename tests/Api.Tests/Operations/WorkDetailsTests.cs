@@ -78,15 +78,13 @@ public sealed class WorkDetailsTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(3, 2)]
-    [InlineData(10, 2)]
-    [InlineData(11, 5)]
-    [InlineData(1_000, 5)]
-    public async Task A_job_becomes_suspect_sooner_if_it_has_few_attempts(int attemptsMax, int lapseCount)
+    [InlineData(3)]
+    [InlineData(1_000)]
+    public async Task A_job_is_suspect_after_two_lapses_whatever_its_attempts(int attemptsMax)
     {
         await SendAsync("PATCH", Route, $$"""{"attempts_max":{{attemptsMax}}}""");
 
-        for (var lapse = 0; lapse < lapseCount; lapse++)
+        for (var lapse = 0; lapse < 2; lapse++)
         {
             Assert.Null((await NextAsync())["suspect"]);
         }

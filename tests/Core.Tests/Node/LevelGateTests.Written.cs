@@ -201,7 +201,7 @@ public sealed partial class LevelGateTests
         ContactList: Session TakesLeaders Heard Disks=6
         DiskWaits: LogMs DataMs IsLogStalled
         PullSupply: Route Waiting Session Grant LeftCount Handed
-        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From LapseCount IsSuspect
+        PulledJob: Group Key Lease Attempt TriggerTime LeaseMs TimeoutMs Content From LapseCount
         PeerBatchHeader: From To Channel Session SentBytes SeenSession SeenBytes DueNow WallNow IsStorageFull
           Level
         PeerChannel: Control Data

@@ -36,13 +36,14 @@ internal static class WorkerMutants
         {
             Rule = "lease-attempts",
         },
+        new("first-crash-kills-a-job", "Workers/Leases.cs",
+            "isGuilty ? AttemptVerdict.Never", "lapseCount > 0 ? AttemptVerdict.Never") { Rule = "lease-attempts" },
         new("lapse-forgets-the-progress", "RecordOutcome.cs", " ?? claim.Note?.Progress", "")
         {
             Rule = "lease-progress",
         },
         new("inherited-leases-take-no-slots", "Workers/Leases.cs",
-            "Slots.Take(Add(replica, claim, (view.Salt, view.Due, terms), now), now);",
-            "Add(replica, claim, (view.Salt, view.Due, terms), now);")
+            "Slots.Take(Add(replica, claim, job, now), now);", "Add(replica, claim, job, now);")
         {
             Rule = "lease-concurrency",
         },

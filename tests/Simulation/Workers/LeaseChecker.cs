@@ -19,6 +19,10 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// </summary>
     private const long EarlyReceiptMsMax = 500;
 
+    /// <summary>The crashes in a row after which docs/workers.md makes a job dead.</summary>
+    private const int CrashesMax = 4;
+    private const int CrashesMaxWithProgress = 10;
+
     private static readonly Counter LateJudged = Counter.Judged("lease-late");
     private static readonly Counter TimeoutJudged = Counter.Judged("lease-timeout");
     private readonly Dictionary<JobKey, JobRecord> _jobs = [];
@@ -58,6 +62,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
                 break;
             case ExtendClaim receipt when _leases.GetValueOrDefault((command.Key, receipt.Claim)) is { } lease:
                 CheckReceipt(lease, _jobs[command.Key].Create.TriggerTime - receipt.Time);
+                lease.IsNamed |= receipt.Note is not null;
                 lease.HasProgress |= receipt.Note?.Progress is not null;
                 break;
             case RecordOutcome outcome when answer.IsOk:
@@ -181,13 +186,31 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
             EndUnreported(lease, $"{outcome.Outcome} with {outcome.Error}");
         }
 
-        job.FailedCount += isOpen && outcome.Error is AttemptError.LeaseExpired or AttemptError.Worker ? 1 : 0;
+        // A worker that has given its name is taken to have crashed, which is no failure.
+        var isExpired = outcome.Error == AttemptError.LeaseExpired;
+        job.FailedCount += isOpen && (outcome.Error == AttemptError.Worker || (isExpired && !lease!.IsNamed)) ? 1 : 0;
+        if (isOpen && outcome.Outcome != OutcomeKind.Release && !outcome.WroteNothing)
+        {
+            job.LapseCount = isExpired ? job.LapseCount + 1 : 0;
+            CheckCrashes(job, lease!, outcome);
+        }
 
         // These workers postpone as if they stopped, so only new progress renews the attempts.
         var isRenewed = isOpen && outcome.Error == AttemptError.Postponed && lease!.HasProgress;
         job.FailedCount = isRenewed && Rules >= FeatureLevel.RenewedAttempts ? 0 : job.FailedCount;
         var isLate = job.FailedCount >= WorkPlan.AttemptsMax && state == JobState.Retrying;
         Require(!isLate, "lease-attempts", $"{outcome.Key} is tried again after {job.FailedCount} failures");
+    }
+
+    private void CheckCrashes(JobRecord job, LeaseRecord lease, RecordOutcome outcome)
+    {
+        if (outcome is { Error: AttemptError.LeaseExpired, Outcome: not OutcomeKind.Unknown } && lease.IsNamed)
+        {
+            var isRight = outcome.Outcome == OutcomeKind.Dead
+                ? job.LapseCount >= CrashesMax
+                : job.LapseCount < (lease.HasProgress ? CrashesMaxWithProgress : CrashesMax);
+            Require(isRight, "lease-attempts", $"{lease} ends with {outcome.Outcome} after {job.LapseCount} crashes");
+        }
     }
 
     /// <summary>Called when a worker may run a job: with the poll's response, or with that to its receipt.</summary>
@@ -289,12 +312,17 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
         public int FailedCount { get; set; }
 
+        /// <summary>Its latest attempts in a row whose leases have lapsed.</summary>
+        public int LapseCount { get; set; }
+
         /// <summary>When a client learned that it had stopped the job.</summary>
         public long? StoppedUs { get; set; }
     }
 
     private sealed class LeaseRecord(JobKey key, CommandNumber claim, DeliveryMode mode)
     {
+        public bool IsNamed { get; set; }
+
         public bool HasProgress { get; set; }
 
         public DeliveryMode Mode => mode;

@@ -40,6 +40,12 @@ public readonly record struct ClaimView(
     /// <summary>The number of earlier attempts that failed.</summary>
     public int FailedCount { get; init; }
 
+    /// <summary>The number of the latest attempts in a row whose leases have lapsed.</summary>
+    public int LapseCount { get; init; }
+
+    /// <summary>The progress that earlier attempts have stored; null for none.</summary>
+    public string? Progress { get; init; }
+
     /// <summary>When the job expires; 0 for never.</summary>
     public UnixMs ExpiresAt { get; init; }
 

@@ -27,6 +27,12 @@ internal sealed class Lease
 
     public required AttemptTerms Terms { get; init; }
 
+    /// <summary>The job's <see cref="JobRow.LapseCount"/> before this attempt.</summary>
+    public int LapseCount { get; init; }
+
+    /// <summary>The job's progress before this attempt.</summary>
+    public string? EarlierProgress { get; init; }
+
     /// <inheritdoc cref="ClaimRecord.IsOvertaking"/>
     public bool IsOvertaking { get; set; }
 

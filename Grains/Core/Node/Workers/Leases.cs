@@ -125,7 +125,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             || command is { Outcome: OutcomeKind.Postpone, Error: AttemptError.Postponed or AttemptError.Declined };
         if (answer.IsOk && lease is not null && !isReturned)
         {
-            Record(lease, command, output);
+            Record(lease, command, answer.State, output);
         }
     }
 
@@ -171,7 +171,8 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
                 var terms = new AttemptTerms(
                     claim.Route, effect.FailedCount, effect.TriedSince, claim.GiveUpAt, effect.ExpiresAt);
                 claim.TimeoutAt = TimeoutOf(claim, now, claim.At);
-                Add(applied.Replica, claim, (effect.Salt, effect.Due, terms), now);
+                var job = new ClaimedJob(effect.Salt, effect.Due, terms, effect.LapseCount, effect.Content?.Progress);
+                Add(applied.Replica, claim, job, now);
             }
             else if (effect.Kind == JobEffectKind.Settled && _leases.Count > 0
                 && _leases.TryGetValue((applied.Replica.Group, effect.Claim), out var lease))
@@ -197,7 +198,8 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
                 var claim = jobs.VNode.Jobs.ClaimOf(view.Key)!;
                 var terms = new AttemptTerms(
                     claim.Route, view.FailedCount, view.TriedSince, claim.GiveUpAt, view.ExpiresAt);
-                Slots.Take(Add(replica, claim, (view.Salt, view.Due, terms), now), now);
+                var job = new ClaimedJob(view.Salt, view.Due, terms, view.LapseCount, view.Progress);
+                Slots.Take(Add(replica, claim, job, now), now);
             }
         }
     }
@@ -244,7 +246,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         }
     }
 
-    private void Record(Lease lease, SettleLease command, NodeOutput output)
+    private void Record(Lease lease, SettleLease command, JobState state, NodeOutput output)
     {
         var isDone = command.Outcome == OutcomeKind.Complete;
         var verdict = isDone ? AttemptVerdict.Done
@@ -252,7 +254,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             : AttemptVerdict.Unknown;
         var result = new AttemptResult(verdict, command.Error, command.DurationMs) { Message = command.Message };
         var latenessMs = lease.SentAt - lease.LateFrom;
-        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, latenessMs, result));
+        output.WorkerAttempts.Add(new WorkerAttempt(lease.Id.Route, lease.Key, latenessMs, result) { State = state });
         if (isDone)
         {
             node.Trigger.Pull.NoteDone(lease.Id.Route, lease.SentAt, command.Time, lease.IsOvertaking);
@@ -263,8 +265,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         }
     }
 
-    private Lease Add(
-        GroupReplica replica, OpenClaim claim, (ulong Salt, UnixMs Due, AttemptTerms Terms) job, MonoMs now)
+    private Lease Add(GroupReplica replica, OpenClaim claim, in ClaimedJob job, MonoMs now)
     {
         var sentAt = claim.At > job.Due ? claim.At : job.Due;
         var firstMs = PermitTiming.Waited(PullTiming.ArrivalMs + claim.LeaseMs);
@@ -278,6 +279,8 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             Due = job.Due,
             OpenedAt = Policy.OpenedAt(claim.Route, job.Due, claim.At),
             Terms = job.Terms,
+            LapseCount = job.LapseCount,
+            EarlierProgress = job.Progress,
             SentAt = sentAt,
             BegunAt = claim.TimeoutAt is { } timeoutAt ? timeoutAt - claim.TimeoutMs : null,
             Deadline = now + (claim.AwaitsReceipt ? PullTiming.ReceiptMs : firstMs),
@@ -329,12 +332,18 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     private SettleLease LapseOf(Lease lease, MonoMs now, UnixMs time)
     {
         var command = CommandOf(lease.Key, lease.Id, lease, now, time);
-        if (ClaimOf(lease).AwaitsReceipt)
+        var claim = ClaimOf(lease);
+        if (claim.AwaitsReceipt)
         {
             return command with { Outcome = OutcomeKind.Release };
         }
 
-        // A lapse at a worker counts as a failure, so that a job that kills its workers becomes dead.
+        if (claim.Note is { } note)
+        {
+            return CrashOf(lease, note, command);
+        }
+
+        // A worker that gives no name may let a lease lapse on purpose, instead of reporting a failure.
         var hasArrived = HasArrived(lease, now);
         command = command with
         {
@@ -346,6 +355,23 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
         var keptDue = ClockSteps.IsTakenBack(lease.Due, time) ? time : lease.Due;
         var due = hasArrived ? time + DrawBackoffMs(lease) : keptDue;
         return Policy.WithRetry(command, lease.Terms, due);
+    }
+
+    /// <summary>A worker has begun the job, and is gone. Its stored note proves that, even if this node has ended
+    /// together with it.</summary>
+    private SettleLease CrashOf(Lease lease, WorkNote note, SettleLease command)
+    {
+        var lapseCount = lease.LapseCount + 1;
+        var hasAdvanced = note.Progress is not null && note.Progress != lease.EarlierProgress;
+        var isGuilty = Suspects.IsGuilty(lapseCount, hasAdvanced);
+        var verdict = isGuilty ? AttemptVerdict.Never : AttemptVerdict.Unknown;
+        var crash = command with
+        {
+            Outcome = AttemptPolicy.Judge(lease.Mode, verdict, hasBegun: true, isOfJob: false),
+            Error = AttemptError.LeaseExpired,
+            Message = isGuilty ? $"The job has lost its worker {lapseCount} times in a row. It may crash it." : null,
+        };
+        return Policy.WithRetry(crash, lease.Terms, command.Time);
     }
 
     /// <summary>A job that has never failed is unlikely to have killed its worker, so it returns at once.</summary>
@@ -363,4 +389,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
 
         return node.Engine.Level < FeatureLevel.Contacts || node.Peers.IsSteadySince(front, at, now);
     }
+
+    private readonly record struct ClaimedJob(
+        ulong Salt, UnixMs Due, AttemptTerms Terms, int LapseCount, string? Progress);
 }

@@ -216,11 +216,9 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         }
 
         var route = _routes.GetValueOrDefault((supply.Route, sendsReceipts));
-        var attemptsMax = node.Routes.TryGet(supply.Route, out var known) ? known.AttemptsMax : 0;
         foreach (var job in supply.Handed.Jobs)
         {
             job.From = from;
-            job.IsSuspect = Suspects.Include(job.LapseCount, attemptsMax);
             if (isLate || route is null)
             {
                 releases.Add(job, now, output);

@@ -40,8 +40,8 @@ public sealed record PulledJob
     /// it.</summary>
     public int LapseCount { get; internal set; }
 
-    /// <summary>See <see cref="Suspects"/>. It is not encoded: the node with the poll sets it.</summary>
-    public bool IsSuspect { get; internal set; }
+    /// <summary>See <see cref="Suspects"/>.</summary>
+    public bool IsSuspect => Suspects.Include(LapseCount);
 
     /// <summary>The leader that has handed the job over. It is not encoded: the node with the poll sets it.</summary>
     public NodeId From { get; internal set; }

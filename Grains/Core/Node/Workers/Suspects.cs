@@ -1,14 +1,22 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>Decides when a job is suspected of killing its workers. A process runs one such job at a time.</summary>
-/// <remarks>That saves the attempts of the jobs that died beside it. But crashes for any other reason make all running
-/// jobs suspect, and they then run in a row. So a route with many attempts waits for more evidence.</remarks>
+/// <summary>Decides from a job's lapses in a row whether it is the one that ends its workers.</summary>
+/// <remarks>A crash hits all jobs of a process, so it is no failure of any one. After two, a job is suspect, and a
+/// process runs one such job at a time. After three, a worker runs it alone. The fourth is then its own. The route's
+/// attempts play no part: with few, harmless jobs would die, and with many, the application would stay down.</remarks>
 internal static class Suspects
 {
-    private const int FewAttemptsMax = 10;
-    private const int LapsesMinOfFewAttempts = 2;
-    private const int LapsesMin = 5;
+    private const int LapsesMin = 2;
+    private const int LapsesMax = 4;
 
-    public static bool Include(int lapseCount, int attemptsMax) =>
-        lapseCount >= (attemptsMax <= FewAttemptsMax ? LapsesMinOfFewAttempts : LapsesMin);
+    /// <summary>A long job that resumes from its progress may outlive many processes. The history of a job must be
+    /// long enough to show this many lapses.</summary>
+    private const int LapsesMaxWithProgress = 10;
+
+    public static bool Include(int lapseCount) => lapseCount >= LapsesMin;
+
+    /// <param name="lapseCount">The lapses in a row, including the present one.</param>
+    /// <param name="hasAdvanced">Whether the lapsed attempt has stored new progress.</param>
+    public static bool IsGuilty(int lapseCount, bool hasAdvanced) =>
+        lapseCount >= (hasAdvanced ? LapsesMaxWithProgress : LapsesMax);
 }

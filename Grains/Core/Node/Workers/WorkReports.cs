@@ -73,7 +73,11 @@ internal sealed class WorkReports(NodeContext node)
             Error = AttemptError.Declined,
             WroteNothing = true,
         };
-        var triedForMs = lease is null ? 0 : command.Time - lease.Terms.TriedSince;
+
+        // A suspect only waits for its turn. With growing pauses, a few short ones would take many minutes.
+        var triedForMs = lease is null || Suspects.Include(lease.LapseCount)
+            ? 0
+            : command.Time - lease.Terms.TriedSince;
         return WithRetry(declined, lease, Math.Clamp(triedForMs / DeclinedDivisor, ReturnMsMin, DeclinedMsMax));
     }
 

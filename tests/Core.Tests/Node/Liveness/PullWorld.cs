@@ -78,6 +78,9 @@ internal sealed class PullWorld
     public JobAnswer Fail(PulledJob job, int? delayMs = null) =>
         Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Retry, DelayMs = delayMs });
 
+    public JobAnswer Decline(PulledJob job) =>
+        Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Decline });
+
     public AttemptRecord? LastAttempt() =>
         Assert.IsType<JobView>(World.Answer(World.Get(Leader, VNode, "1")).Body).LastAttempt;
 

@@ -14,7 +14,7 @@ public sealed class WorkerProcessTests
     private readonly Processes _processes = new();
 
     [Theory]
-    [InlineData(DeliveryMode.AtLeastOnce, JobState.Dead)]
+    [InlineData(DeliveryMode.AtLeastOnce, JobState.Retrying)]
     [InlineData(DeliveryMode.AtMostOnce, JobState.Unknown)]
     public void The_lease_of_a_process_that_has_ended_lapses_at_once(DeliveryMode mode, JobState expected)
     {
@@ -60,7 +60,7 @@ public sealed class WorkerProcessTests
         var atBreakpoint = Assert.IsType<LeaseView>(pull.Extend(job).Body).Status;
         pull.World.Run(3_500);
 
-        Assert.Equal((LeaseStatus.Held, JobState.Dead), (atBreakpoint, pull.State()));
+        Assert.Equal((LeaseStatus.Held, JobState.Retrying), (atBreakpoint, pull.State()));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class WorkerProcessTests
             _processes.Reading = new(HasEnded: false, second * 1_000);
         }
 
-        Assert.Equal(JobState.Dead, pull.State());
+        Assert.Equal(JobState.Retrying, pull.State());
     }
 
     [Fact]
