@@ -40,6 +40,12 @@ internal static class OperationFilter
             operation.Parameters.Add(Header(WorkerHeaders.Version, WorkerHeaders.VersionDescription));
         }
 
+        if (rules.Id == "watchRoutes")
+        {
+            operation.Parameters.Add(Header(WorkerHeaders.Busy, WorkerHeaders.BusyDescription));
+            operation.Parameters.Add(Header(WorkerHeaders.Version, WorkerHeaders.VersionDescription));
+        }
+
         if (rules.TakesKeepLimits)
         {
             operation.Parameters.Add(Header(KeepLimitsHeaderAttribute.Name, KeepLimitsHeaderAttribute.Description));

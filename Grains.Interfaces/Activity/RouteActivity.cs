@@ -43,6 +43,10 @@ public sealed record RouteActivity
     /// <summary>How long its attempts have lasted; null if none has ended.</summary>
     [Id(8)]
     public AttemptDuration? Duration { get; init; }
+
+    /// <summary>Those of the <see cref="Workers"/> that have no room for a job; null for a webhook route.</summary>
+    [Id(9)]
+    public ImmutableArray<string>? BusyWorkers { get; init; }
 }
 
 /// <summary>A failed attempt and its job.</summary>

@@ -30,4 +30,8 @@ public sealed record WatchSpec
     /// <inheritdoc cref="PullSpec.Client"/>
     [Id(4)]
     public string? Client { get; init; }
+
+    /// <summary>Whether the worker has no room for a job of these routes, and calls only to stay listed.</summary>
+    [Id(5)]
+    public bool IsBusy { get; init; }
 }

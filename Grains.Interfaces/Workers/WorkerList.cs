@@ -62,4 +62,9 @@ public sealed record ListedWorker
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.worker-route")]
-public sealed record WorkerRoute([property: Id(0)] string Id, [property: Id(1)] int RunningCount);
+public sealed record WorkerRoute([property: Id(0)] string Id, [property: Id(1)] int RunningCount)
+{
+    /// <summary>Whether the worker has reported that it has no room for another job of this route.</summary>
+    [Id(2)]
+    public bool IsBusy { get; init; }
+}

@@ -36,4 +36,8 @@ internal sealed record NodeActivity
     /// <summary>The jobs that have expired while this node led their vnodes. Older versions send 0.</summary>
     [Id(7)]
     public long ExpiredCount { get; init; }
+
+    /// <summary>Those of the <see cref="Workers"/> that have no room for a job. Older versions send null.</summary>
+    [Id(8)]
+    public Dictionary<string, List<string>>? BusyWorkers { get; init; }
 }

@@ -35,7 +35,8 @@ internal sealed record WorkerContact(
     [property: Id(1)] string Route,
     [property: Id(2)] long SilentMs,
     [property: Id(3)] string? Version,
-    [property: Id(4)] string? Client);
+    [property: Id(4)] string? Client,
+    [property: Id(5)] bool IsBusy = false);
 
 /// <summary>The number of a route's jobs that a worker runs.</summary>
 [GenerateSerializer]

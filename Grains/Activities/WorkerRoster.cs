@@ -23,7 +23,9 @@ internal sealed class WorkerRoster(TimeProvider time)
     private long _sweptAt;
 
     /// <summary>Notes a call for a route that exists, so the cluster's limit of routes bounds the memory.</summary>
-    public void Note(RouteKey route, string? worker, string? version = null, string? client = null)
+    /// <remarks><paramref name="isBusy"/> is null for an extend, which does not show whether the worker has room.
+    /// </remarks>
+    public void Note(RouteKey route, string? worker, string? version = null, string? client = null, bool? isBusy = null)
     {
         lock (_gate)
         {
@@ -33,7 +35,15 @@ internal sealed class WorkerRoster(TimeProvider time)
                 _contacts.Add(route, names = []);
             }
 
-            names[worker ?? "unnamed"] = new Contact(time.GetTimestamp(), version, client);
+            worker ??= "unnamed";
+            var now = time.GetTimestamp();
+            var busyAt = isBusy switch
+            {
+                true => now,
+                false => null,
+                null => names.GetValueOrDefault(worker).BusyAt,
+            };
+            names[worker] = new Contact(now, version, client, busyAt);
             if (names.Count > NamesMax)
             {
                 names.Remove(names.MinBy(static name => name.Value.At).Key);
@@ -70,6 +80,17 @@ internal sealed class WorkerRoster(TimeProvider time)
         }
     }
 
+    /// <summary>Returns the busy workers of a database by the id of their route.</summary>
+    public Dictionary<string, List<string>> BusyOf(string database)
+    {
+        lock (_gate)
+        {
+            return RoutesOf(database).ToDictionary(
+                static route => route.Id,
+                route => _contacts[route].Where(name => IsBusy(name.Value)).Select(static name => name.Key).ToList());
+        }
+    }
+
     /// <summary>Returns this node's part of a database's list of workers.</summary>
     public WorkerReport Report(string database, RunningJobs running)
     {
@@ -102,11 +123,13 @@ internal sealed class WorkerRoster(TimeProvider time)
         from name in _contacts[route]
         let silentMs = MsSince(name.Value.At)
         where silentMs < RememberedMs
-        select new WorkerContact(name.Key, route.Id, silentMs, name.Value.Version, name.Value.Client);
+        select new WorkerContact(name.Key, route.Id, silentMs, name.Value.Version, name.Value.Client, IsBusy(name.Value));
 
     private long MsSince(long at) => (long)time.GetElapsedTime(at).TotalMilliseconds;
 
     private bool IsRecent(long at) => MsSince(at) < ConnectedMs;
+
+    private bool IsBusy(Contact contact) => contact.BusyAt is { } at && IsRecent(at);
 
     private void Sweep()
     {
@@ -133,5 +156,5 @@ internal sealed class WorkerRoster(TimeProvider time)
         }
     }
 
-    private readonly record struct Contact(long At, string? Version, string? Client);
+    private readonly record struct Contact(long At, string? Version, string? Client, long? BusyAt);
 }

@@ -107,9 +107,13 @@ internal sealed class ActivityGrain(
         };
     }
 
-    private static IEnumerable<string> WorkersOf(string id, List<NodeActivity> parts) =>
-        parts.SelectMany(part => part.Workers?.GetValueOrDefault(id) ?? []).Distinct().Order(StringComparer.Ordinal)
-            .Take(WorkerRoster.NamesMax);
+    private static RouteActivity WithWorkers(RouteActivity route, List<NodeActivity> parts)
+    {
+        var names = parts.SelectMany(part => part.Workers?.GetValueOrDefault(route.Id) ?? []).Distinct()
+            .Order(StringComparer.Ordinal).Take(WorkerRoster.NamesMax).ToList();
+        var busy = parts.SelectMany(part => part.BusyWorkers?.GetValueOrDefault(route.Id) ?? []);
+        return route with { Workers = [.. names], BusyWorkers = [.. names.Intersect(busy)] };
+    }
 
     /// <summary>Lists the existing routes that have attempts or jobs, and the first idle ones.</summary>
     private IEnumerable<RouteActivity> RoutesOf(List<NodeActivity> parts, RouteCounts counts, RouteTable routes)
@@ -119,13 +123,10 @@ internal sealed class ActivityGrain(
             .Where(route => route.Key.Database == Database).Select(static route => route.Key.Id);
         return parts.SelectMany(static part => part.Routes.Keys).Union(held).Union(counts.Routes)
             .Where(id => routes.TryGet(RouteKey.Of(Database, id), out _)).Union(first)
-            .Select(id => ActivityOf(id, parts, held.Contains(id)) with
-            {
-                States = counts.Of(id),
-                Workers = routes.TryGet(RouteKey.Of(Database, id), out var route) && route.IsPull
-                    ? [.. WorkersOf(id, parts)]
-                    : null,
-            })
+            .Select(id => ActivityOf(id, parts, held.Contains(id)) with { States = counts.Of(id) })
+            .Select(activity => routes.TryGet(RouteKey.Of(Database, activity.Id), out var route) && route.IsPull
+                ? WithWorkers(activity, parts)
+                : activity)
             .OrderByDescending(static route =>
                 (route.IsHeld, route.FailedCount, route.States?[JobStatus.Dead], route.SucceededCount))
             .ThenBy(static route => route.Id, StringComparer.Ordinal);

@@ -27,7 +27,7 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
         var routes = watch.Routes.Distinct().Select(id => RouteKey.Of(Database, id)).ToList();
         foreach (var route in routes.Where(watches.IsPullRoute))
         {
-            roster.Note(route, watch.Worker, watch.WorkerVersion, watch.Client);
+            roster.Note(route, watch.Worker, watch.WorkerVersion, watch.Client, watch.IsBusy);
         }
 
         var answer = await watches.WatchAsync(new WatchRequest(routes, watch.WaitMs), cancellationToken);

@@ -47,6 +47,7 @@ internal static class WorkerLists
         var current = contacts.Where(contact => contact.SilentMs - last!.SilentMs < WorkerRoster.ConnectedMs);
         var counts = loads.ToLookup(static load => load.Route, static load => load.RunningCount);
         var ids = current.Select(static contact => contact.Route).Union(loads.Select(static load => load.Route));
+        var busy = contacts.Where(static contact => contact.IsBusy).Select(static contact => contact.Route).ToHashSet();
         return new ListedWorker
         {
             Name = name,
@@ -54,8 +55,10 @@ internal static class WorkerLists
             Client = last?.Client,
             IsConnected = last?.SilentMs < WorkerRoster.ConnectedMs,
             LastContactMs = nowMs - last?.SilentMs,
-            Routes = [.. ids.Order(StringComparer.Ordinal).Select(id => new WorkerRoute(id, counts[id].Sum()))],
+            Routes = [.. ids.Order(StringComparer.Ordinal).Select(RouteOf)],
         };
+
+        WorkerRoute RouteOf(string id) => new(id, counts[id].Sum()) { IsBusy = busy.Contains(id) };
     }
 
     /// <summary>Jobs keep only the start of a long name. The list must have the same name, so that they match.

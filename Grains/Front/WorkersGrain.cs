@@ -34,7 +34,7 @@ internal sealed class WorkersGrain(
         }
 
         var key = RouteKey.Of(Database, route);
-        NoteWorker(key, pull.Worker, pull.WorkerVersion, pull.Client);
+        NoteWorker(key, pull.Worker, pull.WorkerVersion, pull.Client, isBusy: false);
         var begunAt = time.GetTimestamp();
         var poll = new PollRequest(key, pull.JobsMax, pull.WaitMs) { SendsReceipts = pull.SendsReceipts };
         var result = await polls.PullAsync(poll, cancellationToken);
@@ -76,7 +76,7 @@ internal sealed class WorkersGrain(
         }
 
         // These calls bypass the queue of writes: a flood of creates must not make leases lapse.
-        NoteWorker(leases[0].Lease.Route, extend!.Worker, extend.WorkerVersion, extend.Client);
+        NoteWorker(leases[0].Lease.Route, extend!.Worker, extend.WorkerVersion, extend.Client, isBusy: null);
         var answers = calls.ConvertAll(call => vnodes.AskAsync(ShardMap.VNodeOf(call.Key, vnodes.Count), call));
         await ExtendWait.ForAsync(answers, extend.IsReceipt, time);
         var results = ImmutableArray.CreateBuilder<LeaseResult>(answers.Count);
@@ -152,11 +152,11 @@ internal sealed class WorkersGrain(
         return vnodes.Count == 0 || vnodes.Level < FeatureLevel.Pull ? Replies.ErrorOf(ErrorCode.Unavailable) : null;
     }
 
-    private void NoteWorker(RouteKey route, string? worker, string? version, string? client)
+    private void NoteWorker(RouteKey route, string? worker, string? version, string? client, bool? isBusy)
     {
         if (polls.IsPullRoute(route))
         {
-            roster.Note(route, worker, version, client);
+            roster.Note(route, worker, version, client, isBusy);
         }
     }
 

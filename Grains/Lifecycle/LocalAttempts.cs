@@ -30,7 +30,11 @@ internal sealed class LocalAttempts(
     public NodeActivity Read(string database, int lastMinute)
     {
         NoteDepartures();
-        return recent.Read(database, lastMinute) with { Workers = metrics.Routes.Workers.Of(database) };
+        return recent.Read(database, lastMinute) with
+        {
+            Workers = metrics.Routes.Workers.Of(database),
+            BusyWorkers = metrics.Routes.Workers.BusyOf(database),
+        };
     }
 
     public NodeHistory Read(HistoryQuery query, NodeHost host)

@@ -49,6 +49,20 @@ scenario("A pull route is created and edited, and shows its worker and the worke
   await page.locator(".timeline").getByText(message).waitFor();
 });
 
+scenario("A worker without room for a job is shown as busy", async (page) => {
+  await cluster.send("PUT", "/route/crowded/work", { type: "pull" });
+  const watch = { routes: ["work"], wait_ms: 0, worker: "host-1" };
+  const report = () => cluster.send("POST", "/watch/crowded", watch, { "Time-Machine-Worker-Busy": "true" });
+
+  await report();
+  await show(page, "route", { db: "crowded", id: "work" });
+  await page.getByText("All workers are busy.").waitFor();
+
+  await report();
+  await show(page, "workers", { db: "crowded" });
+  await page.getByText("busy", { exact: true }).waitFor();
+});
+
 scenario("Dead jobs are grouped by reason, and one group is listed and redriven", async (page) => {
   const errorOf = (n) => n < 6 ? { error_type: "NotFoundError", error: `order ${n} not found` }
     : n < 9 ? { error_type: "TimeoutError", error: `no response from 10.0.0.${n}:5432 within ${n}000 ms` }

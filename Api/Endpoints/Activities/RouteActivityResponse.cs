@@ -28,6 +28,10 @@ internal sealed class RouteActivityResponse(RouteActivity route)
     /// <summary>The names of up to 100 workers that have called in the last 30 s. Only a pull route has it.</summary>
     public IEnumerable<string>? Workers => route.Workers;
 
+    /// <summary>Those of them that have had no room for a job of this route for 5 s. Absent if there are none.
+    /// </summary>
+    public IEnumerable<string>? BusyWorkers => route.BusyWorkers is [_, ..] busy ? busy : null;
+
     /// <summary>The newest failed attempt. Absent if none has failed.</summary>
     public FailedAttemptResponse? LastError => route.LastError is { } last
         ? new(

@@ -18,6 +18,9 @@ internal sealed class ListedWorkerResponse(ListedWorker worker)
     /// <summary>True if it has called in the last 30 s.</summary>
     public bool Connected => worker.IsConnected;
 
+    /// <summary>True if it has had no room for a job of one of its routes for 5 s. Otherwise absent.</summary>
+    public bool? Busy => worker.Routes.Any(static route => route.IsBusy) ? true : null;
+
     /// <summary>When it last began a pull or an extend, in milliseconds since 1970. Absent if no node remembers that.
     /// </summary>
     public long? LastContactAt => worker.LastContactMs;
@@ -26,11 +29,12 @@ internal sealed class ListedWorkerResponse(ListedWorker worker)
     public int Running => worker.Routes.Sum(static route => route.RunningCount);
 
     /// <summary>Its routes, by id.</summary>
-    public IEnumerable<WorkerRouteResponse> Routes =>
-        worker.Routes.Select(static route => new WorkerRouteResponse(route.Id, route.RunningCount));
+    public IEnumerable<WorkerRouteResponse> Routes => worker.Routes.Select(
+        static route => new WorkerRouteResponse(route.Id, route.RunningCount, route.IsBusy ? true : null));
 }
 
 /// <summary>A route of a worker.</summary>
 /// <param name="Id" example="reports">The id of the route.</param>
 /// <param name="Running">The worker's running jobs on this route.</param>
-internal sealed record WorkerRouteResponse(string Id, int Running);
+/// <param name="Busy">True if it has had no room for a job of this route for 5 s. Otherwise absent.</param>
+internal sealed record WorkerRouteResponse(string Id, int Running, bool? Busy);

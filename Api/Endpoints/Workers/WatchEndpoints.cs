@@ -22,6 +22,7 @@ internal sealed class WatchEndpoints(IGrainFactory grains, IHostApplicationLifet
         {
             WorkerVersion = WorkerHeaders.VersionOf(http.Request),
             Client = WorkerHeaders.ClientOf(http.Request),
+            IsBusy = WorkerHeaders.IsBusy(http.Request),
         };
         if (WatchRules.Check(watch) is { } invalid)
         {

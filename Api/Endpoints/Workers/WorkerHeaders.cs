@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace TimeMachine.Api.Endpoints.Workers;
 
-/// <summary>Reads the headers by which a pull or an extend describes its worker.</summary>
+/// <summary>Reads the headers by which a pull, a watch or an extend describes its worker.</summary>
 /// <remarks>They are headers because older nodes refuse unknown fields. A bad value never stops a worker.</remarks>
 internal static class WorkerHeaders
 {
@@ -11,6 +11,11 @@ internal static class WorkerHeaders
     public const string VersionDescription = "The version of the worker's application, for the list of workers: 1 to "
         + "128 printable ASCII characters. Any other value is ignored, with a warning.";
 
+    public const string Busy = "Time-Machine-Worker-Busy";
+
+    public const string BusyDescription = "`true`: the worker has no room for a job of these routes. It is listed as "
+        + "busy for 30 s, or until its next pull or plain watch.";
+
     /// <summary>Only the package of the local node sends it: see docs/formats/local-directory.md.</summary>
     private const string Process = "Time-Machine-Worker-Process";
 
@@ -18,6 +23,8 @@ internal static class WorkerHeaders
         ulong.TryParse(request.Headers[Process], NumberStyles.None, CultureInfo.InvariantCulture, out var process)
             ? process
             : null;
+
+    public static bool IsBusy(HttpRequest request) => bool.TryParse(request.Headers[Busy], out var isBusy) && isBusy;
 
     public static string? VersionOf(HttpRequest request) => OrNull(request.Headers[Version].ToString());
 

@@ -113,6 +113,11 @@ internal sealed class ActivityCommands(Session session)
         return ExitStatus.Done;
     }
 
+    private static string? NameOf(string? worker, JsonElement route) =>
+        route.TryGetProperty("busy_workers", out var busy) && busy.EnumerateArray().Any(one => one.ValueEquals(worker))
+            ? $"{worker} (busy)"
+            : worker;
+
     private void NoteWorkers(JsonElement routes)
     {
         foreach (var route in routes.EnumerateArray())
@@ -121,7 +126,7 @@ internal sealed class ActivityCommands(Session session)
             {
                 var names = workers.GetArrayLength() == 0
                     ? "no worker is connected"
-                    : string.Join(", ", workers.EnumerateArray());
+                    : string.Join(", ", workers.EnumerateArray().Select(worker => NameOf(worker.GetString(), route)));
                 session.Note($"Workers of {route.GetProperty("id")}: {names}");
             }
         }

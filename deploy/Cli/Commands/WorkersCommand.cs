@@ -4,7 +4,8 @@ namespace TimeMachine.Cli.Commands;
 
 internal sealed class WorkersCommand(Session session)
 {
-    private static readonly string[] Columns = ["name", "version", "routes", "running", "connected", "last_contact_at"];
+    private static readonly string[] Columns =
+        ["name", "version", "routes", "running", "connected", "busy", "last_contact_at"];
 
     private readonly Argument<string> _database = new Symbols(session).Database;
 
@@ -24,6 +25,7 @@ internal sealed class WorkersCommand(Session session)
     {
         var row = JsonObject.Create(worker)!;
         row["routes"] = string.Join(',', worker.GetProperty("routes").EnumerateArray().Select(IdOf));
+        row["busy"] ??= false;
         return Output.ElementOf(row);
     }
 

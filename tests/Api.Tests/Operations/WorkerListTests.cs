@@ -42,6 +42,25 @@ public sealed class WorkerListTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_busy_worker_stays_busy_through_its_extends_until_it_pulls()
+    {
+        var lease = await BeginJobAsync("shop", "web-1");
+        await PullAsync("shop/fax", "web-2");
+        var watch = """{"routes":["mail","fax"],"worker":"web-1"}""";
+
+        await SendAsync("POST", "/watch/shop", watch, ("Time-Machine-Worker-Busy", "true"));
+        await SendAsync("POST", "/route/shop/mail/extend", $$"""{"leases":["{{lease}}"],"worker":"web-1"}""");
+        await PullAsync("shop/fax", "web-1");
+
+        var workers = await ListAsync();
+        var routes = (await SendAsync("GET", "/activity/shop"))["routes"]!.AsArray();
+        Assert.Equal([true, null], workers.Select(worker => (bool?)worker!["busy"]));
+        Assert.Equal([null, true], workers[0]!["routes"]!.AsArray().Select(route => (bool?)route!["busy"]));
+        var busy = Assert.Single(routes, route => route!["busy_workers"] is not null)!;
+        Assert.Equal(("mail", """["web-1"]"""), ((string?)busy["id"], busy["busy_workers"]!.ToJsonString()));
+    }
+
+    [Fact]
     public async Task A_settled_job_no_longer_counts()
     {
         var lease = await BeginJobAsync("shop", "web-1");

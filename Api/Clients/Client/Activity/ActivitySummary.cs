@@ -36,6 +36,9 @@ public sealed record RouteSummary(string Id, long Succeeded, long Failed)
     /// <summary>The workers that have called this pull route in the last 30 s.</summary>
     public IReadOnlyList<string>? Workers { get; init; }
 
+    /// <summary>Those of them that have had no room for a job for 5 s; null if there are none.</summary>
+    public IReadOnlyList<string>? BusyWorkers { get; init; }
+
     /// <summary>The newest failed attempt; null if none has failed.</summary>
     public AttemptSummary? LastError { get; init; }
 

@@ -1106,6 +1106,8 @@ class ListedWorker(TypedDict):
     """The first 128 characters of its `User-Agent`. Absent if its last call had none."""
     connected: 'bool'
     """True if it has called in the last 30 s."""
+    busy: NotRequired['bool | None']
+    """True if it has had no room for a job of one of its routes for 5 s. Otherwise absent."""
     last_contact_at: NotRequired['int | None']
     """When it last began a pull or an extend, in milliseconds since 1970. Absent if no node remembers that."""
     running: 'int'
@@ -1590,6 +1592,8 @@ class RouteActivity(TypedDict):
     """True if the recipient accepts nothing at the moment, so that the jobs of the route wait."""
     workers: NotRequired['list[str] | None']
     """The names of up to 100 workers that have called in the last 30 s. Only a pull route has it."""
+    busy_workers: NotRequired['list[str] | None']
+    """Those of them that have had no room for a job of this route for 5 s. Absent if there are none."""
     last_error: NotRequired['FailedAttempt | None']
     """The newest failed attempt. Absent if none has failed."""
     lateness: NotRequired['Lateness | None']
@@ -2422,6 +2426,8 @@ class WorkerRoute(TypedDict):
     """The id of the route."""
     running: 'int'
     """The worker's running jobs on this route."""
+    busy: NotRequired['bool | None']
+    """True if it has had no room for a job of this route for 5 s. Otherwise absent."""
 
 
 class WrittenSchedule(TypedDict):
@@ -3417,13 +3423,16 @@ class Api:
         self,
         db: str,
         body: Watch,
+        *,
+        time_machine_worker_busy: str | None = None,
+        time_machine_worker_version: str | None = None,
     ) -> WatchedRoutes:
         """Wait until one of many routes has due jobs"""
         return cast("WatchedRoutes", self._send(
             "POST", "/watch/{db}",
             {"db": db},
             {},
-            {},
+            {"Time-Machine-Worker-Busy": time_machine_worker_busy, "Time-Machine-Worker-Version": time_machine_worker_version},
             body))
 
     def get_activity(

@@ -14,6 +14,7 @@ internal sealed partial class SteppedNode : INodes
         {
             Held = Read(loop => loop.Core.Trigger.HeldRoutesOf(database)),
             Workers = Workers.Of(database),
+            BusyWorkers = Workers.BusyOf(database),
         },
     ]);
 

@@ -3214,6 +3214,8 @@ export interface components {
             client?: string | null;
             /** @description True if it has called in the last 30 s. */
             connected: boolean;
+            /** @description True if it has had no room for a job of one of its routes for 5 s. Otherwise absent. */
+            busy?: boolean | null;
             /**
              * Format: int64
              * @description When it last began a pull or an extend, in milliseconds since 1970. Absent if no node remembers that.
@@ -4007,6 +4009,8 @@ export interface components {
             held: boolean;
             /** @description The names of up to 100 workers that have called in the last 30 s. Only a pull route has it. */
             workers?: string[] | null;
+            /** @description Those of them that have had no room for a job of this route for 5 s. Absent if there are none. */
+            busy_workers?: string[] | null;
             /** @description The newest failed attempt. Absent if none has failed. */
             last_error?: components["schemas"]["FailedAttempt"] | null;
             /** @description The lateness of the route. Absent if no request was sent. */
@@ -5322,6 +5326,8 @@ export interface components {
              * @description The worker's running jobs on this route.
              */
             running: number;
+            /** @description True if it has had no room for a job of this route for 5 s. Otherwise absent. */
+            busy?: boolean | null;
         };
         /** @description A schedule. A key without the scope `read` gets only `id`, `db`, `collection`, `state`, `version`, `cron`, `every_ms`, `anchor_at`, `dates`, `time_zone`, `start_at`, `end_at`, `count`, `exclude_dates`, `route`, `meta`, `mode`, `expire_after_ms`, `missed`, `missed_window_ms`, `overlap`, `jitter_ms`, `keep_last`, `dialect`, `interval`, `unit`, `anchor_local`, `tags`, `pause_with_route`, `replace_retries`, `lane`, `alert`, `description`, `warning`, `next`, `skipped`, `open_jobs`, `finished_jobs`, `filled`. */
         WrittenSchedule: {
@@ -9397,7 +9403,12 @@ export interface operations {
     watchRoutes: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** @description `true`: the worker has no room for a job of these routes. It is listed as busy for 30 s, or until its next pull or plain watch. */
+                "Time-Machine-Worker-Busy"?: string;
+                /** @description The version of the worker's application, for the list of workers: 1 to 128 printable ASCII characters. Any other value is ignored, with a warning. */
+                "Time-Machine-Worker-Version"?: string;
+            };
             path: {
                 /**
                  * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.

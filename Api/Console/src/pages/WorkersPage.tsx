@@ -63,16 +63,16 @@ function Routes({ worker: { routes } }: { worker: ListedWorker }) {
   const busiest = [...routes].sort((a, b) => b.running - a.running).slice(0, routeCountMax);
   return (
     <span class="tags">
-      {busiest.map(({ id, running }) => (
-        <a href={routeLink(id)} title={`${id}: ${count(running)} running`}>{id}</a>
+      {busiest.map(({ id, running, busy }) => (
+        <a href={routeLink(id)} title={`${id}: ${count(running)} running${busy ? ", no room for more" : ""}`}>{id}</a>
       ))}
       {routes.length > routeCountMax && <span>{count(routes.length - routeCountMax)} more</span>}
     </span>
   );
 }
 
-const StateOf = ({ worker: { connected, running } }: { worker: ListedWorker }) => connected
-  ? <Badge tone="good">connected</Badge>
+const StateOf = ({ worker: { connected, busy, running } }: { worker: ListedWorker }) => connected
+  ? <Badge tone="good">{busy ? "busy" : "connected"}</Badge>
   : <Badge tone={running > 0 ? "warn" : "plain"}>no contact</Badge>;
 
 const columns: Column<ListedWorker>[] = [

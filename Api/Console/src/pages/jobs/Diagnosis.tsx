@@ -8,7 +8,7 @@ import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
 import { absolute, duration, lateMs, minute } from "../../text/times";
-import { lacksWorker } from "../routes/health";
+import { isBusy, lacksWorker } from "../routes/health";
 import { ResponseText } from "../routes/Keeping";
 import { isOverdue } from "./pace";
 import { Elapsed, runTimeOf } from "./RunTime";
@@ -104,6 +104,7 @@ function useObstacle(job: Job, isLate: boolean): string | undefined {
   }
   if (!isLate) return undefined;
   if (lacksWorker(route, activity)) return "No worker is connected to its route.";
+  if (isBusy(activity)) return "All workers of its route are busy. Their logs name the jobs that they wait for.";
   if (route.type === "pull") {
     return "Its workers may be busy, a job of its exclusive group may be running, or its route may be at its limit.";
   }

@@ -15,7 +15,7 @@ import { longReason } from "../../text/reasons";
 import { duration } from "../../text/times";
 import { BulkDialog } from "../jobs/BulkDialog";
 import { DeleteRouteDialog } from "./DeleteRouteDialog";
-import { healthOf, lacksWorker } from "./health";
+import { healthOf, isBusy, lacksWorker } from "./health";
 import { ResponseText } from "./Keeping";
 import { ClosedNote, HoursCard } from "./OpeningHours";
 import { RouteDialog } from "./RouteDialog";
@@ -47,6 +47,7 @@ export function RoutePage({ db, params }: PageProps) {
       {lacksWorker(route.value, activity) && (
         <Note tone="warn">No worker is connected. The jobs of this route wait until a worker fetches them.</Note>
       )}
+      {isBusy(activity) && <Note tone="plain">All workers are busy. Due jobs wait until a running job ends.</Note>}
       {activity?.last_error && (
         <Note tone={health.tone === "bad" ? "bad" : "warn"}>
           <strong>Last error, <Time at={activity.last_error.at} />.</strong>{" "}

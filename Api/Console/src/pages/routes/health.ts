@@ -11,6 +11,10 @@ export const lacksWorker = (route?: Route | null, activity?: RouteActivity) =>
   route?.type === "pull" && route.open_now !== false && route.id !== lockHome
   && activity !== undefined && !activity.workers?.length;
 
+/** Whether a route has workers, and none of them has room for another job. */
+export const isBusy = (activity?: RouteActivity) =>
+  !!activity?.busy_workers && activity.busy_workers.length === activity.workers?.length;
+
 /** Sums up a route in one word. `rank` sorts the routes that need attention first. */
 export function healthOf(route?: Route | null, activity?: RouteActivity): { word: string; tone: Tone; rank: number } {
   const { held, failed = 0, succeeded = 0, last_error: error } = activity ?? {};
@@ -26,6 +30,7 @@ export function healthOf(route?: Route | null, activity?: RouteActivity): { word
   if (route?.open_now === false) return { word: "closed", tone: "plain", rank: 4 };
   if (lacksWorker(route, activity)) return { word: "no worker", tone: "warn", rank: 2 };
   if (hasFailedLately) return { word: "recent errors", tone: "warn", rank: 3 };
+  if (isBusy(activity)) return { word: "busy", tone: "plain", rank: 4 };
   if (succeeded > 0) return { word: "healthy", tone: "good", rank: 4 };
   return failed > 0 ? { word: "failed earlier", tone: "warn", rank: 3 } : { word: "idle", tone: "plain", rank: 5 };
 }
