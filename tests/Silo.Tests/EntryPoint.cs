@@ -9,6 +9,7 @@ internal static class EntryPoint
     public static Task<int> Main(string[] args) => args switch
     {
         [BusyApplication.Option, var directory, var records] => BusyApplication.RunAsync(directory, records),
+        [CrashingApplication.Option, .. var settings] => CrashingApplication.RunAsync(settings),
         [PausingNode.Option, var port, var closing, .. var settings] => PausingNode.RunAsync(port, closing, settings),
         _ => TestProgram.Main(args),
     };

@@ -41,6 +41,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>The version of the worker that sends a pull or an extend.</summary>
     internal string? WorkerVersion { get; init; }
 
+    /// <summary>Whether a watch comes from a worker that has no room for a job.</summary>
+    internal bool IsOfBusyWorker { get; init; }
+
     /// <summary>Whether the body of the response gets the usual time limit anew, once its headers have come.</summary>
     internal bool HasLargeResponse { get; init; }
 

@@ -67,6 +67,9 @@ public sealed record WorkerOptions
     /// <summary>Whether the worker runs inside an application, and so never ends by itself.</summary>
     internal bool IsHosted { get; init; }
 
+    /// <summary>Tests that share a process replace it, so that their suspects do not pause each other.</summary>
+    internal ProcessJobs Process { get; init; } = ProcessJobs.Current;
+
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
     /// <summary>The length of all leases while a breakpoint may stop the renewals; otherwise null.</summary>

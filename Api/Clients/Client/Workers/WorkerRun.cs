@@ -10,6 +10,12 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private static readonly TimeSpan PromptPullMax = Puller.Wait + TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
+
+    private static readonly JobResult OtherSuspect =
+        JobResult.Decline.Because("This process already runs another job whose last workers have died.");
+
+    private readonly ProcessJobs _process = worker.Options.Process;
+    private readonly BusyReports _busy = new(worker);
     private readonly SemaphoreSlim _free = new(worker.Options.Slots);
     private readonly LeaseKeeper _keeper = new(worker);
     private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
@@ -55,7 +61,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <returns>False if the worker stops.</returns>
     private async Task<bool> WaitForRoomAsync()
     {
-        await _free.WaitAsync(stop.Begun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _busy.FollowAsync(_free.WaitAsync(stop.Begun), _busy.DescribeOwnSlots).ConfigureAwait(false);
         if (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
             await WaitForAbandonedAsync().ConfigureAwait(false);
@@ -66,6 +72,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             await exclusive.WaitAsync(stop.Begun).ConfigureAwait(false);
         }
 
+        await _busy.FollowAsync(_process.WaitAsync(worker, stop.Begun), _busy.DescribeSuspect).ConfigureAwait(false);
         if (stop.HasBegun)
         {
             return false;
@@ -85,6 +92,11 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
 
         worker.Log.Error(text);
+        await _busy.FollowAsync(WaitWhileFullOfAbandonedAsync(), _busy.DescribeAbandoned).ConfigureAwait(false);
+    }
+
+    private async Task WaitWhileFullOfAbandonedAsync()
+    {
         while (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
             await Task.Delay(AbandonedPause, worker.Time, stop.Begun)
@@ -96,9 +108,14 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private async Task<int> ReserveAsync(int jobsMax)
     {
         var count = Math.Min(jobsMax, _free.CurrentCount);
-        return count > 0 && worker.Share.Slots is { } shared
-            ? await shared.TakeAsync(worker, count, stop.Begun).ConfigureAwait(false)
-            : count;
+        if (count == 0 || worker.Share.Slots is not { } shared)
+        {
+            return count;
+        }
+
+        var taking = shared.TakeAsync(worker, count, stop.Begun);
+        await _busy.FollowAsync(taking, _busy.DescribeSharedSlots).ConfigureAwait(false);
+        return await taking.ConfigureAwait(false);
     }
 
     private async Task PullOnceAsync(int jobsMax)
@@ -114,20 +131,32 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
 
         var pulledAt = worker.Now;
         var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulled, pulledAt, worker.Log))).ToList();
-        if (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax)
+        var admitted = _process.Admit(worker, jobs);
+        admitted.ForEach(job => LogLapses(job.Held));
+        if (admitted.Count > 0 && (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax))
         {
             _confirming.RemoveAll(static pull => pull.IsCompletedSuccessfully);
-            _confirming.Add(_receipts.ConfirmAsync(jobs, stop.Begun));
+            _confirming.Add(_receipts.ConfirmAsync(admitted, stop.Begun));
         }
         else
         {
-            jobs.ForEach(static job => job.Verdict.SetResult(JobVerdict.Begin));
+            admitted.ForEach(static job => job.Verdict.SetResult(JobVerdict.Begin));
         }
 
         foreach (var job in jobs)
         {
             await _free.WaitAsync(CancellationToken.None).ConfigureAwait(false);
             Track(RunJobAsync(job));
+        }
+    }
+
+    /// <summary>This comes before the receipt, so that a buffered log can write it before the next crash.</summary>
+    private void LogLapses(HeldJob held)
+    {
+        if (held.Job.Lapses is > 0 and var count)
+        {
+            var times = count == 1 ? "" : $", {count} times in a row";
+            worker.Log.Warn($"The job {held.Name} was running when its worker was lost{times}. It runs again.");
         }
     }
 
@@ -160,6 +189,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
         finally
         {
+            _process.Remove(job.Held);
             _free.Release();
         }
     }
@@ -193,6 +223,11 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         if (verdict == JobVerdict.Drop)
         {
             return null;
+        }
+
+        if (verdict == JobVerdict.Decline)
+        {
+            return Settlement.Of(held, OtherSuspect);
         }
 
         return verdict == JobVerdict.Begin && MayBegin(held)

@@ -25,6 +25,9 @@ internal sealed class WorkerHealth(string route, TimeProvider time, Outages? out
     /// <summary>The failures to take the lock of an exclusive group.</summary>
     public RepeatedFailure Locks { get; } = new(time, outages);
 
+    /// <summary>Names the jobs that have long kept the worker from its due jobs; null if there are none.</summary>
+    public string? Blockage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public bool IsFullOfAbandoned => _abandoned.Count >= AbandonedMax;
 
     public static HealthCheckResult ResultOf(IEnumerable<WorkerProblem> found, HealthCheckContext? context)
@@ -45,12 +48,19 @@ internal sealed class WorkerHealth(string route, TimeProvider time, Outages? out
 
     public void RemoveAbandoned(HeldJob job) => _abandoned.TryRemove(job, out _);
 
+    public List<string> NamesOfAbandoned() => [.. _abandoned.Values];
+
     public IEnumerable<WorkerProblem> FindProblems()
     {
         if (_abandoned.Values is { Count: > 0 } names)
         {
             var text = $"{names.Count} abandoned handlers still run, such as that of the job {names.First()}.";
             yield return new(route, text, IsSevere: true);
+        }
+
+        if (Blockage is { } blockage)
+        {
+            yield return new(route, blockage, IsSevere: false);
         }
 
         foreach (var failure in (RepeatedFailure[])[Refusals, Pulls, Reports, Locks])

@@ -22,6 +22,9 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// <summary>Gets the refusal after which a request is repeated without the additions of protocol 2.</summary>
     public Action<RequestError>? OnFallback { get; set; }
 
+    /// <summary>The second segment of a route's path and of a watch's is the database.</summary>
+    private string WatchPath => $"/watch/{path.Split('/')[2]}";
+
     /// <param name="body">The request.</param>
     /// <param name="offersReceipts">Whether the worker will send a receipt.</param>
     /// <param name="stop">Lets the open try end, but begins no further one.</param>
@@ -34,16 +37,12 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
             home, url => TryAsync(url, request, ClientJson.Default.PulledJobs, cancellationToken), stop);
     }
 
-    public Task<WatchedRoutes> WatchAsync(WatchBody body, CancellationToken token)
-    {
-        var request = Post("", body, ClientJson.Default.WatchBody) with
-        {
-            TryTimeout = TryMax,
-            ExtraTime = body.Wait,
-            WorkerVersion = version,
-        };
-        return TryEachAsync(home, url => TryAsync(url, request, ClientJson.Default.WatchedRoutes, token), token);
-    }
+    public Task<WatchedRoutes> WatchAsync(WatchBody body, CancellationToken token) =>
+        WatchAsync(body, isBusy: false, token);
+
+    /// <summary>Keeps a worker listed that cannot pull.</summary>
+    public Task<WatchedRoutes> SendBusyAsync(WatchBody body, CancellationToken token) =>
+        WatchAsync(body, isBusy: true, token);
 
     /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.
     /// </summary>
@@ -94,6 +93,19 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// <summary>Whether another node may give a better response. An overload concerns the whole cluster.</summary>
     private static bool ConcernsOneNode(RequestError error) =>
         error is { Code: not ['E', _, _, _] } or { Status: >= 500 or 408 };
+
+    private Task<WatchedRoutes> WatchAsync(WatchBody body, bool isBusy, CancellationToken token)
+    {
+        var request = Post("", body, ClientJson.Default.WatchBody) with
+        {
+            Path = WatchPath,
+            TryTimeout = TryMax,
+            ExtraTime = body.Wait,
+            WorkerVersion = version,
+            IsOfBusyWorker = isBusy,
+        };
+        return TryEachAsync(home, url => TryAsync(url, request, ClientJson.Default.WatchedRoutes, token), token);
+    }
 
     private RestRequest PullOf(PullBody body) =>
         Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, ClientJson.Default.PullBody) with
