@@ -93,7 +93,7 @@ internal static class ClientCalls
         await CallDatabaseAsync(client);
         await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r", version: "1.0", connection.Nodes));
         await new WorkerCalls(connection, "/watch/db", version: "1.0", connection.Nodes)
-            .WatchAsync(new(["r"], Hour, "w"), CancellationToken.None);
+            .SendBusyAsync(new(["r"], Hour, "w"), CancellationToken.None);
     }
 
     private static async Task CallJobsAsync(JobsClient jobs)

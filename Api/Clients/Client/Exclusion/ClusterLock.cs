@@ -16,6 +16,9 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
     /// <summary>The last attempt that a higher fence of its own job has blocked.</summary>
     private (LockHolder Holder, long OwnFence)? _outranked;
 
+    /// <summary>The name of the job that had the lock at the last call of <see cref="IsHeldAsync"/>.</summary>
+    public string? LastHolder { get; private set; }
+
     private JobsClient Locks => client.Jobs(Home);
 
     /// <returns>The version of the lock; null if another attempt has it.</returns>
@@ -44,9 +47,16 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
         }
     }
 
-    public async Task<bool> IsHeldAsync(CancellationToken token) =>
-        HolderOf(await Locks.GetAsync(group, token).ConfigureAwait(false)) is { } holder
-        && await IsRunningAsync(holder, token).ConfigureAwait(false);
+    public async Task<bool> IsHeldAsync(CancellationToken token)
+    {
+        if (HolderOf(await Locks.GetAsync(group, token).ConfigureAwait(false)) is not { } holder)
+        {
+            return false;
+        }
+
+        LastHolder = $"{holder.Collection}/{holder.Id}";
+        return await IsRunningAsync(holder, token).ConfigureAwait(false);
+    }
 
     /// <returns>False if another attempt has taken the lock meanwhile.</returns>
     public async Task<bool> TryFreeAsync(long version)

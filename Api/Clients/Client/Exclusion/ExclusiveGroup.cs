@@ -36,7 +36,10 @@ internal sealed class ExclusiveGroup
 
     public bool IsBusy => Volatile.Read(ref _running) is not null;
 
-    public bool TryEnter(TimeProvider time)
+    /// <summary>The name of the job that has entered; null if there is none.</summary>
+    public string? Holder { get; private set; }
+
+    public bool TryEnter(TimeProvider time, string job)
     {
         var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (Interlocked.CompareExchange(ref _running, running, null) is not null)
@@ -44,6 +47,7 @@ internal sealed class ExclusiveGroup
             return false;
         }
 
+        Holder = job;
         if (_lastEndedAt is not { } endedAt || time.GetElapsedTime(endedAt) >= Break)
         {
             _turnBeganAt = time.GetTimestamp();
@@ -62,6 +66,7 @@ internal sealed class ExclusiveGroup
             _lastEndedAt = null;
         }
 
+        Holder = null;
         Interlocked.Exchange(ref _running, null)!.SetResult();
     }
 

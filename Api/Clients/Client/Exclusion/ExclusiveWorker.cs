@@ -11,9 +11,6 @@ internal sealed class ExclusiveWorker(
 {
     private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>The cluster reports a route as without workers if none has pulled for 30 s.</summary>
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(20);
-
     /// <summary>The report of a job frees its lock too, so it does not wait longer for that.</summary>
     private static readonly TimeSpan FreeWithin = TimeSpan.FromSeconds(1);
 
@@ -41,22 +38,23 @@ internal sealed class ExclusiveWorker(
     /// <summary>Waits until a pull is worthwhile, or until the worker stops. It never throws.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
-        using var limit = new CancellationTokenSource(PauseMax, client.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
         try
         {
-            await group.WaitForExitAsync(either.Token).ConfigureAwait(false);
-            await WaitForLockAsync(either.Token).ConfigureAwait(false);
+            await group.WaitForExitAsync(stop).ConfigureAwait(false);
+            await WaitForLockAsync(stop).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             // The next job finds out whether the group is still busy.
             _isBlocked = false;
         }
     }
 
-    /// <summary>Returns whether a job would have to be released. If its worker were killed before that, the job would
-    /// lose an attempt. It never throws.</summary>
+    public string DescribeHolder() =>
+        $"The exclusive group '{group.Name}' is held by the job {group.Holder ?? _lock.LastHolder}.";
+
+    /// <summary>Returns whether a job would have to be released. If its worker were killed before that, the crash
+    /// would count against the job. It never throws.</summary>
     public async Task<bool> IsBusyAsync(CancellationToken stop)
     {
         if (group.IsBusy)
@@ -93,7 +91,7 @@ internal sealed class ExclusiveWorker(
 
     private async Task<JobResult> RunAsync(JobHandler handler, PulledJob job, CancellationToken token)
     {
-        if (!group.TryEnter(client.Time))
+        if (!group.TryEnter(client.Time, $"{job.Collection}/{job.Id}"))
         {
             return JobResult.Release;
         }

@@ -221,6 +221,7 @@ internal sealed class RestConnection : IDisposable
         Add("Time-Machine-Keep-Limits", request.WritesJobs ? "true" : null);
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
+        Add("Time-Machine-Worker-Busy", request.IsOfBusyWorker ? "true" : null);
         Add("Time-Machine-Worker-Version", request.WorkerVersion);
         return message;
 

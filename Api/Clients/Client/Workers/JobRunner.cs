@@ -9,12 +9,6 @@ internal sealed class JobRunner(WorkerParts worker)
     /// <summary>A handler that has not ended this long after it was told to stop is abandoned.</summary>
     public static readonly TimeSpan AbandonAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>All workers of a process die together, so they share one turn for suspect jobs.</summary>
-    private static readonly SemaphoreSlim SuspectTurn = new(1);
-
-    private static readonly JobResult OtherSuspect =
-        JobResult.Decline.Because("This process already runs another job whose last workers have died.");
-
     private static readonly JobResult StillRunning =
         JobResult.Decline.Because("An earlier attempt of this job is still running in this worker.");
 
@@ -32,42 +26,6 @@ internal sealed class JobRunner(WorkerParts worker)
     public async Task<Settlement?> RunAsync(HeldJob held, JobHandler handler, Action? onLateDone)
     {
         using var scope = worker.Log.BeginScope(held.Job);
-        if (!held.Job.IsSuspect)
-        {
-            return await HandleAsync(held, handler, onLateDone).ConfigureAwait(false);
-        }
-
-        if (!await SuspectTurn.WaitAsync(TimeSpan.Zero).ConfigureAwait(false))
-        {
-            return ReportOf(held, OtherSuspect);
-        }
-
-        try
-        {
-            return await HandleAsync(held, handler, onLateDone).ConfigureAwait(false);
-        }
-        finally
-        {
-            SuspectTurn.Release();
-        }
-    }
-
-    /// <summary>A stop or an outage is not the job's failure. If its lease has really lapsed, the node counts that.
-    /// </summary>
-    private static bool IsCutOff(HeldJob held) =>
-        held.StopReason == JobStopReason.WorkerStopping || held.WhyStopped == LeaseKeeper.MayHaveLapsed;
-
-    private static async Task NoteLateDoneAsync(Task<(JobResult?, Exception?)> call, Action? onLateDone)
-    {
-        var (result, _) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        if (result == JobResult.Done)
-        {
-            onLateDone?.Invoke();
-        }
-    }
-
-    private async Task<Settlement?> HandleAsync(HeldJob held, JobHandler handler, Action? onLateDone)
-    {
         if (!_running.TryAdd(held.Job.WebhookId, held))
         {
             return ReportOf(held, StillRunning);
@@ -93,6 +51,20 @@ internal sealed class JobRunner(WorkerParts worker)
 
         _ = NoteLateDoneAsync(call, onLateDone);
         return report;
+    }
+
+    /// <summary>A stop or an outage is not the job's failure. If its lease has really lapsed, the node counts that.
+    /// </summary>
+    private static bool IsCutOff(HeldJob held) =>
+        held.StopReason == JobStopReason.WorkerStopping || held.WhyStopped == LeaseKeeper.MayHaveLapsed;
+
+    private static async Task NoteLateDoneAsync(Task<(JobResult?, Exception?)> call, Action? onLateDone)
+    {
+        var (result, _) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        if (result == JobResult.Done)
+        {
+            onLateDone?.Invoke();
+        }
     }
 
     private async Task<(JobResult? Result, Exception? Error)> CallAsync(HeldJob held, JobHandler handler)

@@ -69,7 +69,9 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
 
         if (worker.Exclusive is { } exclusive)
         {
-            await exclusive.WaitAsync(stop.Begun).ConfigureAwait(false);
+            var wait = exclusive.WaitAsync(stop.Begun);
+            await _busy.FollowAsync(wait, exclusive.DescribeHolder).ConfigureAwait(false);
+            await wait.ConfigureAwait(false);
         }
 
         await _busy.FollowAsync(_process.WaitAsync(worker, stop.Begun), _busy.DescribeSuspect).ConfigureAwait(false);
