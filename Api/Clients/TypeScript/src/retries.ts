@@ -29,8 +29,6 @@ export interface Options {
   traceparent?: () => string | undefined;
   /** Returns the W3C state of that trace. */
   tracestate?: () => string | undefined;
-  /** @deprecated It has no effect: each read returns an integer beyond Number.MAX_SAFE_INTEGER as a bigint. */
-  bigints?: true;
   /** Whether concurrent changes of jobs share requests. Default: true, unless `fetch` is set. */
   gather?: boolean;
   /** Replaces the global fetch. It must not repeat requests. */

@@ -33,14 +33,12 @@ export type WebhookHeaders = Headers | Record<string, string | string[] | undefi
  * Verifies the signature and the age of a webhook, and parses it. An integer beyond Number.MAX_SAFE_INTEGER is a bigint.
  * @param secrets The route's secret; two while you replace one.
  * @param body The exact body that was received, not a parsed one.
- * @param _options Has no effect.
  * @throws WebhookError if the request is not genuine.
  */
 export function verifyWebhook<Meta = unknown>(
   secrets: string | string[],
   headers: WebhookHeaders,
   body: string | Uint8Array | ArrayBuffer,
-  _options?: { bigints?: true },
 ): Webhook<Meta> {
   const all = [secrets].flat().map(normalizeSecret);
   if (all.length === 0 || !all.every((secret) => secret !== undefined)) {

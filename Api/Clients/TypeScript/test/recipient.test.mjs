@@ -18,7 +18,7 @@ test('a secret needs neither its prefix nor its padding, but must not be short',
 
 test('verifyWebhook returns a large integer as a bigint, and also the text', () => {
   const exact = { order: 9007199254740993n, price: 1.5, text: '9007199254740993' };
-  assert.deepEqual(verifyWebhook(secret, headers, body, { bigints: true }).meta, exact);
+  assert.deepEqual(verifyWebhook(secret, headers, body).meta, exact);
   const { meta, rawMeta } = verifyWebhook(secret, headers, new TextEncoder().encode(body).buffer);
   assert.deepEqual([meta, rawMeta], [exact, body]);
 });
