@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using TimeMachine.Client;
-using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Local;
 

@@ -116,7 +116,7 @@ public sealed class LocalFileTests : IDisposable
     [Fact]
     public async Task A_new_store_is_logged_once()
     {
-        await using var application = new LocalApplication(Data);
+        await using var application = new LocalApplication(Path.Combine(_tm.Directory, "new"));
         await application.StartAsync();
         application.KillNode();
         await application.Log.SeenAsync("has ended with status");

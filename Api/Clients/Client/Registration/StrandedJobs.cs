@@ -83,7 +83,8 @@ internal sealed partial class StrandedJobs(IServiceProvider services) : Applicat
                 if (await CountAbandonedAsync(route, now, token).ConfigureAwait(false) is > 0 and var count)
                 {
                     Warn(route);
-                    problems.Add(new(route, $"Due jobs without a handler: {count}. {RemedyFor(route)}", IsSevere: true));
+                    var text = $"Due jobs without a handler: {count}. {RemedyFor(route)}";
+                    problems.Add(new(route, text, IsSevere: true));
                 }
             }
         }
