@@ -8,14 +8,8 @@ namespace TimeMachine.MassTransit;
 /// <remarks>It calls the cluster directly. If it sent commands through a queue, a cancel could overtake its message.
 /// </remarks>
 internal sealed partial class MessageJobs(
-    IBus bus, IServiceProvider? scope, ConsumeContext? consuming, ScopedJobs jobs, ILogger log)
-    : IScheduleMessageProvider
+    IBus bus, CallerScope caller, JobsClient jobs, MessageCheck check, ILogger log) : IScheduleMessageProvider
 {
-    /// <summary>The pauses double from 20 ms, and add up to 10 s.</summary>
-    private const int ClaimedTriesMax = 10;
-
-    public required MessageCheck Check { get; init; }
-
     public async Task<ScheduledMessage<T>> ScheduleSend<T>(
         Uri destinationAddress,
         DateTime scheduledTime,
@@ -28,53 +22,41 @@ internal sealed partial class MessageJobs(
 
         // The endpoint applies the bus's serializer, filters and conventions, as it would for an immediate send.
         var endpoint = (ITransportSendEndpoint)await bus.GetSendEndpoint(destinationAddress).ConfigureAwait(false);
-        var scheduling = new Scheduling<T>(pipe, scope, consuming);
+        var consuming = caller.Consuming;
+        var scheduling = new Scheduling<T>(pipe, caller.Services, consuming);
         var context = await endpoint.CreateSendContext(message, scheduling, cancellationToken).ConfigureAwait(false);
         context.ScheduledMessageId = token;
-        context.Headers.Set(MessageHeaders.SchedulingTokenId, token.ToString("D"));
+
+        // A saga ignores a timeout whose header has another token than the one that it has stored.
+        var isRedelivery = context.Headers.TryGetHeader(MessageHeaders.RedeliveryCount, out _);
+        var firstToken = isRedelivery ? consuming?.GetSchedulingTokenId() : null;
+        context.Headers.Set(MessageHeaders.SchedulingTokenId, IdOf(firstToken ?? token));
 
         // As in MassTransit itself, a time that is not UTC is local.
         var at = new DateTimeOffset(scheduledTime.ToUniversalTime());
         var stored = StoredMessage.Of(destinationAddress, context, at);
-        Check.ReadBack(stored, context);
-        await StoreAsync(stored, at, token, cancellationToken).ConfigureAwait(false);
+        check.ReadBack(stored, context);
+        var job = await caller.CreateJobAsync(stored, new() { Id = IdOf(token), At = at }).ConfigureAwait(false);
+        await caller.ChangeAsync(() => jobs.SetAsync(job, cancellationToken)).ConfigureAwait(false);
         return new ScheduledMessageHandle<T>(token, scheduledTime, destinationAddress, message);
     }
 
     /// <summary>A late cancel is not an error: sagas cancel their timeouts without knowing whether they are due.
     /// </summary>
-    public async Task CancelScheduledSend(Guid tokenId, CancellationToken cancellationToken)
-    {
-        var outcome = await jobs.UseAsync(scheduler => scheduler.CancelMessageAsync(tokenId, cancellationToken))
-            .ConfigureAwait(false);
-        if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
-        {
-            LogTooLate(log, tokenId, outcome);
-        }
-    }
+    public async Task CancelScheduledSend(Guid tokenId, CancellationToken cancellationToken) =>
+        await caller.ChangeAsync(() => CancelAsync(tokenId, cancellationToken)).ConfigureAwait(false);
 
     public Task CancelScheduledSend(Uri destinationAddress, Guid tokenId, CancellationToken cancellationToken) =>
         CancelScheduledSend(tokenId, cancellationToken);
 
     public static string IdOf(Guid token) => token.ToString("D");
 
-    /// <summary>A consumer may schedule its message again with the same token, before the cluster has stored that the
-    /// first one was delivered. So a job that is still claimed is waited for.</summary>
-    private async Task StoreAsync(StoredMessage message, DateTimeOffset at, Guid token, CancellationToken cancellation)
+    private async Task CancelAsync(Guid token, CancellationToken cancellation)
     {
-        for (var tries = 1; ; tries++)
+        var outcome = await jobs.CancelAsync(IdOf(token), null, cancellation).ConfigureAwait(false);
+        if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
         {
-            try
-            {
-                await jobs.UseAsync(scheduler => scheduler.ReplaceAsync(message, at, IdOf(token), cancellation))
-                    .ConfigureAwait(false);
-                return;
-            }
-            catch (TimeMachineException refusal)
-                when (refusal.Error.Details?.State == JobState.Claimed && tries < ClaimedTriesMax)
-            {
-                await Task.Delay(TimeSpan.FromMilliseconds(10 << tries), cancellation).ConfigureAwait(false);
-            }
+            LogTooLate(log, token, outcome);
         }
     }
 

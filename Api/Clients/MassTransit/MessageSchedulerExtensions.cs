@@ -18,12 +18,8 @@ public static class MessageSchedulerExtensions
         this TimeMachineBuilder builder, string route, string collection = "masstransit")
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Services.AddLogging().AddScoped<IMessageScheduler>(static services => SchedulerOf(
-            services,
-            scope: services,
-            services.GetService<IScopedConsumeContextProvider>() is { HasContext: true } scope
-                ? scope.GetContext()
-                : null));
+        builder.Services.AddLogging()
+            .AddScoped<IMessageScheduler>(static services => SchedulerOf(services, scope: services, consuming: null));
 
         // AddHandler would warn an application that only schedules messages.
         builder.Services.AddScoped<IJobHandler<StoredMessage>, StoredMessageHandler>().AddSingleton<MessageCheck>();
@@ -33,9 +29,18 @@ public static class MessageSchedulerExtensions
     /// <summary>Lets consumers, sagas and scheduled redelivery use the scheduler.</summary>
     /// <param name="bus">The bus that is being configured.</param>
     /// <param name="services">The registration context that MassTransit passes with it.</param>
+    /// <exception cref="NotSupportedException">The bus is a second bus of the application.</exception>
     public static void UseTimeMachineScheduler(this IBusFactoryConfigurator bus, IServiceProvider services)
     {
         ArgumentNullException.ThrowIfNull(bus);
+        if (services is IBusRegistrationContext own && own != services.GetService<IBusRegistrationContext>())
+        {
+            throw new NotSupportedException(
+                "The scheduler serves only the bus IBus. For another bus, add a job type that publishes the message.");
+        }
+
+        bus.ConfigureSend(static send => send.UseSendExecute(ForeignCommands.Refuse));
+        bus.ConfigurePublish(static publish => publish.UseExecute(ForeignCommands.Refuse));
         bus.AddPrePipeSpecification(new global::MassTransit.Configuration.DelegatePipeSpecification<ConsumeContext>(
             context => context.GetOrAddPayload<MessageSchedulerContext>(
                 () => new ConsumeMessageSchedulerContext(
@@ -62,9 +67,13 @@ public static class MessageSchedulerExtensions
         IServiceProvider services, IServiceProvider? scope, ConsumeContext? consuming)
     {
         var bus = services.GetRequiredService<IBus>();
-        var jobs = new ScopedJobs(scope?.GetRequiredService<IJobScheduler>(), services);
-        var log = services.GetRequiredService<ILogger<MessageJobs>>();
-        var check = services.GetRequiredService<MessageCheck>();
-        return new MessageScheduler(new MessageJobs(bus, scope, consuming, jobs, log) { Check = check }, bus.Topology);
+        var collection = services.GetRequiredService<JobTypes>().Of<StoredMessage>().Collection;
+        var jobs = new MessageJobs(
+            bus,
+            new CallerScope(services, scope, consuming),
+            services.GetRequiredService<TimeMachineClient>().Jobs(collection),
+            services.GetRequiredService<MessageCheck>(),
+            services.GetRequiredService<ILogger<MessageJobs>>());
+        return new MessageScheduler(jobs, bus.Topology);
     }
 }
