@@ -19,9 +19,8 @@ internal static class OutboxIds
     public static void PlaceAfterStored(DbContext context, IEnumerable<OutboxEntry> added)
     {
         var ids = added.Select(entry => context.Entry(entry).Property(static row => row.Id))
-            .Where(static id => !id.IsTemporary && id.CurrentValue != 0)
             .OrderBy(static id => id.CurrentValue).ToList();
-        if (ids.Count == 0)
+        if (ids.Count == 0 || FindGenerator(ids[0]) is not { GeneratesTemporaryValues: false } generator)
         {
             return;
         }
@@ -31,7 +30,7 @@ internal static class OutboxIds
         {
             if (id.CurrentValue < lastId)
             {
-                id.CurrentValue = NextAbove(lastId, id);
+                id.CurrentValue = NextAbove(lastId, id.EntityEntry, generator);
             }
 
             // A raised entry must not overtake the entries that were added after it.
@@ -48,11 +47,18 @@ internal static class OutboxIds
         return related.Max(static stored => (long?)stored.Id) ?? 0;
     }
 
-    private static long NextAbove(long lastId, PropertyEntry id)
+    /// <summary>The id's value does not show who generates it: after a save that is not accepted, it is the one that
+    /// the database has given.</summary>
+    private static ValueGenerator? FindGenerator(PropertyEntry id)
     {
         var entry = id.EntityEntry;
-        entry.Context.GetService<IValueGeneratorSelector>().TrySelect(id.Metadata, entry.Metadata, out var generator);
-        for (var skipped = 0; skipped < SkippedIdsMax && generator is not null; skipped++)
+        var selector = entry.Context.GetService<IValueGeneratorSelector>();
+        return selector.TrySelect(id.Metadata, entry.Metadata, out var generator) ? generator : null;
+    }
+
+    private static long NextAbove(long lastId, EntityEntry entry, ValueGenerator generator)
+    {
+        for (var skipped = 0; skipped < SkippedIdsMax; skipped++)
         {
             if (generator.Next(entry) is long next && next > lastId)
             {
