@@ -8,7 +8,8 @@ namespace TimeMachine.EntityFrameworkCore;
 /// is saved and its transaction is committed. It is a scoped service that writes into the context of its scope. For any
 /// other context, use <see cref="JobOutboxFactory"/>.</summary>
 /// <remarks>The changes of one job take effect in order, and so do the jobs of one lane. A schedule replaces an earlier
-/// job with the same id.</remarks>
+/// job with the same id. With tenants, the relay adds the tenant to the ids that this class takes and returns: see
+/// <see cref="OutboxTenants{TContext}.IdsAreUnique"/>.</remarks>
 public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimeProvider time)
     where TContext : DbContext
 {
@@ -88,8 +89,26 @@ public sealed class JobOutbox<TContext>(TContext context, JobTypes types, TimePr
 
     /// <summary>Cancels a job. The cancel reaches the cluster after the commit, so it can be too late. The job's
     /// handler must check whether the job is still wanted. A cancel that finds no job is logged.</summary>
-    /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
+    /// <exception cref="ArgumentException">The cluster would refuse the id, or the type declares a lane and the id has
+    /// no key.</exception>
     public void Cancel<T>(string id)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        if (types.Of<T>().LaneOf is not null && JobLane.KeyOf(id) is null)
+        {
+            throw new ArgumentException(
+                $"{typeof(T).Name} declares a lane, so pass the lane's key before the id. For a job that has no lane, "
+                + "call CancelWithoutLane.",
+                nameof(id));
+        }
+
+        CancelWithoutLane<T>(id);
+    }
+
+    /// <summary>Cancels a job that has no lane, although its type declares one. The rules are those of
+    /// <see cref="Cancel{T}(string)"/>.</summary>
+    /// <exception cref="ArgumentException">The cluster would refuse the id.</exception>
+    public void CancelWithoutLane<T>(string id)
     {
         var type = types.Of<T>();
         Add(new OutboxEntry { Collection = type.CollectionOf(id), JobId = id }, type);

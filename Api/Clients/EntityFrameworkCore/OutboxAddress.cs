@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Identifies the table into which a context writes its entries.</summary>
@@ -16,14 +18,19 @@ internal sealed record OutboxAddress(string Connection, string Table)
             return new(Connection: "", context.GetType().Name);
         }
 
-        var settings = context.Database.GetDbConnection().ConnectionString
+        var connection = context.Database.GetDbConnection();
+        var settings = connection.ConnectionString
             .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Select(static setting => setting.Split('=', 2, StringSplitOptions.TrimEntries))
             .Where(static parts => !Unrelated.Any(word => parts[0].Contains(word, StringComparison.OrdinalIgnoreCase)))
             .Select(static parts => $"{parts[0].ToUpperInvariant()}={parts[^1]}")
             .Order(StringComparer.Ordinal);
         var table = context.Model.FindEntityType(typeof(OutboxEntry))?.GetSchemaQualifiedTableName();
-        return new(string.Join(';', settings), table ?? "");
+        var database = string.Join(';', settings);
+
+        // In SQLite, each connection with this name has its own database.
+        var isPrivate = database.Contains("=:memory:", StringComparison.Ordinal);
+        return new(isPrivate ? $"{database};{RuntimeHelpers.GetHashCode(connection)}" : database, table ?? "");
     }
 
     /// <summary>Returns words for the log. The connection string may hold secrets, so they leave it out.</summary>

@@ -37,6 +37,9 @@ internal static partial class OutboxColumns
         }
     }
 
+    public static bool Fits(IModel model, string column, string? text) =>
+        text is null || text.Length <= (LengthOf(TableOf(model).FindProperty(column)!) ?? int.MaxValue);
+
     /// <summary>Returns as much of an error as its column can store. PostgreSQL refuses NUL and half a surrogate pair.
     /// </summary>
     public static string FitError(IModel model, string error)

@@ -22,7 +22,9 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
         var failure = tenants is null
             ? "The outbox could not be flushed."
             : "The outbox could not be flushed without a tenant. If it has no such database, turn IncludesDefault off.";
-        _default = tenants is { IncludesDefault: false } ? [] : [new(scopes, Resolve) { FailureText = failure }];
+        _default = tenants is { IncludesDefault: false }
+            ? []
+            : [new(scopes, Resolve) { Group = this, FailureText = failure }];
         All = _default;
     }
 
@@ -30,9 +32,13 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
     public bool HasTenants => _tenants is not null;
 
+    public bool SeparatesIds => _tenants is { IdsAreUnique: false };
+
     public TimeSpan ListEvery => _tenants?.ListEvery ?? TimeSpan.MaxValue;
 
     public IReadOnlyList<OutboxDatabase> All { get; private set; }
+
+    public bool IsListed(string tenant) => _byTenant.ContainsKey(tenant);
 
     public async Task ListAsync(CancellationToken token)
     {
@@ -73,6 +79,7 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
     private OutboxDatabase Of(string tenant) => new(_scopes, scope => Resolve(scope, tenant))
     {
+        Group = this,
         Tenant = tenant,
         FailureText = $"The outbox of the tenant '{tenant}' could not be flushed.",
     };
@@ -110,6 +117,11 @@ internal interface IOutboxDatabases
 
     /// <summary>The result of the last list that has succeeded. A tenant keeps its object while it is listed.</summary>
     public IReadOnlyList<OutboxDatabase> All { get; }
+
+    /// <summary>Whether the relay must keep the ids and lanes of tenants apart.</summary>
+    public bool SeparatesIds { get; }
+
+    public bool IsListed(string tenant);
 
     /// <summary>Asks the application for its tenants.</summary>
     public Task ListAsync(CancellationToken token);

@@ -14,7 +14,7 @@ public class OutboxEntry
     /// <summary>The job's collection.</summary>
     public required string Collection { get; init; }
 
-    /// <summary>The job's id.</summary>
+    /// <summary>The job's id. The relay may add the tenant to it.</summary>
     public required string JobId { get; init; }
 
     /// <summary>The id of the job's route; null for a cancel.</summary>
@@ -41,4 +41,19 @@ public class OutboxEntry
 
     /// <summary>Why the last try failed; null if none has.</summary>
     public string? LastError { get; init; }
+
+    internal OutboxEntry WithTags(string? tags) => new()
+    {
+        Id = Id,
+        Collection = Collection,
+        JobId = JobId,
+        Route = Route,
+        Meta = Meta,
+        Tags = tags,
+        TriggerTimeMs = TriggerTimeMs,
+        TraceParent = TraceParent,
+        NextTryAtMs = NextTryAtMs,
+        TryCount = TryCount,
+        LastError = LastError,
+    };
 }

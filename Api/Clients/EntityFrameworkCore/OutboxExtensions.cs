@@ -43,7 +43,7 @@ public static class OutboxExtensions
 
     /// <summary>Makes the relay of <see cref="AddOutbox"/> read the outbox of each tenant. The two calls can have any
     /// order.</summary>
-    /// <remarks>All tenants share the ids and lanes of a job type, so put the tenant into each of them.</remarks>
+    /// <remarks>Each tenant has its own ids and lanes: in the cluster, they begin with its name and a colon.</remarks>
     /// <exception cref="ArgumentException">The context already has tenants, or the options are invalid.</exception>
     public static TimeMachineBuilder AddOutboxTenants<TContext>(
         this TimeMachineBuilder builder, OutboxTenants<TContext> tenants)

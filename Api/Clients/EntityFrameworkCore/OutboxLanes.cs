@@ -66,21 +66,23 @@ internal static class OutboxLanes
     public static bool HasLane(OutboxEntry entry) => Split(entry).Lane is not null;
 
 #pragma warning disable CA1307, CA1310, CA1866 // Each provider translates these overloads to SQL.
-    /// <summary>Selects the entries that schedule a job in a lane.</summary>
-    public static IQueryable<OutboxEntry> WithLanes(this IQueryable<OutboxEntry> entries) =>
-        entries.Where(static entry => entry.Tags!.Contains(Mark));
-
-    /// <summary>Selects the entries that schedule a job in one of some lanes. The database may select a few more, for
-    /// example if it ignores case.</summary>
+    /// <summary>Selects the entries that may schedule a job in one of some lanes, and a few more.</summary>
+    /// <param name="entries">The entries that are of interest.</param>
+    /// <param name="keys">The keys, in their braces.</param>
+    /// <param name="context">The context of the entries.</param>
     public static IQueryable<OutboxEntry> InLanes(
-        this IQueryable<OutboxEntry> entries, string collection, IEnumerable<string> keys)
+        this IQueryable<OutboxEntry> entries, IEnumerable<string> keys, DbContext context)
     {
-        var closedKeys = keys.Select(static key => key + "}").ToList();
-        return from entry in entries.WithLanes()
-               where entry.Collection == collection
-               let rest = entry.JobId.Substring(entry.JobId.IndexOf("{") + 1)
-               where closedKeys.Contains(rest.Substring(0, rest.IndexOf("}") + 1))
-               select entry;
+        // PostgreSQL cannot search in a text whose collation ignores case.
+        var isPostgreSql = context.Database.ProviderName == "Npgsql.EntityFrameworkCore.PostgreSQL";
+        var rows = isPostgreSql
+            ? entries.Select(static entry => new { Entry = entry, Id = EF.Functions.Collate(entry.JobId, "C") })
+            : entries.Select(static entry => new { Entry = entry, Id = entry.JobId });
+        var closedKeys = keys.Select(static key => key[1..]).ToList();
+        return from row in rows
+               let rest = row.Id.Substring(row.Id.IndexOf("{") + 1)
+               where row.Entry.Tags != null && closedKeys.Contains(rest.Substring(0, rest.IndexOf("}") + 1))
+               select row.Entry;
     }
 #pragma warning restore CA1307, CA1310, CA1866
 }

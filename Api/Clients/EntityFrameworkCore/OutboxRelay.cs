@@ -13,10 +13,38 @@ public sealed class OutboxRelay<TContext>(
 
     /// <summary>Sends the entries that are ready now, also those of all tenants. An entry that fails stays in the
     /// outbox with its error. It is ready again after a pause of one second to one minute.</summary>
+    /// <remarks>It runs outside the caller's transaction and request, so it sends only committed entries.</remarks>
     /// <returns>The number of entries that were sent.</returns>
     /// <exception cref="AggregateException">The outbox has tenants, and their list or some of their databases have
     /// failed. The other databases were flushed.</exception>
-    public async Task<int> FlushAsync(CancellationToken cancellationToken = default)
+    public Task<int> FlushAsync(CancellationToken cancellationToken = default) =>
+        OwnFlow.RunAsync(() => FlushCommittedAsync(cancellationToken));
+
+    /// <summary>An application can create a relay without <c>AddOutbox</c>. It then has one database.</summary>
+    internal OutboxDatabases<TContext> FindDatabases() =>
+        FindSingleton<OutboxDatabases<TContext>>() ?? new(scopes, isPolled: false, tenants: null);
+
+    /// <returns>The number of entries that were sent.</returns>
+    internal async Task<int> SendAsync(OutboxDatabase database, int entriesAtOnce, CancellationToken token)
+    {
+        var lastId = await database.ReadLastIdAsync(token).ConfigureAwait(false);
+        if (lastId == 0)
+        {
+            return 0;
+        }
+
+        var cluster = new OutboxJobs(client, FindSingleton<JobTypes>());
+        var tenants = new TenantRules(database, await IsSharedAsync(database).ConfigureAwait(false), cluster);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
+        return await new OutboxSender(database, tenants, cluster, time, log).SendReadyAsync(lastId, options)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the time until the next waiting entry is ready; null if no entry waits.</summary>
+    internal Task<TimeSpan?> FindNextTryAsync(OutboxDatabase database, CancellationToken token) =>
+        database.FindNextTryAsync(time.GetUtcNow().ToUnixTimeMilliseconds(), token);
+
+    private async Task<int> FlushCommittedAsync(CancellationToken cancellationToken)
     {
         using var scope = scopes.CreateScope();
         var services = scope.ServiceProvider;
@@ -28,7 +56,7 @@ public sealed class OutboxRelay<TContext>(
         var databases = FindDatabases();
         var sentCount = databases.HasTenants
             ? await FlushAllAsync(databases, cancellationToken).ConfigureAwait(false)
-            : await SendAsync(databases.All[0], cancellationToken).ConfigureAwait(false);
+            : await SendAsync(databases.All[0], OutboxSender.EntriesAtOnce, cancellationToken).ConfigureAwait(false);
         if (services.GetService<OutboxWatch>() is { } watch)
         {
             await watch.ReportUnknownAsync(cancellationToken).ConfigureAwait(false);
@@ -37,18 +65,35 @@ public sealed class OutboxRelay<TContext>(
         return sentCount;
     }
 
-    /// <summary>An application can create a relay without <c>AddOutbox</c>. It then has one database.</summary>
-    internal OutboxDatabases<TContext> FindDatabases()
+    private T? FindSingleton<T>()
     {
         using var scope = scopes.CreateScope();
-        return scope.ServiceProvider.GetService<OutboxDatabases<TContext>>()
-            ?? new(scopes, isPolled: false, tenants: null);
+        return scope.ServiceProvider.GetService<T>();
     }
 
-    internal OutboxSender SenderOf(OutboxDatabase database) => new(database, client, time, log);
+    /// <summary>Returns whether the relay reads the same entries under another tenant's name, or without one.</summary>
+    private async Task<bool> IsSharedAsync(OutboxDatabase database)
+    {
+        if (!database.Group.SeparatesIds || await database.HasQueryFilterAsync().ConfigureAwait(false))
+        {
+            return false;
+        }
 
-    private Task<int> SendAsync(OutboxDatabase database, CancellationToken token) =>
-        SenderOf(database).SendReadyAsync(OutboxSender.EntriesAtOnce, token);
+        foreach (var other in database.Group.All.Where(static other => other.Address is null))
+        {
+            try
+            {
+                await other.LocateAsync().ConfigureAwait(false);
+            }
+            catch (Exception error) when (error is not OutOfMemoryException)
+            {
+                // The flush of that database meets the same failure, and reports it as an error.
+                OutboxLog.CheckFailed(log, error);
+            }
+        }
+
+        return database.Group.All.Any(other => other.Tenant != database.Tenant && other.Address == database.Address);
+    }
 
     private async Task<int> FlushAllAsync(OutboxDatabases<TContext> databases, CancellationToken token)
     {
@@ -62,8 +107,8 @@ public sealed class OutboxRelay<TContext>(
             (database, _) => TryAsync(database.FailureText, () => CountAsync(database))).ConfigureAwait(false);
         return failures.IsEmpty ? sentCount : throw new AggregateException(failures);
 
-        async Task CountAsync(OutboxDatabase database) =>
-            Interlocked.Add(ref sentCount, await SendAsync(database, token).ConfigureAwait(false));
+        async Task CountAsync(OutboxDatabase database) => Interlocked.Add(
+            ref sentCount, await SendAsync(database, OutboxSender.EntriesAtOnce, token).ConfigureAwait(false));
 
         async ValueTask TryAsync(string failureText, Func<Task> step)
         {

@@ -15,103 +15,94 @@ namespace TimeMachine.EntityFrameworkCore;
 /// affect the job of a later entry.</item>
 /// </list>
 /// </remarks>
-internal sealed class OutboxSender(OutboxDatabase database, TimeMachineClient client, TimeProvider time, ILogger log)
+internal sealed class OutboxSender(
+    OutboxDatabase database, TenantRules tenants, OutboxJobs cluster, TimeProvider time, ILogger log)
 {
     public const int EntriesAtOnce = 16;
-    private const string JobExists = "E003";
     private const string RouteNotFound = "E010";
-    private const int EntriesPerRead = 256;
+    private const int DropsAtOnce = 256;
     private const long LeaseMs = 60_000;
     private const long BackoffMaxMs = 60_000;
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public static IQueryable<OutboxEntry> SelectReady(IQueryable<OutboxEntry> entries, long nowMs) =>
-        entries.Where(entry => entry.NextTryAtMs <= nowMs && !entries.Any(earlier =>
-            earlier.JobId == entry.JobId && earlier.Collection == entry.Collection && earlier.Id < entry.Id));
-
+    /// <param name="lastId">Newer entries are ignored. Otherwise a flush would never end under load, and failed entries
+    /// would never be read again.</param>
+    /// <param name="options">How many entries are sent at once, and the token that ends the flush.</param>
     /// <returns>The number of entries that were sent.</returns>
-    public async Task<int> SendReadyAsync(int entriesAtOnce, CancellationToken token)
+    public async Task<int> SendReadyAsync(long lastId, ParallelOptions options)
     {
-        var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
-        var lastId = await ReadLastIdAsync(token).ConfigureAwait(false);
-        if (lastId == 0)
-        {
-            return 0;
-        }
-
         var totalCount = 0;
         while (true)
         {
             // An entry may wait for a later one of its lane that is due earlier. It is then sent in the next pass.
-            var (sentCount, hasSkipped) = await PassAsync(lastId, options).ConfigureAwait(false);
-            totalCount += sentCount;
-            var hasMore = sentCount > 0 && hasSkipped;
-            if (!hasMore && !await TryDropReplacedAsync(lastId, token).ConfigureAwait(false))
+            var pass = await PassAsync(lastId, options).ConfigureAwait(false);
+            totalCount += pass.SentCount;
+            var hasMore = pass is { SentCount: > 0, HasSkipped: true };
+            if (!hasMore && !await TryDropAsync(pass.ReplacedIds, options.CancellationToken).ConfigureAwait(false))
             {
                 return totalCount;
             }
         }
     }
 
-    /// <summary>Returns the time until the next waiting entry is ready; null if no entry waits.</summary>
-    public async Task<TimeSpan?> FindNextTryAsync(CancellationToken token)
-    {
-        using var table = database.Open();
-        var nowMs = NowMs;
-        var nextMs = await table.Entries.Where(entry => entry.NextTryAtMs > nowMs)
-            .MinAsync(static entry => (long?)entry.NextTryAtMs, token).ConfigureAwait(false);
-        return nextMs is { } ms ? TimeSpan.FromMilliseconds(ms - nowMs) : null;
-    }
-
     /// <summary>Reads the table once from its start, and sends the entries that may be sent.</summary>
-    private async Task<(int SentCount, bool HasSkipped)> PassAsync(long lastId, ParallelOptions options)
+    private async Task<Pass> PassAsync(long lastId, ParallelOptions options)
     {
-        var token = options.CancellationToken;
+        var pass = new Pass();
         var afterId = 0L;
-        var sentCount = 0;
-        var hasSkipped = false;
-        while (await ReadReadyAsync(afterId, lastId, token).ConfigureAwait(false) is { Count: > 0 } ready)
+        while (await database.UseAsync(table => PlanAsync(table, afterId, lastId, options.CancellationToken))
+            .ConfigureAwait(false) is { } plan)
         {
-            var sequences = await PlanAsync(ready, lastId, token).ConfigureAwait(false);
-            var sentIds = await SendAsync(sequences, ready, options).ConfigureAwait(false);
-            sentCount += sentIds.Count;
-            hasSkipped |= ready.Where(OutboxLanes.HasLane).ExceptBy(sentIds, static entry => entry.Id).Any();
+            var sentIds = await SendAsync(plan, options).ConfigureAwait(false);
+            pass.SentCount += sentIds.Count;
+            pass.HasSkipped |= plan.Ready.Any(place => place.HasLane && !sentIds.Contains(place.Id));
+            pass.ReplacedIds.ExceptWith(sentIds);
+            pass.ReplacedIds.UnionWith(plan.ReplacedIds.Except(sentIds).Take(DropsAtOnce - pass.ReplacedIds.Count));
 
             // The next read starts after the first entry that is gone, so that it finds those that it has blocked.
-            afterId = sentIds.Append(ready[^1].Id).Min();
+            afterId = sentIds.Append(plan.EndId).Min();
         }
 
-        return (sentCount, hasSkipped);
+        return pass;
     }
 
-    /// <summary>Returns sequences of ids that are independent of each other.</summary>
-    private async Task<List<List<long>>> PlanAsync(List<OutboxEntry> ready, long lastId, CancellationToken token)
+    /// <returns>Null at the end of the table.</returns>
+    private async Task<Plan?> PlanAsync(OutboxTable table, long afterId, long lastId, CancellationToken token)
     {
-        using var table = database.Open();
-        var byLane = ready.ToLookup(OutboxLanes.HasLane);
-        var fronts = await OutboxOrder.ReadFrontsAsync(table.Entries, byLane[true], token).ConfigureAwait(false);
-        return
+        var order = new OutboxOrder(table, tenants.Ids);
+        var due = await order.ReadDueAsync(afterId, lastId, NowMs, token).ConfigureAwait(false);
+        if (due.Count == 0)
+        {
+            return null;
+        }
+
+        var firsts = await order.FindFirstAsync(due, token).ConfigureAwait(false);
+        var ready = due.IntersectBy(firsts.Select(static place => place.Id), static place => place.Id).ToList();
+        var byLane = ready.ToLookup(static place => place.HasLane);
+        var fronts = await order.ReadFrontsAsync(byLane[true], token).ConfigureAwait(false);
+        List<List<long>> sequences =
         [
-            .. byLane[false].Select(static entry => new List<long> { entry.Id }),
+            .. byLane[false].Select(static place => new List<long> { place.Id }),
             .. fronts.Select(ids => ids.TakeWhile(id => id <= lastId).ToList()),
         ];
+        var replaced = firsts.UnionBy(due, static place => place.Id).GroupBy(static place => place.Job)
+            .SelectMany(static changes => changes.OrderBy(static place => place.Id).SkipLast(1))
+            .Where(place => place is { HasLane: true, IsTried: false } && tenants.KnowsTenantOf(place.Job.Id));
+        return new Plan(ready, sequences, [.. replaced.Select(static place => place.Id)], EndId: due[^1].Id);
     }
 
     /// <summary>Sends each sequence up to its first entry that fails, or that is not ready.</summary>
-    private async Task<ConcurrentBag<long>> SendAsync(
-        List<List<long>> sequences, List<OutboxEntry> ready, ParallelOptions options)
+    private async Task<HashSet<long>> SendAsync(Plan plan, ParallelOptions options)
     {
-        var known = ready.ToDictionary(static entry => entry.Id);
+        var firstIds = plan.Ready.Select(static place => place.Id).ToHashSet();
         var sentIds = new ConcurrentBag<long>();
-        await Parallel.ForEachAsync(sequences, options, async (sequence, token) =>
+        await Parallel.ForEachAsync(plan.Sequences, options, async (sequence, token) =>
         {
             foreach (var id in sequence)
             {
-                using var table = database.Open();
-                var entry = known.GetValueOrDefault(id) ?? await SelectReady(table.Entries, NowMs)
-                    .SingleOrDefaultAsync(other => other.Id == id, token).ConfigureAwait(false);
-                if (entry is null || !await TrySendAsync(table, entry, token).ConfigureAwait(false))
+                if (!await database.UseAsync(table => TrySendAsync(table, id, firstIds.Contains(id), token))
+                    .ConfigureAwait(false))
                 {
                     return;
                 }
@@ -119,155 +110,124 @@ internal sealed class OutboxSender(OutboxDatabase database, TimeMachineClient cl
                 sentIds.Add(id);
             }
         }).ConfigureAwait(false);
-        return sentIds;
+        return [.. sentIds];
     }
 
-    /// <summary>A replaced entry that the passes have left over waits for its lane.</summary>
-    private async Task<bool> TryDropReplacedAsync(long lastId, CancellationToken token)
-    {
-        using var table = database.Open();
-        return await OutboxOrder.TryDropReplacedAsync(table.Entries, lastId, token).ConfigureAwait(false);
-    }
+    /// <summary>Deletes replaced entries that wait for their lane, unless a relay has taken them meanwhile.</summary>
+    private async Task<bool> TryDropAsync(HashSet<long> ids, CancellationToken token) =>
+        ids.Count > 0 && await database.UseAsync(table => table.Entries
+            .Where(entry => entry.TryCount == 0 && ids.Contains(entry.Id))
+            .ExecuteDeleteAsync(token)).ConfigureAwait(false) > 0;
 
-    /// <summary>A flush ignores newer entries. Otherwise it would never end under load, and failed entries would never
-    /// be read again.</summary>
-    private async Task<long> ReadLastIdAsync(CancellationToken token)
+    private async Task<bool> TrySendAsync(OutboxTable table, long id, bool isFirstOfJob, CancellationToken token)
     {
-        using var table = database.Open();
-        var lastId = await table.Entries.MaxAsync(static entry => (long?)entry.Id, token).ConfigureAwait(false);
-
-        // An interceptor may choose the database only when the connection is opened.
-        database.Address = OutboxAddress.Of(table.Context);
-        return lastId ?? 0;
-    }
-
-    private async Task<List<OutboxEntry>> ReadReadyAsync(long afterId, long lastId, CancellationToken token)
-    {
-        using var table = database.Open();
-        return await SelectReady(table.Entries, NowMs).Where(entry => entry.Id > afterId && entry.Id <= lastId)
-            .OrderBy(static entry => entry.Id).Take(EntriesPerRead).ToListAsync(token).ConfigureAwait(false);
-    }
-
-    private async Task<bool> TrySendAsync(OutboxTable table, OutboxEntry entry, CancellationToken token)
-    {
-        // The lease only saves work. The rules above hold without it.
-        var row = table.Entries.Where(other => other.Id == entry.Id);
-        var leasedUntilMs = NowMs + LeaseMs;
-        var leasedCount = await row.Where(other => other.TryCount == entry.TryCount).ExecuteUpdateAsync(
-            set => set.SetProperty(static other => other.TryCount, entry.TryCount + 1)
-                .SetProperty(static other => other.NextTryAtMs, leasedUntilMs),
-            token).ConfigureAwait(false);
-        if (leasedCount == 0)
+        var order = new OutboxOrder(table, tenants.Ids);
+        var row = table.Entries.Where(other => other.Id == id);
+        var nowMs = NowMs;
+        var stored = await row.SingleOrDefaultAsync(other => other.NextTryAtMs <= nowMs, token).ConfigureAwait(false);
+        if (stored is null || !(isFirstOfJob || await order.IsFirstAsync(stored, token).ConfigureAwait(false))
+            || await TryLeaseAsync(table, stored, token).ConfigureAwait(false) is not { } entry)
         {
             return false;
         }
 
-        try
+        if (await TryChangeAsync(entry, row, token).ConfigureAwait(false) is { } failure)
         {
-            await (entry.Meta is null ? CancelAsync(row, entry, token) : ScheduleAsync(table, entry, token))
-                .ConfigureAwait(false);
-        }
-        catch (TimeMachineException failure)
-        {
-            if (!await IsObsoleteAsync(table.Entries, entry, failure, token).ConfigureAwait(false))
+            // A schedule that is refused must not block the cancel or the correction that follows it.
+            var place = order.PlaceOf(entry);
+            if (!failure.IsRefusal || entry.Meta is null
+                || await order.FindReplacedAsync([place], token).ConfigureAwait(false) is [])
             {
                 await KeepAsync(table, entry, failure, token).ConfigureAwait(false);
                 return false;
             }
 
-            OutboxLog.Dropped(log, entry.Collection, entry.JobId, failure.Message);
+            OutboxLog.Dropped(log, entry.Collection, place.Job.Id, failure.Reason);
         }
 
         await row.ExecuteDeleteAsync(token).ConfigureAwait(false);
         return true;
     }
 
-    private async Task ScheduleAsync(OutboxTable table, OutboxEntry entry, CancellationToken token)
+    /// <summary>The lease only saves work. The rules above hold without it.</summary>
+    /// <returns>The entry with the tags that it has from now on; null if another relay has taken it.</returns>
+    private async Task<OutboxEntry?> TryLeaseAsync(OutboxTable table, OutboxEntry entry, CancellationToken token)
     {
-        var row = table.Entries.Where(other => other.Id == entry.Id);
-        var jobs = client.Jobs(entry.Collection);
-        var options = new ChangeOptions { TraceParent = entry.TraceParent };
-        var (tags, lane) = OutboxLanes.Split(entry);
-        var job = new JobSpec
-        {
-            Id = entry.JobId,
-            Route = entry.Route!,
-            Meta = entry.Meta!,
-            Tags = OutboxTags.Parse(tags),
-            Lane = lane,
-            TriggerTime = DateTimeOffset.FromUnixTimeMilliseconds(entry.TriggerTimeMs!.Value),
-        };
+        var tagged = entry.WithTags(tenants.TagsOf(entry));
+        var leased = OutboxColumns.Fits(table.Model, nameof(OutboxEntry.Tags), tagged.Tags) ? tagged : entry;
+        var leasedUntilMs = NowMs + LeaseMs;
+        var leasedCount = await table.Entries.Where(other => other.Id == entry.Id && other.TryCount == entry.TryCount)
+            .ExecuteUpdateAsync(
+                set => set.SetProperty(static other => other.TryCount, entry.TryCount + 1)
+                    .SetProperty(static other => other.NextTryAtMs, leasedUntilMs)
+                    .SetProperty(static other => other.Tags, leased.Tags),
+                token).ConfigureAwait(false);
+        return leasedCount == 0 ? null : leased;
+    }
+
+    private async Task<Failure?> TryChangeAsync(OutboxEntry entry, IQueryable<OutboxEntry> row, CancellationToken token)
+    {
         try
         {
-            var type = table.Types?.Find(entry.Collection, entry.JobId);
-            await RepeatedCreate.SendAsync(type, job, form => jobs.CreateAsync(form, options, token))
-                .ConfigureAwait(false);
+            var change = new OutboxChange(entry, row, tenants, cluster, log);
+            return await change.TryMakeAsync(token).ConfigureAwait(false) is { } reason
+                ? new Failure(reason, LogLevel.Error, IsRefusal: tenants.KnowsTenantOf(entry.JobId))
+                : null;
         }
-        catch (TimeMachineException refusal)
-            when (refusal is { Code: JobExists, Error.Details: { State: not JobState.Claimed } existing })
+        catch (TimeMachineException failure)
         {
-            // An entry whose job is claimed fails and is tried again: the job may still end as cancelled.
-            var isThisJob = existing is { SameContent: true, State: not JobState.Cancelled };
-            if (!isThisJob && await row.AnyAsync(token).ConfigureAwait(false))
-            {
-                await jobs.PutAsync(job, options with { IfVersion = existing.Version!.Value }, token)
-                    .ConfigureAwait(false);
-            }
+            var error = failure.Error;
+            return new Failure(
+                failure.Message,
+                error.IsTransient || error.Status is 409 or 412 ? LogLevel.Warning : LogLevel.Error,
+                error is { MayHaveTakenEffect: false } and ({ Status: 400 or 507 } or { Code: RouteNotFound }));
         }
     }
 
-    private async Task CancelAsync(IQueryable<OutboxEntry> row, OutboxEntry entry, CancellationToken token)
+    private async Task KeepAsync(OutboxTable table, OutboxEntry entry, Failure failure, CancellationToken token)
     {
-        var jobs = client.Jobs(entry.Collection);
-        var job = await jobs.GetAsync(entry.JobId, token).ConfigureAwait(false);
-        if (!await row.AnyAsync(token).ConfigureAwait(false))
-        {
-            return;
-        }
-
-        var unchanged = new ChangeOptions { IfVersion = job?.Successor?.Version ?? job?.Version };
-        var outcome = job is null
-            ? CancelOutcome.NotFound
-            : await jobs.CancelAsync(entry.JobId, unchanged, token).ConfigureAwait(false);
-        if (outcome == CancelOutcome.NotFound)
-        {
-            OutboxLog.NotFound(log, entry.Collection, entry.JobId);
-        }
-        else if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
-        {
-            OutboxLog.TooLate(log, entry.Collection, entry.JobId, outcome);
-        }
-    }
-
-    /// <summary>A schedule that the cluster refuses must not block the cancel or the correction that follows it.
-    /// </summary>
-    private static async Task<bool> IsObsoleteAsync(
-        IQueryable<OutboxEntry> entries, OutboxEntry entry, TimeMachineException failure, CancellationToken token) =>
-        failure.Error is { MayHaveTakenEffect: false } and ({ Status: 400 or 507 } or { Code: RouteNotFound })
-        && entry.Meta is not null
-        && await entries.AnyAsync(
-            later => later.JobId == entry.JobId && later.Collection == entry.Collection && later.Id > entry.Id,
-            token).ConfigureAwait(false);
-
-    private async Task KeepAsync(
-        OutboxTable table, OutboxEntry entry, TimeMachineException failure, CancellationToken token)
-    {
-        var level = failure.Error.IsTransient || failure.Error.Status is 409 or 412 ? LogLevel.Warning : LogLevel.Error;
-        OutboxLog.Kept(log, level, entry.Collection, entry.JobId, failure.Message);
+        var order = new OutboxOrder(table, tenants.Ids);
+        var place = order.PlaceOf(entry);
+        OutboxLog.Kept(log, failure.Level, entry.Collection, place.Job.Id, failure.Reason);
         var nextMs = NowMs + Math.Min(1_000L << Math.Min(entry.TryCount, 10), BackoffMaxMs);
-        var error = OutboxColumns.FitError(table.Model, failure.Message);
+        var error = OutboxColumns.FitError(table.Model, failure.Reason);
         await table.Entries.Where(other => other.Id == entry.Id).ExecuteUpdateAsync(
             set => set.SetProperty(static other => other.NextTryAtMs, nextMs)
                 .SetProperty(static other => other.LastError, error),
             token).ConfigureAwait(false);
+        if (place.Lane is not { } lane)
+        {
+            return;
+        }
 
         // This only saves work: during an outage, each flush would read all entries that wait in the lane.
-        if (OutboxLanes.HasLane(entry))
+        var behind = table.Entries.Where(
+            other => other.TriggerTimeMs >= entry.TriggerTimeMs && other.NextTryAtMs < nextMs);
+        await foreach (var page in order.ReadLanesAsync(behind, [lane], token).ConfigureAwait(false))
         {
-            await table.Entries.InLanes(entry.Collection, [JobLane.KeyOf(entry.JobId)!])
-                .Where(other => other.TriggerTimeMs >= entry.TriggerTimeMs && other.NextTryAtMs < nextMs)
+            var ids = page.ConvertAll(static other => other.Id);
+            await behind.Where(other => ids.Contains(other.Id))
                 .ExecuteUpdateAsync(set => set.SetProperty(static other => other.NextTryAtMs, nextMs), token)
                 .ConfigureAwait(false);
         }
+    }
+
+    /// <summary>What can be done with one read of the table.</summary>
+    /// <param name="Ready">The entries that are the first of their jobs.</param>
+    /// <param name="Sequences">Lists of ids that are independent of each other.</param>
+    /// <param name="ReplacedIds">Entries of lanes that no relay has taken, and that a later change replaces.</param>
+    /// <param name="EndId">The last id of the read.</param>
+    private sealed record Plan(List<EntryPlace> Ready, List<List<long>> Sequences, List<long> ReplacedIds, long EndId);
+
+    /// <summary>A refusal has had no effect, and another try would be refused too.</summary>
+    private sealed record Failure(string Reason, LogLevel Level, bool IsRefusal);
+
+    private sealed class Pass
+    {
+        public int SentCount { get; set; }
+
+        public bool HasSkipped { get; set; }
+
+        public HashSet<long> ReplacedIds { get; } = [];
     }
 }

@@ -48,7 +48,12 @@ internal sealed class OutboxService<TContext>(
         base.Dispose();
     }
 
-    public async Task<TimeSpan?> StepAsync(CancellationToken token)
+    public Task<TimeSpan?> StepAsync(CancellationToken token) => OwnFlow.RunAsync(() => FlushOnceAsync(token));
+
+    protected override Task RunAsync(CancellationToken stoppingToken) =>
+        OwnFlow.RunAsync(() => RelayAsync(stoppingToken));
+
+    private async Task<TimeSpan?> FlushOnceAsync(CancellationToken token)
     {
         await TryListAsync(token).ConfigureAwait(false);
         var waits = new List<TimeSpan?>();
@@ -56,7 +61,7 @@ internal sealed class OutboxService<TContext>(
         {
             if (await TryFlushAsync(database, entriesAtOnce: 1, token).ConfigureAwait(false))
             {
-                waits.Add(await relay.SenderOf(database).FindNextTryAsync(token).ConfigureAwait(false));
+                waits.Add(await relay.FindNextTryAsync(database, token).ConfigureAwait(false));
             }
         }
 
@@ -64,7 +69,7 @@ internal sealed class OutboxService<TContext>(
         return waits.Min();
     }
 
-    protected override async Task RunAsync(CancellationToken stoppingToken)
+    private async Task RelayAsync(CancellationToken stoppingToken)
     {
         await Start.WaitAsync(stoppingToken).ConfigureAwait(false);
         var loops = new Dictionary<OutboxDatabase, Task>();
@@ -136,7 +141,7 @@ internal sealed class OutboxService<TContext>(
         _loggedAt.TryRemove(database.FailureText, out _);
         try
         {
-            await relay.SenderOf(database).SendReadyAsync(OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
+            await relay.SendAsync(database, OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
             if (await database.CountEntriesAsync(token).ConfigureAwait(false) is > 0 and var count)
             {
                 OutboxLog.LeftBehind(log, database.Tenant, count);
@@ -152,7 +157,7 @@ internal sealed class OutboxService<TContext>(
         TryAsync(ListFailure, () => Databases.ListAsync(token), token);
 
     private Task<bool> TryFlushAsync(OutboxDatabase database, int entriesAtOnce, CancellationToken token) =>
-        TryAsync(database.FailureText, () => relay.SenderOf(database).SendReadyAsync(entriesAtOnce, token), token);
+        TryAsync(database.FailureText, () => relay.SendAsync(database, entriesAtOnce, token), token);
 
     private async Task<bool> TryAsync(string failureText, Func<Task> step, CancellationToken token)
     {

@@ -26,4 +26,8 @@ public sealed record OutboxTenants<TContext>
     /// <summary>Whether the relay also reads the database that the context has without a tenant. Default: true.
     /// </summary>
     public bool IncludesDefault { get; init; } = true;
+
+    /// <summary>States that no two tenants use the same id or lane key, so that they stay as they are. By default, the
+    /// relay puts the tenant's name and a colon before each one that does not begin with them.</summary>
+    public bool IdsAreUnique { get; init; }
 }

@@ -58,7 +58,7 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
             await TryAsync(() => relay.ListAsync(token), token).ConfigureAwait(false);
             foreach (var database in relay.All.Where(static database => database.Address is null))
             {
-                await TryAsync(() => Task.Run(database.Locate, token), token).ConfigureAwait(false);
+                await TryAsync(() => Task.Run(database.LocateAsync, token), token).ConfigureAwait(false);
             }
         }
 
@@ -82,7 +82,7 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
     private async Task LookAsync(Table table, OutboxDatabase database, bool isPolled, CancellationToken token)
     {
         // A relay of this process takes each entry that it can see, however long its backlog is.
-        if (isPolled && !database.HasQueryFilter())
+        if (isPolled && !await database.HasQueryFilterAsync().ConfigureAwait(false))
         {
             return;
         }

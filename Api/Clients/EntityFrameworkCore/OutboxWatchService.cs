@@ -15,7 +15,10 @@ internal sealed class OutboxWatchService(
         await watch.ReportUnknownAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    protected override async Task RunAsync(CancellationToken stoppingToken)
+    protected override Task RunAsync(CancellationToken stoppingToken) =>
+        OwnFlow.RunAsync(() => WatchAsync(stoppingToken));
+
+    private async Task WatchAsync(CancellationToken stoppingToken)
     {
         await start.WaitAsync(stoppingToken).ConfigureAwait(false);
         using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), time);

@@ -84,12 +84,12 @@ public sealed class OutboxTenantTests : IAsyncDisposable
         await db.SaveChangesAsync();
 
         _app.Names.Enqueue("ada");
-        await UntilAsync(async () => await _app.SentAsync() is ["a"]);
+        await UntilAsync(async () => await _app.SentAsync() is ["ada:a"]);
         Volatile.Write(ref isBroken, true);
         await UntilAsync(() => Task.FromResult(_app.Log.Any(line => line.Contains("could not be listed"))));
         await _app.ScheduleAsync("ada");
 
-        await UntilAsync(async () => await _app.SentAsync() is ["a", "ada"]);
+        await UntilAsync(async () => await _app.SentAsync() is ["ada", "ada:a"]);
     }
 
     [Fact]

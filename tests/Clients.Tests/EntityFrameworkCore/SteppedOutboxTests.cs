@@ -78,7 +78,7 @@ public sealed class SteppedOutboxTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cancel_takes_the_key_of_the_lane_and_is_logged_if_it_finds_nothing()
+    public async Task A_cancel_needs_the_key_of_the_lane_and_is_logged_if_it_finds_nothing()
     {
         await SaveAsync(outbox => outbox.Schedule(new Invoice("ada", 71), Minute, "invoice-71"));
         await SaveAsync(outbox => outbox.Schedule(new Invoice("ada", 72), Minute, "invoice-72"));
@@ -87,7 +87,8 @@ public sealed class SteppedOutboxTests : IAsyncLifetime
         {
             outbox.Cancel<Invoice>(lane: "ada", id: "invoice-71");
         });
-        await SaveAsync(outbox => outbox.Cancel<Invoice>("invoice-72"));
+        await SaveAsync(outbox => Assert.Throws<ArgumentException>(() => outbox.Cancel<Invoice>("invoice-72")));
+        await SaveAsync(outbox => outbox.CancelWithoutLane<Invoice>("invoice-72"));
         await _app.Cluster.AdvanceAsync(2 * Minute);
 
         Assert.Equal([new Invoice("ada", 72)], _inbox);
