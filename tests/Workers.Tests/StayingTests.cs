@@ -111,6 +111,19 @@ public sealed class StayingTests(SharedNode node)
         Assert.Equal(1, run.Count(Finished));
     }
 
+    [Theory, On(Four, NeedsNewNode = true)]
+    public async Task A_worker_without_a_free_slot_is_listed_as_busy_until_it_pulls_again(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateAsync("job", "wait:gate");
+
+        run.Start(run.Usual with { Slots = 1 });
+
+        await run.WaitAsync("a busy worker", run.Jobs.HasBusyWorkerAsync);
+        run.Open("gate");
+        await run.WaitAsync("no busy worker", async () => !await run.Jobs.HasBusyWorkerAsync());
+    }
+
     [Theory, On(Four)]
     public async Task A_repeated_failure_is_logged_once_in_30_seconds_and_its_end_too(WorkerKind kind)
     {

@@ -67,12 +67,13 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("task", JobState.Dead)]
+    [InlineData("task", JobState.Unknown)]
     [InlineData("no token", JobState.Delivered)]
     public async Task A_return_after_a_lost_lease_counts_only_if_the_handler_cannot_see_the_stop(
         string shape, JobState state)
     {
-        var host = await BeginAsync(builder => builder.AddJobType(HandlerOf(shape), OneAttempt));
+        var route = RouteSpec.ForWorkers with { Mode = DeliveryMode.AtMostOnce };
+        var host = await BeginAsync(builder => builder.AddJobType<Export>(HandlerOf(shape), new() { Route = route }));
 
         await _cluster.AdvanceAsync(TimeSpan.FromHours(2));
         await _work.Told.Task.WaitAsync(Patience);

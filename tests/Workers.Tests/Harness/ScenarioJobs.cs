@@ -48,6 +48,9 @@ internal sealed class ScenarioJobs(TimeMachineClient client, string database)
     public async Task<long> CountAsync(JobState state) =>
         (await client.CountAsync(database: database)).States.GetValueOrDefault(state);
 
+    public async Task<bool> HasBusyWorkerAsync() => (await ReadAsync($"/activity/{database}/workers"))["workers"]!
+        .AsArray().SelectMany(worker => worker!["routes"]!.AsArray()).Any(route => (bool?)route!["busy"] == true);
+
     public static JobSpec SpecOf(string id, string steps) =>
         new() { Id = id, Route = WorkerStart.Route, Delay = TimeSpan.Zero, Meta = $"\"{steps}\"" };
 
