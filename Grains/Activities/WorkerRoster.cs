@@ -123,7 +123,8 @@ internal sealed class WorkerRoster(TimeProvider time)
         from name in _contacts[route]
         let silentMs = MsSince(name.Value.At)
         where silentMs < RememberedMs
-        select new WorkerContact(name.Key, route.Id, silentMs, name.Value.Version, name.Value.Client, IsBusy(name.Value));
+        let contact = name.Value
+        select new WorkerContact(name.Key, route.Id, silentMs, contact.Version, contact.Client, IsBusy(contact));
 
     private long MsSince(long at) => (long)time.GetElapsedTime(at).TotalMilliseconds;
 

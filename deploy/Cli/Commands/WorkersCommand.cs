@@ -5,7 +5,7 @@ namespace TimeMachine.Cli.Commands;
 internal sealed class WorkersCommand(Session session)
 {
     private static readonly string[] Columns =
-        ["name", "version", "routes", "running", "connected", "busy", "last_contact_at"];
+        ["name", "version", "routes", "running", "connected", "last_contact_at", "busy"];
 
     private readonly Argument<string> _database = new Symbols(session).Database;
 

@@ -71,6 +71,29 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
     }
 
     [Fact]
+    public async Task A_worker_whose_slots_are_all_taken_is_shown_as_busy()
+    {
+        using var interrupt = new CancellationTokenSource();
+        await _tm.OutputAsync("route set crowded reports --pull --lease 20s --timeout none");
+        await _tm.OutputAsync("job create crowded c --id long --in 0s --route reports --meta 1");
+
+        var worker = _tm.RunAsync(
+            "work crowded reports --slots 1 --name first -- tail -f /dev/null", interrupt: interrupt);
+        var poll = new Poll();
+        while (!(await _tm.RunAsync("activity crowded")).Errors.Contains("first (busy)", StringComparison.Ordinal))
+        {
+            await poll.PauseAsync("The worker is not shown as busy.");
+        }
+
+        var workers = await _tm.OutputAsync("workers crowded --columns name,connected,busy");
+        await _tm.RunAsync("job cancel crowded c long");
+        await interrupt.CancelAsync();
+        await worker;
+
+        Assert.Matches(@"\nfirst +true +true", workers);
+    }
+
+    [Fact]
     public async Task A_worker_that_could_never_run_a_job_ends_with_the_reason()
     {
         await _tm.OutputAsync("route set shop hook --webhook-url http://127.0.0.1:9/");
