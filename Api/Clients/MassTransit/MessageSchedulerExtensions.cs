@@ -1,5 +1,4 @@
 using MassTransit.Context;
-using MassTransit.DependencyInjection;
 using MassTransit.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
