@@ -11,8 +11,7 @@ internal sealed class ModelDb(string database, string features) : DbContext
 
     protected override void OnConfiguring(DbContextOptionsBuilder options)
     {
-        options.UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure())
-            .ReplaceService<IModelCacheKeyFactory, CacheKeys>();
+        options.UseAny(database, retries: !Has("no-retries")).ReplaceService<IModelCacheKeyFactory, CacheKeys>();
         if (Has("lazy"))
         {
             options.UseLazyLoadingProxies();
@@ -24,6 +23,15 @@ internal sealed class ModelDb(string database, string features) : DbContext
 
     protected override void ConfigureConventions(ModelConfigurationBuilder conventions)
     {
+        if (Database.IsSqlite())
+        {
+            conventions.Properties<string>().UseCollation(Has("rtrim") ? "RTRIM" : "NOCASE");
+        }
+        else if (Has("loose"))
+        {
+            conventions.Properties<string>().UseCollation(Database.IsSqlServer() ? "Latin1_General_CI_AI" : "loose");
+        }
+
         if (Has("short"))
         {
             conventions.Properties<string>().HaveMaxLength(256);
@@ -37,9 +45,20 @@ internal sealed class ModelDb(string database, string features) : DbContext
 
     protected override void OnModelCreating(ModelBuilder model)
     {
-        if (Has("hilo"))
+        if (Has("hilo") && Database.IsNpgsql())
         {
-            model.UseHiLo();
+            NpgsqlModelBuilderExtensions.UseHiLo(model);
+        }
+
+        if (Has("hilo") && Database.IsSqlServer())
+        {
+            SqlServerModelBuilderExtensions.UseHiLo(model);
+        }
+
+        if (Has("loose") && Database.IsNpgsql())
+        {
+            // It ignores case, accents, spaces and punctuation.
+            model.HasCollation("loose", "und-u-ka-shifted-ks-level1", provider: "icu", deterministic: false);
         }
 
         if (Has("notifying"))

@@ -14,7 +14,7 @@ namespace TimeMachine.Silo.Tests.Outbox;
 /// <summary>A job that is due begins as soon as it arrives, so these tests check the order of arrival.</summary>
 [Collection(nameof(SharedPostgres))]
 [Extended]
-public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
+public class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private readonly Network _network = new();
@@ -26,10 +26,10 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _database = await server.CreateConnectionStringAsync();
+        _database = await CreateDatabaseAsync();
         _app = await ShopHost.StartAsync(builder => builder
             .AddJob<Invoice>("invoices", "shop").AddLane<Invoice>(job => job.Customer)
-            .AddOutbox<ModelDb>(pollEvery: Timeout.InfiniteTimeSpan)
+            .AddJob<PaymentTimeout>("timeouts", "shop").AddOutbox<ModelDb>(pollEvery: Timeout.InfiniteTimeSpan)
             .Services.AddScoped(_ => new ModelDb(_database, _features))
             .AddSingleton(services => new TimeMachineClient(new()
             {
@@ -45,6 +45,7 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
     {
         await _app.DisposeAsync();
         _network.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Theory]
@@ -223,6 +224,60 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
         Assert.Equal(lane, Assert.Single(_network.Arrived)["lane"]!.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("loose", "kX9a", "Kx9a")]
+    [InlineData("loose", "rene", "rené")]
+    [InlineData("loose rtrim", "ada", "ada ")]
+    public async Task Similar_keys_and_ids_are_different_while_their_lanes_wait(string features, string a, string b)
+    {
+        await CreateTableAsync(features);
+        await SaveAsync(new(a, 1), new(a, 2), new(b, 1), new(b, 2), new("bob", 1));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("bob", 2), TimeSpan.Zero, a));
+        await ChangeAsync(outbox => outbox.Schedule(new Invoice("bob", 3), TimeSpan.Zero, b));
+        Array.ForEach([a, b, "bob"], customer => _network.FailOnce[new(customer, 1)] = false);
+
+        Assert.Equal(0, await FlushAsync());
+        await _app.AdvanceAsync(Minute);
+        await FlushAsync();
+
+        Assert.All([a, b], customer => Assert.Equal([1, 2], ArrivedFor(customer)));
+        Assert.Equal([1, 2, 3], ArrivedFor("bob"));
+    }
+
+    [Fact]
+    public async Task A_long_lane_that_fails_does_not_delay_a_lane_with_a_similar_key()
+    {
+        await CreateTableAsync("loose");
+        await SaveAsync([.. Enumerable.Range(0, 300).Select(number => new Invoice("ada", number))]);
+        await SaveAsync(new("Ada", 0), new("Ada", 1));
+        _network.FailOnce[new("ada", 0)] = false;
+
+        await FlushAsync();
+
+        Assert.Equal([0, 1], ArrivedFor("Ada"));
+    }
+
+    [Theory]
+    [InlineData("loose", "kX", "Kx")]
+    [InlineData("loose", "rene", "rené")]
+    [InlineData("loose rtrim", "ada", "ada ")]
+    public async Task A_refused_job_neither_holds_a_similar_id_nor_is_dropped(string features, string a, string b)
+    {
+        await CreateTableAsync(features);
+        await ChangeAsync(outbox => outbox.Schedule(new PaymentTimeout(1), Minute, a));
+        await using var db = new ModelDb(_database, _features);
+        var entries = db.Set<OutboxEntry>();
+        await entries.ExecuteUpdateAsync(set => set.SetProperty(entry => entry.Route, "missing"), Token);
+        await ChangeAsync(outbox => outbox.Schedule(new PaymentTimeout(2), Minute, b));
+
+        await FlushAsync();
+
+        Assert.Equal(a, (await entries.SingleAsync(Token)).JobId);
+        Assert.NotNull(await _app.Jobs.GetAsync<PaymentTimeout>(b, Token));
+    }
+
+    protected virtual Task<string> CreateDatabaseAsync() => SqlProviders.CreateDatabaseAsync(server);
+
     private IEnumerable<int> ArrivedFor(string customer) => _network.Arrived.Select(InvoiceOf)
         .Where(invoice => invoice.Customer == customer).Select(invoice => invoice.Number);
 
@@ -270,7 +325,7 @@ public sealed class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
                 await before();
             }
 
-            if (request.Content is not StringContent content)
+            if (request.Content is not StringContent content || request.RequestUri!.Segments.Contains("timeouts"))
             {
                 return await base.SendAsync(request, token);
             }

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations.Schema;
 using System.Net;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -11,7 +12,7 @@ namespace TimeMachine.Silo.Tests.Outbox;
 
 [Collection(nameof(SharedPostgres))]
 [Extended]
-public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
+public class OutboxTests(PostgresServer server) : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private readonly Interceptor _network = new();
@@ -25,12 +26,12 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var database = await server.CreateConnectionStringAsync();
+        var database = await CreateDatabaseAsync();
         _app = await ShopHost.StartAsync(builder => builder
             .AddJob<PaymentTimeout>("payment-timeouts", route: "shop")
             .AddJob<Reminder>("reminders", route: "shop", tags: job => new() { ["customer"] = job.Customer })
             .AddOutbox<ShopDb>(pollEvery: Timeout.InfiniteTimeSpan)
-            .Services.AddDbContext<ShopDb>(db => db.UseNpgsql(database))
+            .Services.AddDbContext<ShopDb>(db => db.UseAny(database))
             .AddSingleton(services => new TimeMachineClient(new()
             {
                 Urls = { services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.Urls[0] },
@@ -46,6 +47,7 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
     {
         await _app.DisposeAsync();
         _network.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]
@@ -253,6 +255,8 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
         Assert.NotNull(await _app.Jobs.GetAsync<PaymentTimeout>("a", Token));
     }
 
+    protected virtual Task<string> CreateDatabaseAsync() => SqlProviders.CreateDatabaseAsync(server);
+
     /// <summary>Saves each change in a transaction: "cancel", or the number of an order.</summary>
     private async Task SaveAsync(string changes, string id = "a")
     {
@@ -298,6 +302,14 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
     {
         public DbSet<Order> Orders => Set<Order>();
 
+        protected override void ConfigureConventions(ModelConfigurationBuilder conventions)
+        {
+            if (Database.IsSqlite())
+            {
+                conventions.Properties<string>().UseCollation("NOCASE");
+            }
+        }
+
         protected override void OnModelCreating(ModelBuilder model) =>
             model.AddTimeMachineOutbox(ignoreTextConventions: true);
     }
@@ -306,6 +318,7 @@ public sealed class OutboxTests(PostgresServer server) : IAsyncLifetime
 
     private sealed class Order
     {
+        [DatabaseGenerated(DatabaseGeneratedOption.None)]
         public int Id { get; init; }
     }
 
