@@ -73,6 +73,32 @@ jobs:
           global-json-file: global.json
       - run: .ci/long platforms
 
+  # The outbox on SQL Server. The server exists only for this job, so its password is no secret.
+  sqlserver:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    services:
+      sqlserver:
+        image: mcr.microsoft.com/mssql/server:2022-latest
+        env:
+          ACCEPT_EULA: "Y"
+          MSSQL_SA_PASSWORD: Only-for-tests-1
+        ports:
+          - 1433:1433
+        options: >-
+          --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -U sa -P Only-for-tests-1 -Q 'SELECT 1'"
+          --health-interval 5s --health-retries 60
+    env:
+      OUTBOX_SQL_SERVER: Server=127.0.0.1;User Id=sa;Password=Only-for-tests-1;TrustServerCertificate=true
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: .ci/long sqlserver
+
   # It needs root and cgroup v1, and GitHub's runners have only v2. The variable names the label of your own runner.
   deployment:
     if: vars.DEPLOYMENT_RUNNER != ''
