@@ -74,7 +74,7 @@ internal static partial class Vocabulary
     private static partial Regex WordEnd();
 
     [GeneratedRegex(
-        "(HTTP|web|name|test) servers?|(create|make|simple) server|server-sent|/device/callback",
+        "(HTTP|web|name|test) servers?|(create|make|simple) server|server-sent|(?-i:SQL Server)|/device/callback",
         RegexOptions.IgnoreCase)]
     private static partial Regex Allowed();
 }
