@@ -28,6 +28,16 @@ class FlowTests(unittest.TestCase):
             [lane_id("k", id) for id in ("a", "{k}a", "a{k}", "{other}a", "{}a{k}", "a{", "}a{", "")],
             ["{k}a", "{k}a", "a{k}", "{other}a", "{k}{}a{k}", "{k}a{", "{k}}a{", ""])
 
+    def test_a_batch_keeps_each_job_as_it_was_when_the_generator_gave_it(self):
+        def jobs():
+            meta = {}
+            for meta["order"] in range(3):
+                yield {"route": "hook", "delay_ms": 5, "meta": meta}
+
+        self.client.schedule_many("c", jobs())
+
+        self.assertEqual([body["meta"]["order"] for body in self.bodies], [0, 1, 2])
+
     def test_each_way_to_write_a_job_takes_the_key_as_one_argument(self):
         self.client.schedule_many("c", [{"id": "a", "lane": "k", "route": "hook", "delay_ms": 5}])
         for name in ("schedule", "set", "replace", "debounce", "throttle"):

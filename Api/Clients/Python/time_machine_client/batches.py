@@ -92,12 +92,13 @@ class Batch:
         page: list[JobSpec] = []
         page_bytes = 0
         for job in self._jobs:
-            spec = self._spec_of(job)
-            job_bytes = len(json.dumps(spec, allow_nan=False, ensure_ascii=False, default=json_of).encode()) + 1
+            text = json.dumps(self._spec_of(job), allow_nan=False, ensure_ascii=False, default=json_of)
+            job_bytes = len(text.encode()) + 1
             if page and page_bytes + job_bytes > PAGE_BYTES_MAX:
                 yield page
                 page, page_bytes = [], 0
-            page.append(spec)
+            # The page needs a copy, because a generator may change the same object for its next job.
+            page.append(json.loads(text))
             page_bytes += job_bytes
             if len(page) == PAGE_JOBS_MAX:
                 yield page
