@@ -16,7 +16,7 @@ interface Level {
 /** Parses JSON. An integer beyond Number.MAX_SAFE_INTEGER becomes a bigint, so that it keeps its digits. */
 export function parseExact(text: string): unknown {
   // The built-in parser is faster, and exact for shorter integers.
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  if (!/(?:^|[:,[])\s*-?\d{16}/.test(text)) return JSON.parse(text);
   return parse(text, null, { parseNumber: numberOf, onDuplicateKey: ({ newValue }) => newValue });
 }
 
