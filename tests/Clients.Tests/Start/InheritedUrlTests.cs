@@ -44,13 +44,14 @@ public sealed class InheritedUrlTests : IAsyncLifetime
     [InlineData("a handler for the network")]
     [InlineData("Production")]
     [InlineData("Staging")]
+    [InlineData("Docker")]
     public async Task A_test_host_changes_no_job_of_that_cluster(string more)
     {
         var real = _developers.Client.Jobs("orders");
         await _developers.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
         var job = new JobSpec { Id = "real", Route = "work", Meta = "1", Delay = TimeSpan.FromDays(1) };
         await real.CreateAsync(job);
-        var environment = more is "Production" or "Staging" ? more : "Development";
+        var environment = more is "Production" or "Staging" or "Docker" ? more : "Development";
         await WriteSettingsAsync(environment, more == "RunsJobs on in the file" ? ""","RunsJobs":true""" : "");
         using var handler = new SocketsHttpHandler();
 
@@ -84,6 +85,27 @@ public sealed class InheritedUrlTests : IAsyncLifetime
         var options = Start(host => host.ConfigureTestServices(services => services.AddTimeMachine(configure)));
 
         Assert.Equal(isOfTest, options.RunsJobs);
+    }
+
+    [Fact]
+    public async Task The_address_of_a_test_replaces_one_in_the_programs_code()
+    {
+        await using var own = await TimeMachineTestServer.StartAsync();
+        Expression<Action<TimeMachineOptions>> code = options => options.Urls.Add(_developers.Url);
+
+        // The sample reads its section, so its addresses are removed as if it had only this code.
+        var options = Start(host => host.UseSetting("TimeMachine:Urls", own.Url).ConfigureTestServices(services =>
+            services.Configure<TimeMachineOptions>(options => options.Urls.Clear()).AddTimeMachine(code.Compile())));
+
+        Assert.Equal([own.Url], options.Urls);
+    }
+
+    [Fact]
+    public async Task A_settings_file_for_tests_is_the_tests_own()
+    {
+        await WriteSettingsAsync("Testing");
+
+        Assert.True(Start(host => host.UseEnvironment("Testing")).RunsJobs);
     }
 
     [Theory]

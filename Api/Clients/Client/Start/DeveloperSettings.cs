@@ -6,14 +6,6 @@ namespace TimeMachine.Client;
 /// </summary>
 internal static class DeveloperSettings
 {
-    /// <summary>A host that a test assembles itself has the environment Production, unless it chooses another.
-    /// </summary>
-    private static readonly string[] Files =
-    [
-        "'appsettings.json'", "'appsettings.Development.json'", "'appsettings.Local.json'",
-        "'appsettings.Staging.json'", "'appsettings.Production.json'", "'secrets.json'",
-    ];
-
     /// <summary>Runs the argument of <c>AddTimeMachine</c>, and notes the addresses that a tested program adds.
     /// </summary>
     public static void Apply(Action<TimeMachineOptions> configure, TimeMachineOptions options, HostPurpose purpose)
@@ -42,10 +34,8 @@ internal static class DeveloperSettings
             {
                 // Only a provider's description has the name of its file without a dependency on its package.
                 var source = SourceOf(configuration!, key)?.ToString() ?? "";
-                var isInherited =
-                    Array.Exists(Files, file => source.Contains(file, StringComparison.OrdinalIgnoreCase));
                 var isVariable = source.StartsWith("EnvironmentVariables", StringComparison.Ordinal);
-                yield return new(key, value, isInherited, isVariable);
+                yield return new(key, value, IsDevelopersFile(source), isVariable);
             }
         }
     }
@@ -67,6 +57,16 @@ internal static class DeveloperSettings
     /// <summary>Returns whether a client has addresses, and the test has chosen none of them.</summary>
     public static bool HasOnlyInheritedUrls(TimeMachineOptions options, IConfiguration? configuration) =>
         options.Urls.Count > 0 && FindInheritedUrls(options, configuration).Count == options.Urls.Count;
+
+    /// <summary>Lists the addresses in the test's own settings.</summary>
+    public static IEnumerable<string> ListUrlsOfTest(IConfiguration? configuration) => ListAll(configuration)
+        .Where(static setting => !setting.IsInherited
+            && setting.Key.StartsWith($"{TimeMachineOptions.Section}:Urls", StringComparison.OrdinalIgnoreCase))
+        .SelectMany(static setting => setting.Value.Split(',', StringSplitOptions.TrimEntries));
+
+    /// <summary>A description quotes the provider's file. Only one that is named for tests belongs to them.</summary>
+    private static bool IsDevelopersFile(string source) => source.Split('\'') is [_, var file, _, ..]
+        && !Path.GetFileName(file).Contains("test", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Any other handler is a test's, and decides itself where the requests go.</summary>
     private static bool UsesNetwork(HttpMessageHandler? handler) => handler is DelegatingHandler outer

@@ -46,6 +46,12 @@ internal sealed partial class SettingsByPurpose(HostPurpose purpose, IServicePro
     private void SpareInheritedCluster(TimeMachineOptions options)
     {
         var configuration = services.GetService<IConfiguration>();
+        if (options.UrlsOfApplication.Count > 0)
+        {
+            // A program that has its address in the code does not read this setting itself.
+            DeveloperSettings.ListUrlsOfTest(configuration).Except(options.Urls).ToList().ForEach(options.Urls.Add);
+        }
+
         var inherited = DeveloperSettings.FindInheritedUrls(options, configuration);
         if (inherited.Count < options.Urls.Count)
         {
