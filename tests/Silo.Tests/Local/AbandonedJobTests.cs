@@ -95,6 +95,11 @@ public sealed class AbandonedJobTests : IDisposable
     {
         await using var application = new LocalApplication(directory);
         await application.Jobs.ScheduleAsync(new Greeting("Ada"), TimeSpan.FromDays(1), "ada", Token);
+
+        // A lock that a kill has left behind is no work.
+        var route = (await application.Jobs.GetAsync<Greeting>("ada", Token))!.Details.Route;
+        var left = new JobSpec { Id = "library", Route = route, Meta = "1", Delay = TimeSpan.FromDays(1) };
+        await application.Client.Jobs("exclusive-locks").CreateAsync(left, null, Token);
     }
 
     private sealed record Farewell;

@@ -7,6 +7,7 @@ internal sealed record LeftJobs(long UnfinishedCount, long DeadCount, long Sched
 {
     private static readonly JobState[] Unfinished = [JobState.Scheduled, JobState.Claimed, JobState.Retrying];
     private static readonly JobState[] Dead = [JobState.Dead, JobState.Unknown];
+    private static readonly JobSearch Locks = new() { Collection = ClusterLock.Home };
 
     /// <summary>Starts the store's node for a moment, unless it is running.</summary>
     /// <exception cref="IOException">The node does not start.</exception>
@@ -22,15 +23,19 @@ internal sealed record LeftJobs(long UnfinishedCount, long DeadCount, long Sched
         foreach (var database in await ListDatabasesAsync(client, token).ConfigureAwait(false))
         {
             var jobs = await client.CountAsync(filter: null, database, token).ConfigureAwait(false);
+            var locks = await client.CountAsync(Locks, database, token).ConfigureAwait(false);
             var schedules = await client.ListSchedulesAsync(database, token).CountAsync(token).ConfigureAwait(false);
             left = new(
-                left.UnfinishedCount + Unfinished.Sum(state => jobs.States.GetValueOrDefault(state)),
-                left.DeadCount + Dead.Sum(state => jobs.States.GetValueOrDefault(state)),
+                left.UnfinishedCount + CountIn(jobs, Unfinished) - CountIn(locks, Unfinished),
+                left.DeadCount + CountIn(jobs, Dead),
                 left.ScheduleCount + schedules);
         }
 
         return left;
     }
+
+    private static long CountIn(JobCount count, JobState[] states) =>
+        states.Sum(state => count.States.GetValueOrDefault(state));
 
     private static async Task<List<string>> ListDatabasesAsync(TimeMachineClient client, CancellationToken stop)
     {
