@@ -23,9 +23,8 @@ internal sealed record Declaration(
     /// <summary>Runs first, and throws if the declaration must not be applied.</summary>
     public Func<TimeMachineClient, CancellationToken, Task>? CheckAsync { get; init; }
 
-    /// <summary>The same schedule under an earlier id. This one is created only after that one has been deleted, so
-    /// that no time runs twice, and an operator's pause lasts.</summary>
-    public DeclaredKey? Predecessor { get; init; }
+    /// <summary>Whether it is the schedule of the option <see cref="JobTypeOptions{T}.Schedule"/>.</summary>
+    public bool IsOwnSchedule { get; init; }
 
     public bool IsPullRoute { get; private init; }
 

@@ -17,7 +17,8 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
         {
             // The record is read first. So if it is still the same at the intent, it explains what was read after it.
             var record = await context.Store.ReadAsync(token).ConfigureAwait(false);
-            var ready = wanted.Where(one => !AwaitsPredecessor(one, record)).ToList();
+            var predecessors = new Predecessors(context, record);
+            var ready = wanted.Where(one => !predecessors.AreAwaitedBy(one)).ToList();
             if (ready.Count == 0)
             {
                 return;
@@ -33,11 +34,6 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
 
         throw RecordStore.Contended();
     }
-
-    private static bool AwaitsPredecessor(WantedState wanted, DeclarationRecord record) =>
-        wanted.Declaration.Predecessor is { } former
-        && record.Find(former) is { State: not EntryState.Gone }
-        && record.Find(wanted.Key) is not { State: EntryState.Declared };
 
     private static bool IsConflict(TimeMachineException refusal, FieldPlan plan) =>
         refusal.Code is RequestError.VersionMismatch or DeclaredRequests.ScheduleNotFound

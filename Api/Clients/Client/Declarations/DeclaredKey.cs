@@ -16,7 +16,7 @@ internal sealed record DeclaredKey(string Path)
 
     public string Hash => JsonFields.HashOf(Path);
 
-    private string Collection => Uri.UnescapeDataString(Path.Split('/')[1]);
+    public string Collection => Uri.UnescapeDataString(Path.Split('/')[1]);
 
     public static DeclaredKey OfRoute(string id) => new(RestPath.Of(id));
 

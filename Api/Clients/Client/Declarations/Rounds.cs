@@ -66,10 +66,10 @@ internal sealed class Rounds(DeclarationContext context, ILogger log)
         context.FormerRoutes = FindFormerRoutes(renewed);
         Pause = renewed is { Codes.Count: > 1, IsShared: false } ? OverlapPause : UsualPause;
         var due = context.Wanted.FindAll(one => IsDue(one, renewed));
-        await ApplyAsync(due.FindAll(static one => one.Declaration.Predecessor is null), token).ConfigureAwait(false);
+        var waiting = due.FindAll(new Predecessors(context, renewed).AreAwaitedBy);
+        await ApplyAsync([.. due.Except(waiting)], token).ConfigureAwait(false);
         await _removals.RunAsync(renewed, token).ConfigureAwait(false);
-        await ApplyAsync(due.FindAll(static one => one.Declaration.Predecessor is not null), token)
-            .ConfigureAwait(false);
+        await ApplyAsync(waiting, token).ConfigureAwait(false);
     }
 
     private Task ApplyAsync(List<WantedState> due, CancellationToken token) =>

@@ -134,7 +134,8 @@ public sealed partial class TimeMachineBuilder
 
         if (options.Schedule is { } schedule)
         {
-            AddOwnSchedule(schedule, name, options.Lane?.Invoke(schedule.Job));
+            var id = options.Lane?.Invoke(schedule.Job)?.Key ?? name;
+            DeclareSchedule(schedule.Job, schedule.Recurrence, id, isOwn: true);
         }
     }
 

@@ -18,8 +18,9 @@ internal static class ScheduleLane
         if (lane is not null && lane.Key != id)
         {
             throw new InvalidOperationException(
-                $"The schedule '{id}' cannot put its jobs into the lane '{lane.Key}' of {type.DataType.Name}. Use "
-                + $"'{lane.Key}' as the schedule's id, and delete a stored one with the old id. Or {Otherwise}");
+                $"The schedule '{id}' cannot put its jobs into the lane '{lane.Key}' of {type.DataType.Name}. A lane "
+                + $"has at most one schedule, whose id is the lane's key. Use '{lane.Key}' as the schedule's id, and "
+                + $"delete a stored one with the old id. For a further schedule, {Otherwise}");
         }
 
         return lane;

@@ -17,7 +17,8 @@ internal sealed class ScheduledRuns(TimeMachineClient client, JobType type)
         {
             return await HasRunAsync(id, meta: null, token).ConfigureAwait(false)
                 || (id != type.Collection && await HasRunAsync(type.Collection, job.Meta, token).ConfigureAwait(false))
-                || (job.Lane is { Key: var key } && await HasRunAsync(key, job.Meta, token).ConfigureAwait(false));
+                || (type.Shared is null && job.Lane is { Key: var key }
+                    && await HasRunAsync(key, job.Meta, token).ConfigureAwait(false));
         }
         catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
         {

@@ -17,16 +17,9 @@ public sealed partial class TimeMachineBuilder
     /// <exception cref="ArgumentException">The schedule is already declared.</exception>
     /// <exception cref="InvalidOperationException">The type is not registered yet.</exception>
     public TimeMachineBuilder AddSchedule<T>(T job, Recurrence recurrence, string id) =>
-        DeclareSchedule(job, recurrence, id, formerId: null);
+        DeclareSchedule(job, recurrence, id, isOwn: false);
 
-    /// <summary>Declares the schedule of the option <see cref="JobTypeOptions{T}.Schedule"/>.</summary>
-    private void AddOwnSchedule<T>(JobSchedule<T> schedule, string name, JobLane? lane)
-    {
-        var id = lane?.Key ?? name;
-        DeclareSchedule(schedule.Job, schedule.Recurrence, id, formerId: id == name ? null : name);
-    }
-
-    private TimeMachineBuilder DeclareSchedule<T>(T job, Recurrence recurrence, string id, string? formerId)
+    private TimeMachineBuilder DeclareSchedule<T>(T job, Recurrence recurrence, string id, bool isOwn)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = new JobTypes(Registered<JobType>()).Of<T>();
@@ -57,7 +50,7 @@ public sealed partial class TimeMachineBuilder
             return Declaration.OfSchedule(type.Collection, schedule with { Meta = meta, Lane = lane }) with
             {
                 CheckAsync = (client, token) => new StoredJobs<T>(client, final).RequireOwnScheduleAsync(id, token),
-                Predecessor = formerId is null ? null : DeclaredKey.OfSchedule(type.Collection, formerId),
+                IsOwnSchedule = isOwn,
             };
         }
     }
