@@ -31,7 +31,7 @@ internal sealed class BatchRun<T>(TimeMachineClient client, Func<T, BatchJob> bu
 
         if (failure is not null)
         {
-            SkipRest(source, failure);
+            SkipRest(source, failure, token);
         }
 
         return _results.HasFailures ? throw new JobBatchException(_results) : _results.Changes;
@@ -96,12 +96,13 @@ internal sealed class BatchRun<T>(TimeMachineClient client, Func<T, BatchJob> bu
     }
 
     /// <summary>Gives each remaining job a result, so that a caller who repeats the failed jobs loses none.</summary>
-    private void SkipRest(IEnumerator<T> source, RequestError failure)
+    private void SkipRest(IEnumerator<T> source, RequestError failure, CancellationToken token)
     {
         try
         {
             while (!_hasEnded)
             {
+                token.ThrowIfCancellationRequested();
                 MoveNext(source);
             }
         }

@@ -66,7 +66,7 @@ internal sealed class MemberMatch
     public string DescribeRename() =>
         $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{Stray}'. After a "
         + $"rename, put [FormerName(\"{Stray}\")] on {Contracts.NameOf(Missing[0])}. "
-        + $"Otherwise put [RemovedMember(\"{Stray}\")] on the type.";
+        + $"Otherwise put [RemovedMember(\"{Stray}\")] on the type, or give it a member with [JsonExtensionData].";
 
     public string DescribeMove(MemberMatch other) =>
         $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{other.Stray}' in "

@@ -114,7 +114,7 @@ internal sealed class TypeLosses
                 + "[JsonIgnore] if it is a cache",
             var member when !Contracts.IsRead(member, contract) =>
                 "is not read back, because it has no public setter and no parameter in the constructor: give it one "
-                + "of them, or add [JsonInclude] to a private setter",
+                + "of them, or add [JsonInclude] to a private setter. Write a constant with =>",
             _ => null,
         };
 
