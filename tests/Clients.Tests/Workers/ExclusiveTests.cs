@@ -271,14 +271,15 @@ public sealed class ExclusiveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_warning_about_a_schedule_without_its_lane_names_this_option()
+    public async Task The_refusal_of_a_schedule_outside_its_lane_names_this_option()
     {
         await using var app = await TestApplication.StartAsync(builder =>
             _log.AddTo(builder.AddJobType<Scan>(() => { }, new() { Lane = _ => "disk" })));
 
-        await app.Jobs.RepeatAsync(new Scan(), new() { Cron = "0 2 * * *" }, "nightly");
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => app.Jobs.RepeatAsync(new Scan(), new() { Cron = "0 2 * * *" }, "nightly"));
 
-        Assert.Contains("the option Exclusive", Assert.Single(_log), StringComparison.Ordinal);
+        Assert.Contains("the option Exclusive", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -7,7 +7,8 @@ internal static class ScheduleLane
     /// <exception cref="InvalidOperationException">The jobs would run beside the other jobs of the lane.</exception>
     public static JobLane? Checked(JobLane? lane, JobType type, string id)
     {
-        const string Otherwise = "schedule a type without a lane, whose handler schedules this job.";
+        const string Otherwise = "schedule a type without a lane, whose handler schedules this job. To keep all "
+            + "jobs of the type apart, use the option Exclusive instead of a lane.";
         if (lane is not null && type.Shared is not null)
         {
             throw new InvalidOperationException(
