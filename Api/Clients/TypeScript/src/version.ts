@@ -1,2 +1,2 @@
 // `npm version` writes this file.
-export const version = '0.5.0';
+export const version = '0.6.0-dev';
