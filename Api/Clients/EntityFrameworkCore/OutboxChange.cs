@@ -79,9 +79,9 @@ internal sealed class OutboxChange(
         try
         {
             var type = cluster.TypeOf(entry);
-            await RepeatedCreate.SendAsync(type, JobOf(id), job => jobs.CreateAsync(job, Traced, token))
+            var change = await RepeatedCreate.SendAsync(type, JobOf(id), job => jobs.CreateAsync(job, Traced, token))
                 .ConfigureAwait(false);
-            return null;
+            return await FindOtherSuccessorAsync(jobs, change, token).ConfigureAwait(false);
         }
         catch (TimeMachineException refusal) when (refusal is { Code: JobExists, Error.Details: { } existing })
         {
@@ -91,6 +91,15 @@ internal sealed class OutboxChange(
                 : existing;
         }
     }
+
+    /// <summary>A create also accepts an equal job that has begun, although a successor will replace it.</summary>
+    private static async Task<ErrorDetails?> FindOtherSuccessorAsync(
+        JobsClient jobs, JobChange change, CancellationToken token) =>
+        change is { IsCreated: false, State: JobState.Claimed or JobState.Retrying }
+        && await jobs.GetAsync(change.Id, token).ConfigureAwait(false) is { Successor: { } successor } job
+        && successor.Version != change.Version
+            ? new ErrorDetails { State = job.State, Version = successor.Version }
+            : null;
 
     private async Task<string?> TryCancelAsync(string? id, Job? older, CancellationToken token)
     {

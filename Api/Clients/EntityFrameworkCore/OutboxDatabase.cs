@@ -48,6 +48,9 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, ContextSource 
     /// <summary>It does not connect.</summary>
     public Task<bool> HasQueryFilterAsync() => UseAsync(static table => Task.FromResult(table.HasQueryFilter));
 
+    public Task<bool> HasEntryAsync(long id, CancellationToken token) =>
+        UseAsync(table => table.Entries.AnyAsync(entry => entry.Id == id, token));
+
     public Task<int> CountEntriesAsync(CancellationToken token) => UseAsync(table => table.Entries.CountAsync(token));
 
     /// <summary>Returns 0 if the table is empty.</summary>

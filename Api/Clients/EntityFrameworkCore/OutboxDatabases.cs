@@ -38,6 +38,8 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
     public IReadOnlyList<OutboxDatabase> All { get; private set; }
 
+    public bool HasList { get; private set; }
+
     public bool IsListed(string tenant) => _byTenant.ContainsKey(tenant);
 
     public async Task ListAsync(CancellationToken token)
@@ -74,6 +76,7 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
             _byTenant = names.ToDictionary(static name => name, name => _byTenant.GetValueOrDefault(name) ?? Of(name));
             All = [.. _default, .. _byTenant.Values];
+            HasList = true;
         }
     }
 
@@ -120,6 +123,9 @@ internal interface IOutboxDatabases
 
     /// <summary>Whether the relay must keep the ids and lanes of tenants apart.</summary>
     public bool SeparatesIds { get; }
+
+    /// <summary>Whether a list of the tenants has succeeded.</summary>
+    public bool HasList { get; }
 
     public bool IsListed(string tenant);
 

@@ -14,8 +14,8 @@ internal static class OutboxIds
     /// <summary>The save fails if a generator stays below the stored ids for this many values.</summary>
     private const int SkippedIdsMax = 1_000_000;
 
-    /// <summary>Raises the ids of new entries above those of the stored entries of their jobs and lanes. It runs no
-    /// query if the database generates the ids.</summary>
+    /// <summary>Raises the ids of new entries above those of the stored entries. It runs no query if the database
+    /// generates the ids.</summary>
     public static void PlaceAfterStored(DbContext context, IEnumerable<OutboxEntry> added)
     {
         var ids = added.Select(entry => context.Entry(entry).Property(static row => row.Id))
@@ -25,7 +25,7 @@ internal static class OutboxIds
             return;
         }
 
-        var lastId = ReadLastId(context, ids.ConvertAll(static id => id.EntityEntry.Entity));
+        var lastId = ReadLastId(context);
         foreach (var id in ids)
         {
             if (id.CurrentValue < lastId)
@@ -38,14 +38,10 @@ internal static class OutboxIds
         }
     }
 
-    /// <summary>No index finds the entries of a lane, so the highest id of the table stands for them.</summary>
-    private static long ReadLastId(DbContext context, List<OutboxEntry> added)
-    {
-        var jobIds = added.ConvertAll(static entry => entry.JobId);
-        var all = context.Set<OutboxEntry>().IgnoreQueryFilters();
-        var related = added.Exists(OutboxLanes.HasLane) ? all : all.Where(stored => jobIds.Contains(stored.JobId));
-        return related.Max(static stored => (long?)stored.Id) ?? 0;
-    }
+    /// <summary>No index finds the entries of a lane, and a tenant's job has two ids. So the highest id of the table
+    /// stands for all related entries.</summary>
+    private static long ReadLastId(DbContext context) =>
+        context.Set<OutboxEntry>().IgnoreQueryFilters().Max(static stored => (long?)stored.Id) ?? 0;
 
     /// <summary>The id's value does not show who generates it: after a save that is not accepted, it is the one that
     /// the database has given.</summary>

@@ -34,7 +34,8 @@ public sealed class OutboxRelay<TContext>(
         }
 
         var cluster = new OutboxJobs(client, FindSingleton<JobTypes>());
-        var tenants = new TenantRules(database, await IsSharedAsync(database).ConfigureAwait(false), cluster);
+        var isShared = await new SharedTables(database, log).IsSharedAsync(token).ConfigureAwait(false);
+        var tenants = new TenantRules(database, isShared, cluster);
         var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
         return await new OutboxSender(database, tenants, cluster, time, log).SendReadyAsync(lastId, options)
             .ConfigureAwait(false);
@@ -69,30 +70,6 @@ public sealed class OutboxRelay<TContext>(
     {
         using var scope = scopes.CreateScope();
         return scope.ServiceProvider.GetService<T>();
-    }
-
-    /// <summary>Returns whether the relay reads the same entries under another tenant's name, or without one.</summary>
-    private async Task<bool> IsSharedAsync(OutboxDatabase database)
-    {
-        if (!database.Group.SeparatesIds || await database.HasQueryFilterAsync().ConfigureAwait(false))
-        {
-            return false;
-        }
-
-        foreach (var other in database.Group.All.Where(static other => other.Address is null))
-        {
-            try
-            {
-                await other.LocateAsync().ConfigureAwait(false);
-            }
-            catch (Exception error) when (error is not OutOfMemoryException)
-            {
-                // The flush of that database meets the same failure, and reports it as an error.
-                OutboxLog.CheckFailed(log, error);
-            }
-        }
-
-        return database.Group.All.Any(other => other.Tenant != database.Tenant && other.Address == database.Address);
     }
 
     private async Task<int> FlushAllAsync(OutboxDatabases<TContext> databases, CancellationToken token)

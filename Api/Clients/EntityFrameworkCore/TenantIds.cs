@@ -24,6 +24,7 @@ internal sealed partial class TenantIds(string? tenant)
 
     /// <summary>Returns the tenants that an id may name: at its start, or at the start of its key.</summary>
     public static IEnumerable<string> NamesIn(string id) => new[] { id, JobLane.KeyOf(id) }.OfType<string>()
+        .Where(static text => text.Contains(Separator, StringComparison.Ordinal))
         .Select(static text => Uri.UnescapeDataString(text.Split(Separator, 2)[0]));
 
     public string FullIdOf(string id)

@@ -3,14 +3,15 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <summary>Decides which job of the cluster an entry means, if its outbox has tenants.</summary>
 /// <remarks>The release 0.5.0 sent all ids as they were, and its jobs do not say to which tenant they belong. While
 /// such an older job is unfinished, an entry that may mean it is refused. A direct call creates the same kind of job.
-/// The jobs of the database without a tenant keep their ids too, so a tag tells them apart.</remarks>
+/// The jobs of the database without a tenant keep their ids too, and so do those whose id or lane key is only their
+/// tenant's name. A tag tells them apart.</remarks>
 /// <param name="database">The database whose entries are sent.</param>
 /// <param name="isShared">Whether the relay also reads that table for another tenant, or without one.</param>
 /// <param name="jobs">Reads the jobs of the cluster.</param>
 internal sealed class TenantRules(OutboxDatabase database, bool isShared, OutboxJobs jobs)
 {
     public const string OlderJobText = "An older job has no tenant in its id.";
-    private const string DefaultTag = "outbox-tenant";
+    private const string TenantTag = "outbox-tenant";
 
     /// <summary>Only this many jobs at the front of an older lane are read.</summary>
     private const int LaneJobsMax = 100;
@@ -25,9 +26,8 @@ internal sealed class TenantRules(OutboxDatabase database, bool isShared, Outbox
     /// <summary>Returns the tags that an entry has from its first try on. They are stored with that try, so that each
     /// relay sends the same job.</summary>
     public string? TagsOf(OutboxEntry entry) =>
-        database is { Tenant: null, Group.SeparatesIds: true } && !isShared
-        && entry is { TryCount: 0, Meta: not null } && !TenantIds.IsGenerated(entry.JobId)
-            ? OutboxTags.AddIfRoom(entry, DefaultTag, "none")
+        database.Group.SeparatesIds && !isShared && entry is { TryCount: 0, Meta: not null } && LooksOlder(entry.JobId)
+            ? OutboxTags.AddIfRoom(entry, TenantTag, database.Tenant is null ? "none" : "in-id")
             : entry.Tags;
 
     /// <summary>Returns the id that an entry's job has in the cluster; null if it can have none.</summary>
@@ -49,8 +49,8 @@ internal sealed class TenantRules(OutboxDatabase database, bool isShared, Outbox
     public string ExplainMissingId(OutboxEntry entry) => KnowsTenantOf(entry.JobId)
         ? $"With the tenant's name, the id has more than 256 characters. Use a shorter one. {OptionText}"
         : "Several tenants share this table, or a tenant and the default database do, so the entry's tenant is not "
-            + "known. Begin its id or lane key with the tenant's name and a colon, or turn IncludesDefault off. "
-            + OptionText;
+            + "known. Begin its id with the tenant's name and a colon, or its lane key if it has a lane. Or turn "
+            + $"IncludesDefault off. {OptionText}";
 
     /// <summary>Returns the job with the entry's own id, in any state, if it may belong to this tenant.</summary>
     public async Task<Job?> FindOlderJobAsync(OutboxEntry entry, CancellationToken token) =>
@@ -79,7 +79,10 @@ internal sealed class TenantRules(OutboxDatabase database, bool isShared, Outbox
         + $"until that job has ended. {OptionText} Otherwise cancel that job, and schedule it again through the outbox "
         + "of its tenant if it is still needed.";
 
-    private static bool IsOlder(Job job) => job.Tags?.ContainsKey(DefaultTag) != true;
+    private static bool IsOlder(Job job) => job.Tags?.ContainsKey(TenantTag) != true;
+
+    private bool LooksOlder(string id) => !TenantIds.IsGenerated(id)
+        && (database.Tenant is null || (Ids.FullIdOf(id) == id && !NamesListedTenant(id)));
 
     private bool MayMeanOlderJob(string id) =>
         database.Group.SeparatesIds && Ids.FullIdOf(id) != id && !NamesListedTenant(id);

@@ -216,6 +216,47 @@ public sealed class TenantIdTests : IAsyncDisposable
         Assert.Contains("share this table", Assert.Single(await EntriesAsync("ada")).LastError);
     }
 
+    [Fact]
+    public async Task An_id_that_equals_the_name_of_another_tenant_may_still_mean_an_older_job()
+    {
+        await StartAsync(["2", "42"]);
+        await Jobs.ScheduleAsync(new PaymentTimeout(7), Day, "42");
+
+        await ChangeAsync("2", outbox => outbox.Cancel<PaymentTimeout>("42"));
+
+        Assert.Contains("IdsAreUnique", Assert.Single(await EntriesAsync("2")).LastError);
+    }
+
+    [Fact]
+    public async Task A_table_that_tenants_may_share_waits_for_their_first_list()
+    {
+        await _app.StartAsync(builder => builder.AddOutbox<TenantDb>().AddOutboxTenants<TenantDb>(new()
+        {
+            List = (_, _) => throw new IOException("The catalog is down."),
+            Enter = (_, _) => { },
+        }));
+
+        await ScheduleAsync(Default, "order-1");
+
+        Assert.Empty(await WaitingAsync());
+        Assert.Single(await EntriesAsync(Default));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_scheduled_again_during_its_attempt_replaces_its_successor()
+    {
+        await StartAsync([]);
+        var now = new NewJobOptions { Id = "a", At = _app.Cluster.Time.GetUtcNow() };
+        await ChangeAsync(Default, outbox => outbox.Schedule(new PaymentTimeout(1), now));
+        using var rest = new Testing.RestProbe(_app.Cluster);
+        await rest.SendAsync("POST", "/route/default/work/pull", """{"wait_ms":0}""");
+
+        await ChangeAsync(Default, outbox => outbox.Schedule(new PaymentTimeout(2), In(lane: null, "a")));
+        await ChangeAsync(Default, outbox => outbox.Schedule(new PaymentTimeout(1), now));
+
+        Assert.Equal(now.At, (await Jobs.GetAsync<PaymentTimeout>("a"))!.Details.Successor!.TriggerTime);
+    }
+
     private async Task StartAsync(string[] names, bool idsAreUnique = false, Func<string, string>? databaseOf = null)
     {
         foreach (var name in names)
