@@ -83,8 +83,9 @@ internal sealed class ValueLosses
 
         if (BrokenText.IsIn(value))
         {
-            _losses.Add(new($"{place} has half a surrogate pair, which UTF-8 cannot store. Cut text between "
-                + "characters, or use bytes.") { IsOfText = true });
+            var text = $"{place} has half a surrogate pair, which UTF-8 cannot store. Cut text between characters, or "
+                + "use bytes.";
+            _losses.Add(new(text) { IsOfText = true });
         }
         else if (contract is not null && Contracts.IsOwn(contract.Converter))
         {
