@@ -15,6 +15,21 @@ public static class DiskNames
     public static void Sync(string directory) =>
         new RealFileSystem(static failure => throw new IOException(failure.Message, failure)).SyncDirectory(directory);
 
+    /// <summary>Like <see cref="Sync"/>, but returns false if the file system cannot sync directories.</summary>
+    /// <exception cref="IOException">The sync failed. The process goes on.</exception>
+    public static bool TrySync(string directory)
+    {
+        try
+        {
+            Sync(directory);
+            return true;
+        }
+        catch (IOException error) when (error.InnerException is SyncFailedException { IsUnsupported: true })
+        {
+            return false;
+        }
+    }
+
     /// <inheritdoc cref="IFileSystem.Files"/>
     public static IReadOnlyList<string> Files(string directory) => Disk.Files(directory);
 

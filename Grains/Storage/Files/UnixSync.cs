@@ -7,12 +7,13 @@ namespace TimeMachine.Storage.Files;
 internal static unsafe class UnixSync
 {
     private const int InterruptedErrno = 4;
+    private const int InvalidErrno = 22;
     private const int SystemFilesErrno = 23;
     private const int ProcessFilesErrno = 24;
-    private const int UnsupportedErrnoOnMac = 45;
     private const int FullSyncOnMac = 51;
     private const int OpenTriesMax = 1_000;
     private const int OpenPauseMs = 10;
+    private static readonly int UnsupportedErrno = OperatingSystem.IsMacOS() ? 45 : 95;
     private static readonly delegate* unmanaged[Cdecl]<int, int> FileSync = Find("fdatasync", "fsync");
     private static readonly delegate* unmanaged[Cdecl]<int, int> DirectorySync = Find("fsync", "fsync");
     private static readonly delegate* unmanaged[Cdecl]<byte*, int, int, int> OpenFile =
@@ -85,14 +86,17 @@ internal static unsafe class UnixSync
         while ((isFull ? ControlFile(descriptor, FullSyncOnMac) : sync(descriptor)) != 0)
         {
             var errno = Marshal.GetLastSystemError();
-            if (isFull && errno == UnsupportedErrnoOnMac)
+            if (isFull && errno == UnsupportedErrno)
             {
                 isFull = false;
             }
             else if (errno != InterruptedErrno)
             {
                 throw new SyncFailedException(
-                    $"sync of '{path}' failed: error {errno}, {Marshal.GetPInvokeErrorMessage(errno)}");
+                    $"sync of '{path}' failed: error {errno}, {Marshal.GetPInvokeErrorMessage(errno)}")
+                {
+                    IsUnsupported = errno == InvalidErrno || errno == UnsupportedErrno,
+                };
             }
         }
     }

@@ -13,6 +13,9 @@ internal static class WindowsSync
     /// <summary>The flag without which a directory cannot be opened.</summary>
     private const uint BackupSemantics = 0x0200_0000;
 
+    private const int InvalidFunction = 1;
+    private const int NotSupported = 50;
+
     /// <exception cref="SyncFailedException">The system reported an error.</exception>
     public static void SyncFile(SafeFileHandle handle, string path)
     {
@@ -40,7 +43,10 @@ internal static class WindowsSync
         Path.GetFullPath(path) is var full && full is [_, ':', ..] ? @"\\?\" + full : full;
 
     private static SyncFailedException Failure(int error, string text) =>
-        new($"{text}: error {error}, {Marshal.GetPInvokeErrorMessage(error)}");
+        new($"{text}: error {error}, {Marshal.GetPInvokeErrorMessage(error)}")
+        {
+            IsUnsupported = error is InvalidFunction or NotSupported,
+        };
 
     [DllImport("kernel32", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

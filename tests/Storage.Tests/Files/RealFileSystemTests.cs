@@ -89,13 +89,15 @@ public sealed class RealFileSystemTests : IDisposable
     }
 
     [Theory, Extended]
-    [InlineData("/proc", "error 22")]
-    [InlineData("/no/such/directory", "cannot be opened: 2")]
-    public void A_directory_that_cannot_be_synced_is_an_error_and_the_owner_is_told(string path, string reason)
+    [InlineData("/proc", "error 22", true)]
+    [InlineData("/no/such/directory", "cannot be opened: 2", false)]
+    public void A_directory_that_cannot_be_synced_is_an_error_and_the_owner_is_told(
+        string path, string reason, bool isUnsupported)
     {
         var error = Assert.Throws<SyncFailedException>(() => Files.SyncDirectory(path));
 
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+        Assert.Equal(isUnsupported, error.IsUnsupported);
         Assert.Equal([error], _ended);
     }
 
