@@ -54,6 +54,7 @@ public sealed class SlowCountTests
         {
             Body = call switch
             {
+                SearchVNode { Query.Filter.Collection: Locks.Home } => new QueryResult { Reached = JobPosition.End },
                 SearchVNode { Query: { Kind: QueryKind.Count } count } => CountOne(vnode, count.After),
                 ChangeOperation change => ResultOf(Started = change.Spec).Operations[0],
                 _ => ResultOf(Started),
