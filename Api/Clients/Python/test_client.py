@@ -262,11 +262,17 @@ class ClientTests(unittest.TestCase):
 
     def test_a_job_is_missing_only_if_no_lane_can_have_it(self):
         client = self.connect_with_lane(
-            MISSING, MISSING, MISSING, counts(0), MISSING, counts(0, exact=False), MISSING, refuses(403, "E025"))
+            MISSING, counts(0), MISSING, MISSING, counts(0),
+            MISSING, counts(0, exact=False), MISSING, refuses(403, "E025"))
         for collection, id in [("other", "a"), ("c", "{k}b"), ("c", "b")]:
             self.assertEqual(client.cancel(collection, id), "not_found")
         for _ in range(2):
             self.assertRaisesRegex(ValueError, "Pass the lane's key", client.cancel, "c", "b")
+
+    def test_a_miss_looks_once_for_lanes_that_another_process_has_written(self):
+        client = self.connect(MISSING, counts(1), MISSING, counts(0), MISSING)
+        self.assertRaisesRegex(ValueError, "Pass the lane's key", client.cancel, "c", "a")
+        self.assertEqual([client.cancel("other", id) for id in "ab"], ["not_found", "not_found"])
 
     def test_a_finished_job_does_not_hide_one_with_the_same_id_in_a_lane(self):
         client = self.connect_with_lane(refuses(409, "E006", state="delivered"), counts(1))

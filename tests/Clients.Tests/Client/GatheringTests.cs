@@ -75,7 +75,9 @@ public sealed class GatheringTests : IAsyncLifetime
         var sent = Assert.Single(Wire.Gatherings).Select(call => (string?)call!["action"]).ToList();
         var documented = RestDocument.Schema("GatheredCall")["properties"]!["action"]!["enum"]!.AsArray();
         Assert.Empty(documented.OfType<JsonNode>().Select(word => (string?)word).Except(sent));
-        Assert.Equal((8, 0), (sent.Count, Wire.Singles.Count));
+
+        // The only other request looks for the missing id in lanes.
+        Assert.Equal((8, 1), (sent.Count, Wire.Singles.Count));
     }
 
     [Fact]

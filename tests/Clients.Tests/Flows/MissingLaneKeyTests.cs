@@ -119,13 +119,27 @@ public sealed class MissingLaneKeyTests
     }
 
     [Fact]
-    public async Task A_miss_in_a_collection_without_lanes_costs_no_further_request()
+    public async Task A_lane_that_another_process_has_given_is_noticed_too()
     {
-        using var nodes = new ScriptedNodes(ScriptedNodes.Refuses(404, "E002"));
+        await using var app = await TestApplication.StartAsync(builder => builder.AddJob<Invoice>("invoices", "hook"));
+        await app.Cluster.Client.Jobs("invoices").CreateAsync(Plain with { Lane = "ada" });
+
+        await AssertNeedsKeyAsync(() => app.Jobs.CancelAsync<Invoice>("march"));
+        await AssertNeedsKeyAsync(() => app.Jobs.GetAsync<Invoice>("march"));
+    }
+
+    [Theory]
+    [InlineData(403, """{"error":"No.","code":"E025"}""")]
+    [InlineData(200, """{"total":0,"states":{},"exact":true}""")]
+    public async Task Misses_in_a_collection_without_known_lanes_share_one_search(int status, string body)
+    {
+        var miss = ScriptedNodes.Refuses(404, "E002");
+        using var nodes = new ScriptedNodes(miss, ScriptedNodes.Responds(status, body), miss);
         using var client = nodes.Connect();
 
         Assert.Equal(CancelOutcome.NotFound, await client.Jobs("c").CancelAsync("march"));
-        Assert.Single(nodes.Seen);
+        Assert.Equal(CancelOutcome.NotFound, await client.Jobs("c").CancelAsync("april"));
+        Assert.Equal(3, nodes.Seen.Count);
     }
 
     private static async Task AssertNeedsKeyAsync(Func<Task> call) => Assert.Contains(

@@ -223,7 +223,7 @@ for (const [method, ...args] of [['get'], ['cancel'], ['run'], ['giveUp'], ['red
 }
 
 test('a job is missing only if no lane can have it', async (t) => {
-  const script = [created, missing, missing, missing, missing, counts(0), missing, counts(0, false), missing, refuses(403, 'E025')];
+  const script = [created, missing, counts(0), missing, missing, missing, counts(0), missing, counts(0, false), missing, refuses(403, 'E025')];
   const [client] = connect(t, script);
   await client.set('c', { ...timer, lane: 'k' });
   for (const [collection, id] of [['other', 'a'], ['c', '{k}b'], ['c', { id: 'a', lane: null }], ['c', 'b']]) {
@@ -231,6 +231,13 @@ test('a job is missing only if no lane can have it', async (t) => {
   }
   await assert.rejects(client.cancel('c', 'b'), /Pass the lane's key/);
   await assert.rejects(client.cancel('c', 'b'), /Pass the lane's key/);
+});
+
+test('a miss looks once for lanes that another process has written', async (t) => {
+  const [client] = connect(t, [missing, counts(1), missing, counts(0), missing]);
+  await assert.rejects(client.cancel('c', 'a'), /Pass the lane's key/);
+  assert.equal(await client.cancel('other', 'a'), 'not_found');
+  assert.equal(await client.cancel('other', 'b'), 'not_found');
 });
 
 test('a finished job does not hide one with the same id in a lane', async (t) => {

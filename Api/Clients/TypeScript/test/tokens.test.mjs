@@ -19,7 +19,7 @@ function connect(tokenProvider, apiKey) {
     return headers.get('authorization') === 'Bearer good' ? refusal(404, 'E002') : refusal(401, 'E024');
   };
   const client = new TimeMachine({ urls: 'http://a', fetch, tokenProvider, apiKey, retryForMs: 0 });
-  return { call: () => client.cancel('c', 'a'), seen };
+  return { call: () => client.cancel('c', { id: 'a', lane: null }), seen };
 }
 
 test('concurrent calls share one renewal, and each is repeated with its idempotency key', async () => {
