@@ -51,6 +51,13 @@ public sealed partial class EnumTests
         Read = 1,
         Write = 2,
         Delete = 4,
+        All = Read | Write | Delete,
+    }
+
+    [Fact]
+    public void Flags_are_stored_one_by_one_because_a_combination_may_get_more()
+    {
+        Assert.Equal("""{"value":"Read, Write, Delete"}""", MetaOf(Rights.All));
     }
 
     [Fact]

@@ -54,6 +54,25 @@ public sealed partial class MissingMemberTests
     }
 
     [Fact]
+    public void A_getter_with_the_former_name_does_not_hide_a_rename()
+    {
+        const string Yen = """{"cents":5,"currency":"JPY"}""";
+
+        var ofGetter = Assert.Throws<JsonException>(() => Contract.Of<WithGetter>().Read(Yen));
+        var ofIgnored = Assert.Throws<JsonException>(() => Contract.Of<WithIgnoredGetter>().Read(Yen));
+
+        Assert.Contains("[FormerName(\"currency\")] on Code", ofGetter.Message);
+        Assert.Contains("[FormerName(\"currency\")] on Code", ofIgnored.Message);
+        Assert.Equal("JPY", Contract.Of<WithFormerName>().Read(Yen).Code);
+    }
+
+    [Fact]
+    public void An_optional_member_can_be_added_beside_a_computed_one()
+    {
+        Assert.Equal(new WithGetter(5), Contract.Of<WithGetter>().Read("""{"cents":5,"currency":"EUR"}"""));
+    }
+
+    [Fact]
     public void An_optional_member_can_be_added()
     {
         Assert.Equal(new Order(1, null), Contract.Of<Order>().Read("""{"id":1}"""));
@@ -87,6 +106,22 @@ public sealed partial class MissingMemberTests
     }
 
     private sealed record Order(int Id, string? Voucher);
+
+    private sealed record WithGetter(int Cents, string Code = "EUR")
+    {
+        public string Currency => Code;
+    }
+
+    private sealed record WithIgnoredGetter(int Cents, string Code = "EUR")
+    {
+        [JsonIgnore]
+        public string Currency => Code;
+    }
+
+    private sealed record WithFormerName(int Cents, [FormerName("Currency")] string Code = "EUR")
+    {
+        public string Currency => Code;
+    }
 
     private sealed record Basket(List<Order> Orders);
 

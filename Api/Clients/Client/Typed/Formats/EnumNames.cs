@@ -55,7 +55,8 @@ internal sealed class EnumNames
             return null;
         }
 
-        var parts = value.ToString()!.Split(", ").Select(part => _values.Find(known => known.Name == part)).ToList();
+        var names = FindSingleFlags(value) ?? [.. value.ToString()!.Split(", ")];
+        var parts = names.ConvertAll(part => _values.Find(known => known.Name == part));
         return parts.Contains(null) ? null : string.Join(", ", parts.Select(static part => part!.StoredName));
     }
 
@@ -94,6 +95,25 @@ internal sealed class EnumNames
         target?.GetCustomAttribute<JsonConverterAttribute>() is { } attribute
             ? attribute.ConverterType ?? attribute.GetType()
             : null;
+
+    /// <summary>A combination such as <c>All</c> may get more flags later, so a job does not store its name.</summary>
+    /// <returns>Null unless the value has flags, and each of them has its own name.</returns>
+    private List<string>? FindSingleFlags(object value)
+    {
+        if (!_isFlags || BitsOf(value) is not (> 0 and var bits))
+        {
+            return null;
+        }
+
+        var names = _values.Select(known => (known.Name, Bit: BitsOf(Enum.Parse(_type, known.Name))))
+            .Where(flag => ulong.IsPow2(flag.Bit) && (bits & flag.Bit) != 0)
+            .DistinctBy(static flag => flag.Bit).OrderBy(static flag => flag.Bit)
+            .Select(static flag => flag.Name).ToList();
+        return names.Count == (int)ulong.PopCount(bits) ? names : null;
+    }
+
+    private ulong BitsOf(object value) =>
+        ulong.Parse(Enum.Format(_type, value, "X"), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     private List<Value>? Parse(string name)
     {

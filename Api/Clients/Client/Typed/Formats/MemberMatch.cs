@@ -21,11 +21,16 @@ internal sealed class MemberMatch
             _unknown[member.Name] = member.Value;
         }
 
-        Missing.AddRange(Contract.Properties.Where(static member => !member.IsExtensionData));
+        // A former name comes before a getter that has kept this name.
+        var members = Contract.Properties.Where(static member => !member.IsExtensionData).ToList();
+        Missing.AddRange(members.Where(member => Contracts.IsRead(member, Contract)));
+        var computed = members.Except(Missing).ToList();
         Missing.RemoveAll(member => TryMatch(member, member.Name));
+        computed.RemoveAll(member => !IsFormerName(member.Name) && TryMatch(member, member.Name));
         Missing.RemoveAll(member => TryMatch(member, FindAlike([member.Name])));
         Missing.RemoveAll(member => TryMatch(member, FindAlike(FormerNamesOf(member))));
-        Missing.RemoveAll(member => member.Get is null || !Contracts.IsRead(member, Contract));
+        computed.RemoveAll(member => TryMatch(member, FindAlike([member.Name, .. FormerNamesOf(member)])));
+        Missing.RemoveAll(static member => member.Get is null);
         if (_unknown.Count > 0 && !Contract.Properties.Any(static member => member.IsExtensionData))
         {
             Stray = _unknown.FirstOrDefault(member => IsData(member.Key, member.Value)).Key;
@@ -63,10 +68,33 @@ internal sealed class MemberMatch
         $"The stored job lacks '{member.Name}' of {TypeName}. If the member is optional, declare it with ? or give it "
         + "a default value in the constructor.";
 
-    public string DescribeRename() =>
-        $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{Stray}'. After a "
-        + $"rename, put [FormerName(\"{Stray}\")] on {Contracts.NameOf(Missing[0])}. "
-        + $"Otherwise put [RemovedMember(\"{Stray}\")] on the type, or give it a member with [JsonExtensionData].";
+    public string DescribeRename(string stray) =>
+        $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{stray}'. After a "
+        + $"rename, put [FormerName(\"{stray}\")] on {Contracts.NameOf(Missing[0])}. "
+        + $"Otherwise put [RemovedMember(\"{stray}\")] on the type.";
+
+    /// <summary>Finds a stored value whose name now belongs to an ignored member, or to a getter that returns a missing
+    /// member instead. Other getters may change by themselves, as with the time.</summary>
+    /// <param name="read">Reads the object.</param>
+    /// <returns>The stored name; null if there is none.</returns>
+    public string? FindChangedGetter(Func<object?> read)
+    {
+        var computed = Stored.EnumerateObject()
+            .Where(stored => Find(stored.Name) is { } member && !Contracts.IsRead(member, Contract))
+            .Where(stored => IsData(stored.Name, stored.Value)).Select(static stored => stored.Name).ToList();
+        if (computed.Count == 0)
+        {
+            return null;
+        }
+
+        using var old = JsonDocument.Parse(EnumForms.ToNames(Stored.GetRawText(), Declared));
+        using var now = JsonDocument.Parse(EnumForms.ToNames(JsonSerializer.Serialize(read(), Declared), Declared));
+        return computed.Find(name => !now.RootElement.TryGetProperty(_known[name].Name, out var value)
+            || (!JsonElement.DeepEquals(value, old.RootElement.GetProperty(name)) && IsOfMissingMember(value)));
+
+        bool IsOfMissingMember(JsonElement value) => Missing.Exists(member =>
+            now.RootElement.TryGetProperty(member.Name, out var own) && JsonElement.DeepEquals(value, own));
+    }
 
     public string DescribeMove(MemberMatch other) =>
         $"The stored job lacks '{Missing[0].Name}' of {TypeName}, and has the unknown member '{other.Stray}' in "
@@ -89,6 +117,9 @@ internal sealed class MemberMatch
 
     private bool TryMatch(JsonPropertyInfo member, string? storedName) =>
         storedName is not null && _unknown.Remove(storedName) && _known.TryAdd(storedName, member);
+
+    private bool IsFormerName(string name) =>
+        Missing.SelectMany(FormerNamesOf).Any(former => Contracts.AreAlike(former, name));
 
     private string? FindAlike(IEnumerable<string> names) =>
         _unknown.Keys.FirstOrDefault(stored => names.Any(name => Contracts.AreAlike(name, stored)));

@@ -77,20 +77,22 @@ internal sealed class StoredJson(Fit fit) : JsonWalk
             return [];
         }
 
-        if (match.Stray is not null)
+        if ((match.Stray ?? match.FindChangedGetter(ReadAnyway)) is { } stray)
         {
-            throw new JsonException(match.DescribeRename());
+            throw new JsonException(match.DescribeRename(stray));
         }
 
         _withMissing ??= match;
-        var optional = new OptionalMembers(match.Contract, () => JsonSerializer.Deserialize(
-            new StoredJson(Fit.Any).Walk(match.Stored.GetRawText(), match.Declared), match.Declared));
+        var optional = new OptionalMembers(match.Contract, ReadAnyway);
         if (match.Missing.Find(member => !optional.Has(member)) is { } required)
         {
             throw new JsonException(match.DescribeRequired(required));
         }
 
         return [.. match.Missing.Select(InitialJsonOf).OfType<string>()];
+
+        object? ReadAnyway() => JsonSerializer.Deserialize(
+            new StoredJson(Fit.Any).Walk(match.Stored.GetRawText(), match.Declared), match.Declared);
 
         string? InitialJsonOf(JsonPropertyInfo member) =>
             optional.FindOverwrittenJson(member) is { } json ? $"{Quote(member.Name)}:{json}" : null;

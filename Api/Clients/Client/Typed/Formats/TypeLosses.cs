@@ -55,7 +55,7 @@ internal sealed class TypeLosses
             "is a stack, and would arrive in reverse order: use a list",
         { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } when !HasConstructor(contract) =>
             $"cannot be read, because {Contracts.NameOf(contract.Type)} has no usable constructor and no "
-            + "[JsonDerivedType]: add one of them, or pass a converter to UseJson",
+            + "[JsonDerivedType]: add that, mark a constructor with [JsonConstructor], or pass a converter to UseJson",
         _ => null,
     };
 
@@ -111,10 +111,11 @@ internal sealed class TypeLosses
         {
             null or { Get: null } =>
                 "is not stored, because it is not a public property: make it one, or add [JsonInclude], or "
-                + "[JsonIgnore] if it is a cache",
+                + "[JsonIgnore] if it is a cache or if a public property restores it",
             var member when !Contracts.IsRead(member, contract) =>
                 "is not read back, because it has no public setter and no parameter in the constructor: give it one "
-                + "of them, or add [JsonInclude] to a private setter. Write a constant with =>",
+                + "of them, add [JsonInclude] to a private setter, or [JsonConstructor] to the constructor of a "
+                + "struct. Write a constant with =>",
             _ => null,
         };
 
