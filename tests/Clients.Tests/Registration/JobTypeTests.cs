@@ -174,7 +174,8 @@ public sealed class JobTypeTests
         await using var app = await TestApplication.StartAsync(builder =>
         {
             builder.AddJobType((PaymentTimeout job) => _inbox.Enqueue(job));
-            builder.AddFormerCollection<PaymentTimeout>("order-timeout").AddWorker("order-timeout");
+            builder.AddFormerCollection<PaymentTimeout>("order-timeout")
+                .AddRoute("order-timeout", RouteSpec.ForWorkers).AddWorker("order-timeout");
         });
         await app.Cluster.Client.Jobs("order-timeout").CreateAsync(
             new JobSpec { Route = "order-timeout", Delay = Hour, Meta = """{"order":1}""" });
