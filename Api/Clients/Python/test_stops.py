@@ -36,6 +36,18 @@ class ReturnTests(StopTests):
     def test_a_return_after_waiting_for_the_event_is_postponed(self) -> None:
         self.assertEqual(self.outcome_after_stop(lambda _, cancelled: cancelled.wait(PATIENCE)), "postpone")
 
+    def test_a_suspect_job_is_postponed_as_soon_as_its_worker_stops(self) -> None:
+        began = threading.Event()
+
+        def handler(_job: PulledJob, cancelled: threading.Event) -> None:
+            began.set()
+            cancelled.wait(PATIENCE)
+
+        self.work(handler, job_of("a", suspect=True), stop_within=10 * PATIENCE)
+        began.wait(PATIENCE)
+        self.stop.set()
+        self.assertEqual(self.node.report_of("a")["outcome"], "postpone")
+
     def test_a_handler_that_returns_done_has_succeeded(self) -> None:
         self.assertEqual(self.outcome_after_stop(lambda _, cancelled: cancelled.wait(PATIENCE) and DONE), "done")
 
@@ -78,7 +90,7 @@ class ReturnTests(StopTests):
 
 
 class GraceTests(StopTests):
-    def test_an_error_during_the_time_to_finish_costs_no_attempt_unless_it_names_an_outcome(self) -> None:
+    def test_an_error_during_the_time_to_finish_costs_no_attempt_unless_it_gives_up(self) -> None:
         errors = {"fails": OSError("The mailer is closed."), "never": GiveUp(), "later": RetryLater(timedelta())}
         began = []
 
@@ -90,7 +102,7 @@ class GraceTests(StopTests):
         self.work(handler, *map(job_of, errors), stop_within=PATIENCE)
         wait_for(lambda: len(began) == len(errors))
         self.stop.set()
-        self.assertEqual([self.node.report_of(name)["outcome"] for name in errors], ["postpone", "dead", "retry"])
+        self.assertEqual([self.node.report_of(name)["outcome"] for name in errors], ["postpone", "dead", "postpone"])
         self.assertIn("The mailer is closed", self.node.report_of("fails")["error"])
 
 

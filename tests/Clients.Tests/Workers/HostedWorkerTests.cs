@@ -91,11 +91,11 @@ public sealed class HostedWorkerTests : IAsyncDisposable
 
     [Theory]
     [InlineData("throw", "postpone", 1_000)]
-    [InlineData("never", "dead", null)]
-    [InlineData("retry", "retry", 60_000)]
+    [InlineData("never", "postpone", 1_000)]
+    [InlineData("retry", "postpone", 60_000)]
     [InlineData("postpone", "postpone", 60_000)]
     [InlineData("done", "done", null)]
-    public async Task The_hosts_timeout_postpones_a_job_unless_its_handler_decides(
+    public async Task The_hosts_timeout_postpones_a_job_unless_it_is_done(
         string end, string outcome, int? delayMs)
     {
         await StartAsync(async (_, token) =>

@@ -53,6 +53,25 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
         Assert.Equal(state, (await GetAsync("a")).State);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_failure_that_the_handler_returns_after_it_is_cut_off_costs_no_attempt(bool givesUp)
+    {
+        var host = await BeginAsync(builder => builder.AddJobType(CatchAllAsync, OneAttempt));
+
+        await host.StopAsync(new CancellationToken(canceled: true));
+
+        Assert.Equal(JobState.Retrying, (await GetAsync("a")).State);
+
+        async Task<JobOutcome> CatchAllAsync(CancellationToken token)
+        {
+            _work.Events.Enqueue("a has begun");
+            await _work.Gate.Task.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return givesUp ? JobOutcome.Never : JobOutcome.RetryAfter(TimeSpan.FromSeconds(5));
+        }
+    }
+
     [Fact]
     public async Task A_return_after_the_timeout_is_a_failure()
     {

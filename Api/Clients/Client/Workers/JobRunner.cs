@@ -87,11 +87,22 @@ internal sealed class JobRunner(WorkerParts worker)
         }
     }
 
+    /// <summary>An application may close what a handler needs as soon as it begins to stop.</summary>
+    private bool IsExcused(HeldJob held) => IsCutOff(held) || (held.WhyStopped is null && IsStopping());
+
     private Settlement ReportOf(HeldJob held, JobResult? result, Exception? error) =>
         result is null ? ReportOf(held, error!) : ReportOf(held, result);
 
-    private Settlement ReportOf(HeldJob held, JobResult result)
+    /// <summary>Turns a result into its report, and logs it unless the job is done.</summary>
+    public Settlement ReportOf(HeldJob held, JobResult result)
     {
+        var isRetry = result is { Delay: not null, IsPostponed: false };
+        if ((isRetry && IsExcused(held)) || (result.IsNever && IsCutOff(held)))
+        {
+            // A handler may catch each exception, and return it as a failure.
+            return CutOff(held, error: null, result.Delay);
+        }
+
         if (result.IsNever)
         {
             worker.Log.Warn($"The job {held.Name} is given up. {result.Reason}".Trim());
@@ -106,8 +117,7 @@ internal sealed class JobRunner(WorkerParts worker)
 
     private Settlement ReportOf(HeldJob held, Exception error)
     {
-        // An application may close what a handler needs as soon as it begins to stop.
-        if (IsCutOff(held) || (held.WhyStopped is null && IsStopping()))
+        if (IsExcused(held))
         {
             return CutOff(held, error is OperationCanceledException ? null : error);
         }
@@ -126,12 +136,13 @@ internal sealed class JobRunner(WorkerParts worker)
         };
     }
 
-    private Settlement CutOff(HeldJob held, Exception? error)
+    private Settlement CutOff(HeldJob held, Exception? error, TimeSpan? delay = null)
     {
         var why = held.WhyStopped ?? LeaseKeeper.WorkerStops;
         worker.Log.Warn($"The job {held.Name} is postponed, because {why}.", error);
         var text = $"The job had to stop, because {why}";
-        var result = JobResult.Postpone(TimeSpan.Zero).Because(error is null ? $"{text}." : ErrorText.Of(text, error));
+        var result = JobResult.Postpone(delay ?? TimeSpan.Zero)
+            .Because(error is null ? $"{text}." : ErrorText.Of(text, error));
         return Settlement.Of(held, result);
     }
 

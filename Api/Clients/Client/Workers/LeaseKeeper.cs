@@ -47,13 +47,11 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
     }
 
-    public void CutOffAll()
-    {
-        lock (_held)
-        {
-            _held.ToList().ForEach(static job => job.End(JobStopReason.WorkerStopping, WorkerStops));
-        }
-    }
+    public void CutOffAll() => CutOff(static _ => true);
+
+    /// <summary>A kill may follow before the time to finish is over, and would count as another crash of such a job.
+    /// </summary>
+    public void CutOffSuspects() => CutOff(static held => held.Job.IsSuspect);
 
     public async Task RunAsync(CancellationToken ended)
     {
@@ -71,6 +69,14 @@ internal sealed class LeaseKeeper(WorkerParts worker)
 
     /// <summary>The node may have stood still too, or may know that this process has. It then still holds the lease.
     /// </summary>
+    private void CutOff(Func<HeldJob, bool> isChosen)
+    {
+        lock (_held)
+        {
+            _held.Where(isChosen).ToList().ForEach(static job => job.End(JobStopReason.WorkerStopping, WorkerStops));
+        }
+    }
+
     private static void GiveBack(HeldJob job, TimeSpan stall, TimeSpan now)
     {
         job.Grace ??= AskAfterStallMax;

@@ -35,6 +35,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         // Otherwise each job without a trace would join that of the worker's caller.
         Activity.Current = null;
         using var ended = new CancellationTokenSource();
+        using var begun = stop.Begun.Register(_keeper.CutOffSuspects);
         using var cutOff = stop.CutOff.Register(_keeper.CutOffAll);
         using var threads = new ReservedThreads(worker.Share.Slots is null ? worker.Options.Slots : 0);
         var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
@@ -229,7 +230,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
 
         if (verdict == JobVerdict.Decline)
         {
-            return Settlement.Of(held, OtherSuspect);
+            return runner.ReportOf(held, OtherSuspect);
         }
 
         return verdict == JobVerdict.Begin && MayBegin(held)

@@ -161,7 +161,7 @@ for (const extended of ['cancelled', 'timed_out', 'lost']) {
   });
 }
 
-test('an error during the time to finish costs no attempt, unless the handler chooses its outcome', async (t) => {
+test('an error during the time to finish costs no attempt, unless the handler gives up', async (t) => {
   const node = new FakeNode();
   const ids = ['fails', 'never', 'later'];
   let begunCount = 0;
@@ -174,7 +174,7 @@ test('an error during the time to finish costs no attempt, unless the handler ch
   isStopping = true;
 
   const reports = await Promise.all(ids.map((id) => node.reportOf(id)));
-  assert.deepEqual(reports.map((report) => report.outcome), ['postpone', 'dead', 'retry']);
+  assert.deepEqual(reports.map((report) => report.outcome), ['postpone', 'dead', 'postpone']);
   assert.match(reports[0].error, /the worker stops.*no address/);
 });
 
@@ -329,6 +329,19 @@ test('a process runs only one job at a time that the node suspects', async (t) =
   second.give(jobOf('d', { suspect: true }));
   await second.reportOf('d');
   assert.deepEqual(second.reports.map((report) => report.outcome), ['decline', 'done', 'done']);
+});
+
+test('a suspect job is postponed as soon as its worker stops', async (t) => {
+  const node = new FakeNode();
+  let hasBegun = false;
+  node.give(jobOf('a', { suspect: true }));
+  const handler = (_job, signal) => ((hasBegun = true), until(() => signal.aborted));
+  const worker = node.start(t, handler, { stopWithinMs: 3_600_000 });
+  await until(() => hasBegun);
+
+  worker.stop();
+
+  assert.equal((await node.reportOf('a')).outcome, 'postpone');
 });
 
 test('a second suspect job is declined without a receipt, and each lapse is logged', async (t) => {

@@ -10,6 +10,7 @@ public sealed class SuspectTests : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<string> _log = Channel.CreateUnbounded<string>();
     private readonly TaskCompletionSource<JobResult> _slow = new();
+    private readonly TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AnsweredNodes _nodes = new();
     private readonly TimeMachineClient _client;
     private readonly Task _run;
@@ -18,8 +19,7 @@ public sealed class SuspectTests : IAsyncDisposable
     {
         _client = new(new() { Urls = { "http://a" }, Handler = _nodes, RetryClock = _nodes.Time });
         var options = new WorkerOptions { Process = new(), OnError = (text, _) => _log.Writer.TryWrite(text) };
-        _run = _client.Worker("r", options).RunAsync(
-            (job, _) => job.Id == "slow" ? _slow.Task : Task.FromResult(JobResult.Done), _stop.Token);
+        _run = _client.Worker("r", options with { StopWithin = TimeSpan.FromHours(1) }).RunAsync(Handle, _stop.Token);
     }
 
     public async ValueTask DisposeAsync()
@@ -46,6 +46,20 @@ public sealed class SuspectTests : IAsyncDisposable
         Assert.Equal(
             "The job c/a was running when its worker was lost, 2 times in a row. It runs again.",
             await _log.Reader.ReadAsync());
+        var second = await _log.Reader.ReadAsync().AsTask().WaitAsync(AnsweredNodes.Patience);
+        Assert.StartsWith("The job c/b is declined.", second, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_suspect_is_postponed_as_soon_as_its_worker_stops()
+    {
+        await GiveAsync(("slow", 2));
+        await ConfirmAsync("slow");
+        await _began.Task.WaitAsync(AnsweredNodes.Patience);
+
+        await _stop.CancelAsync();
+
+        await SettleAsync("slow postpone");
     }
 
     [Fact]
@@ -91,6 +105,12 @@ public sealed class SuspectTests : IAsyncDisposable
         _slow.SetResult(JobResult.Done);
         var report = await _nodes.NextAsync("settle");
         report.Respond(ResultsOf(1, "settled"));
+    }
+
+    private Task<JobResult> Handle(PulledJob job, CancellationToken token)
+    {
+        _began.TrySetResult();
+        return job.Id == "slow" ? _slow.Task.WaitAsync(token) : Task.FromResult(JobResult.Done);
     }
 
     private static object ResultsOf(int count, string status) =>

@@ -73,7 +73,9 @@ def outcome_of(error: BaseException, reason: str, is_stopping: bool) -> Outcome:
         return Outcome("postpone", text_of(error, ""), delay_ms=delay_of(error))
     # A stopping application may close what a handler needs, and its event loop cancels all tasks.
     cut_off = CUT_OFFS.get(reason or (WORKER_STOPS if is_stopping else ""))
-    if cut_off and not issubclass(kind, GiveUp | RetryLater):
+    if cut_off and issubclass(kind, RetryLater):
+        return Outcome("postpone", text_of(error, ""), delay_ms=delay_of(error))
+    if cut_off and (reason or not issubclass(kind, GiveUp)):
         if reason or kind is asyncio.CancelledError:
             return cut_off
         return replace(cut_off, error=text_of(error, f" (while {WORKER_STOPS})"), error_type=type_of(error))

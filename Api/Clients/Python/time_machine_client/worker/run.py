@@ -170,6 +170,10 @@ class WorkerRun:
         def is_idle() -> bool:
             return not puller.is_alive() and len(self._keeper) == 0 and self._reports.is_idle
 
+        # A kill may follow before the time to finish is over, and would count as another crash of a suspect job.
+        for held in self._keeper.jobs():
+            if held.is_suspect:
+                held.cancel(WORKER_STOPS)
         if self._wait_until(is_idle, self._options.stop_within):
             return
         self._keeper.cancel_all(WORKER_STOPS)

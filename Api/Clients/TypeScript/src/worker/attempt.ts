@@ -67,10 +67,14 @@ export class Attempt<Meta> {
     const { message } = failure;
     if (isA(error, Postpone)) return { outcome: 'postpone', delayMs: error.delayMs, failure: { message } };
     if (isA(error, Decline)) return { outcome: 'decline', failure: { message } };
-    if (isA(error, GiveUp)) return { outcome: 'dead', failure };
-    if (isA(error, RetryLater)) return { outcome: 'retry', delayMs: error.delayMs, failure };
     // The application may close what a handler needs as soon as it begins to stop.
     const stopReason = this.#stopReason ?? (this.workerStop.aborted ? 'shutdown' : undefined);
+    const isExcused = stopReason !== undefined && isCutOff(stopReason);
+    if (isA(error, RetryLater)) {
+      if (isExcused) return { outcome: 'postpone', delayMs: error.delayMs, failure: { message } };
+      return { outcome: 'retry', delayMs: error.delayMs, failure };
+    }
+    if (isA(error, GiveUp) && !(isExcused && this.#stopReason)) return { outcome: 'dead', failure };
     if (!stopReason) return { outcome: 'retry', failure };
 
     const reason = (this.#stop.signal.reason as Error | undefined) ?? errorOf(stopReason);

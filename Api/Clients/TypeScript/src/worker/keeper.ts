@@ -137,6 +137,7 @@ export class Keeper {
     const arrived = tickets.map((ticket, index) => ({
       ...ticket,
       timeoutAt: jobs[index].timeout_ms === noTimeoutMs ? Infinity : performance.now() + jobs[index].timeout_ms,
+      isSuspect: jobs[index].suspect === true,
       tryClaim: () => tryClaim(claims, index),
     }));
     this.tell({ kind: 'pulled', jobs, tickets, claims, solo });

@@ -7,6 +7,7 @@ import { blockedText, type Turns, type Wait } from './turns.js';
 /** A job from its pull until the worker knows whether it may begin. */
 export interface ArrivedJob extends Ticket {
   timeoutAt: number;
+  isSuspect: boolean;
   /** Returns true if the job has not begun. It then never will. */
   tryClaim(): boolean;
 }
@@ -105,7 +106,10 @@ export class Leases {
   /** Releases the jobs that have not begun, and stops the others after a time. */
   stopAll(withinMs: number): void {
     this.#shutdownAt = now() + withinMs;
-    for (const held of this.#held.values()) this.#tryRelease(held);
+    for (const held of this.#held.values()) {
+      // A kill may follow before that time, and would count as another crash of a suspect job.
+      if (!this.#tryRelease(held) && held.isSuspect) this.#stop(held, 'shutdown');
+    }
   }
 
   close(): void {
