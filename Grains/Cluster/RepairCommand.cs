@@ -1,3 +1,5 @@
+using TimeMachine.Grains.Messages;
+
 namespace TimeMachine.Grains.Cluster;
 
 /// <summary>Names the command that repairs a node's directories if no other node has a copy.</summary>
@@ -13,7 +15,6 @@ internal static class RepairCommand
         }
 
         var directory = Path.GetFullPath(Path.Combine(options.Node.DataDirectory, "..", ".."));
-        var argument = directory.Any(char.IsWhiteSpace) ? $"\"{directory}\"" : directory;
-        return $"tm node repair --local {argument}";
+        return ShellCommand.Of($"tm node repair --local {directory}");
     }
 }

@@ -27,8 +27,8 @@ internal sealed partial class SiloProcess
 
     [LoggerMessage(10, LogLevel.Information,
         "The settings have no API key, so the node has its own. 'tm node first-key' prints it, in a container "
-        + "'docker exec CONTAINER tm node first-key'. Or use its file: curl -H @{File}")]
-    private partial void LogFirstKey(string file);
+        + "'docker exec CONTAINER tm node first-key'. Or use its file: {Command}")]
+    private partial void LogFirstKey(string command);
 
     [LoggerMessage(11, LogLevel.Error,
         "The settings have no API key, and none could be written to the data directory: {Reason}")]

@@ -6,6 +6,7 @@ using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Memory;
+using TimeMachine.Grains.Messages;
 using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
@@ -157,7 +158,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         {
             if (FirstKey.AddTo(settings) is { } file)
             {
-                LogFirstKey(file);
+                LogFirstKey(ShellCommand.Of($"curl -H {"@" + file}"));
             }
 
             return true;

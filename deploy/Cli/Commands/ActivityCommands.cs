@@ -53,7 +53,7 @@ internal sealed class ActivityCommands(Session session)
             var hasMore = page.GetProperty("more").GetBoolean();
             if (!hasMore && session.Get(_once))
             {
-                session.Note($"Continue with --cursor {cursor}");
+                session.Note("Continue with " + ShellCommand.Of($"--cursor {cursor}"));
                 return ExitStatus.Done;
             }
 

@@ -159,11 +159,11 @@ internal sealed class JobCommands(Session session)
     {
         if (job.TryGetProperty("reason", out var reason) && reason.ValueEquals("in_doubt"))
         {
-            var names = $"{job.GetProperty("db")} {job.GetProperty("collection")} {job.GetProperty("id")}";
+            var (db, collection, id) = (job.GetProperty("db"), job.GetProperty("collection"), job.GetProperty("id"));
             session.Note($"""
                 The job is in doubt: it may have succeeded or been cancelled before data was lost. Send it, or end it:
-                  tm job redrive {names}
-                  tm job cancel {names}
+                  {ShellCommand.Of($"tm job redrive {db} {collection} {id}")}
+                  {ShellCommand.Of($"tm job cancel {db} {collection} {id}")}
                 """);
         }
     }

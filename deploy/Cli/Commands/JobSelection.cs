@@ -64,7 +64,8 @@ internal sealed class JobSelection(Session session, Symbols shared)
             ({ }, _) when actOnOne is null =>
                 throw new FormatException($"'tm job {action}' takes filters. 'tm job cancel' ends one job."),
             (null, _) when session.Get(_lane.OfExistingJob) is { } key => throw new FormatException(
-                $"--lane needs the id of one job. To select the jobs of the lane, use --id-prefix '{{{key}}}'."),
+                "--lane needs the id of one job. To select the jobs of the lane, use "
+                + $"{ShellCommand.Of($"--id-prefix {"{" + key + "}"}")}."),
             ({ } id, false) when _limit.JsonIn(session) is null => ActOnOneAsync(id, actOnOne),
             (null, true) when shared.Change.IfVersion is null => ActOnManyAsync(action, readFields()),
             (null, true) => throw new FormatException("--if-version needs the id of one job."),

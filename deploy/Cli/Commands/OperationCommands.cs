@@ -33,7 +33,8 @@ internal sealed class OperationCommands(Session session)
         var total = operation.TryGetProperty("expected", out var expected) ? expected.GetInt64() : (long?)null;
         var read = new RestRequest(HttpMethod.Get, RestPath.Of("operation", database, id));
         session.Note(IsRunning(operation)
-            ? $"The operation continues if you interrupt tm. To stop it: tm operation stop {database} {id}"
+            ? "The operation continues if you interrupt tm. To stop it: "
+                + ShellCommand.Of($"tm operation stop {database} {id}")
             : null);
         await Progress.ShowAsync(session, "jobs", total, async report =>
         {

@@ -28,8 +28,8 @@ internal sealed class WebhookPrinter(Session session, WebhookVerifier? verifier,
     {
         var text = $"listening on {url}";
         AppendToLog(text);
-        session.Note(
-            log is null ? $"{text}\nTo send jobs here: tm route set DATABASE ROUTE --webhook-url {url}" : null);
+        var command = ShellCommand.Of($"tm route set DATABASE ROUTE --webhook-url {url}");
+        session.Note(log is null ? $"{text}\nTo send jobs here: {command}" : null);
     }
 
     public async Task HandleAsync(HttpContext http)

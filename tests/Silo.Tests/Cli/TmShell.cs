@@ -30,7 +30,11 @@ internal sealed partial class TmShell : IDisposable
     /// <param name="line">The command line.</param>
     /// <param name="typed">What a person types; null if the standard input is not a terminal.</param>
     /// <param name="interrupt">Stands for Ctrl+C.</param>
-    public async Task<TmResult> RunAsync(string line, string? typed = null, CancellationTokenSource? interrupt = null)
+    public Task<TmResult> RunAsync(string line, string? typed = null, CancellationTokenSource? interrupt = null) =>
+        RunAsync(WordsOf(line), typed, interrupt);
+
+    public async Task<TmResult> RunAsync(
+        string[] words, string? typed = null, CancellationTokenSource? interrupt = null)
     {
         using StringWriter output = new() { NewLine = "\n" }, errors = new() { NewLine = "\n" };
         var terminal = new Terminal(new StringReader(typed ?? ""), output, errors, Variables.GetValueOrDefault)
@@ -42,14 +46,14 @@ internal sealed partial class TmShell : IDisposable
             RetryClock = RetryClock ?? TimeProvider.System,
         };
         var token = interrupt?.Token ?? TestContext.Current.CancellationToken;
-        var status = await Tm.RunAsync(WordsOf(line), terminal, token);
+        var status = await Tm.RunAsync(WithPatience([.. words]), terminal, token);
         return new TmResult(status, output.ToString(), errors.ToString());
     }
 
     /// <summary>Starts a command line in another process, for tests of signals and of the real environment.</summary>
     public ChildProcess Start(string line, params (string Name, string Value)[] variables) => new(
         "dotnet",
-        [Path.Combine(AppContext.BaseDirectory, "TimeMachine.Cli.dll"), .. WordsOf(line)],
+        [Path.Combine(AppContext.BaseDirectory, "TimeMachine.Cli.dll"), .. WithPatience([.. WordsOf(line)])],
         Variables.Select(static one => (one.Key, one.Value ?? "")).Concat(variables).ToDictionary());
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
@@ -66,11 +70,14 @@ internal sealed partial class TmShell : IDisposable
         System.IO.Directory.Delete(Directory, recursive: true);
     }
 
-    private List<string> WordsOf(string line)
-    {
-        var words = Word().Matches(line.Replace("~", Directory, StringComparison.Ordinal))
-            .Select(static word => word.Value.Trim('\'')).ToList();
+    private string[] WordsOf(string line) =>
+    [
+        .. Word().Matches(line.Replace("~", Directory, StringComparison.Ordinal))
+            .Select(static word => word.Value.Trim('\'')),
+    ];
 
+    private List<string> WithPatience(List<string> words)
+    {
         // A busy machine must not turn a delay into a failure.
         var isSettled = RetryClock is not null || words.Contains("--retry-for") || words is [['[', ..], ..];
         string[] patience = isSettled ? [] : ["--retry-for", "5m"];

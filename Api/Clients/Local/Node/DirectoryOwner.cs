@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 using System.Text;
+using TimeMachine.Grains.Messages;
 
 namespace TimeMachine.Local;
 
@@ -73,7 +74,7 @@ internal sealed class DirectoryOwner(string path, int user, int group)
         {
             throw new IOException(
                 $"'{file}' could not be given to the user {user}: {Marshal.GetPInvokeErrorMessage(error)}. "
-                + $"Run 'chown -R {user}:{group}' on the directory.");
+                + "Run: " + ShellCommand.Of($"chown -R {$"{user}:{group}"} {path}"));
         }
     }
 

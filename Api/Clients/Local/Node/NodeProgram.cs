@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using TimeMachine.Grains.Messages;
 
 namespace TimeMachine.Local;
 
@@ -90,7 +91,8 @@ internal static class NodeProgram
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new IOException(
-                $"The node's program is not executable, and this user cannot change that. Run: chmod +x '{program}'",
+                "The node's program is not executable, and this user cannot change that. Run: "
+                    + ShellCommand.Of($"chmod +x {program}"),
                 error);
         }
     }

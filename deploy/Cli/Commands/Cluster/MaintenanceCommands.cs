@@ -53,7 +53,8 @@ internal sealed class MaintenanceCommands(Session session)
         var check = await watcher.UntilAsync(static now => !now.IsDrained || now is { MayStop: true, Leaders: 0 });
         if (check is { IsDrained: true, MayStop: true, Leaders: 0 })
         {
-            session.Note($"{Node} is drained. Its restart or 'tm node drain {Node} --undo' ends the drain early.");
+            var undo = ShellCommand.Of($"tm node drain {Node} --undo");
+            session.Note($"{Node} is drained. Its restart or '{undo}' ends the drain early.");
             return Show(check, isGood: true);
         }
 

@@ -26,7 +26,7 @@ internal static class NodeRemoval
             check.Memberships == 0
                 ? $"{node} has no replicas. It may be stopped, and its disks are no longer needed."
                 : $"Timed out: {node} still has {Plural.Of(check.Memberships, "replica")}, and the move continues. "
-                    + $"Do not stop it. 'tm cluster join {node}' undoes the removal.",
+                    + $"Do not stop it. '{ShellCommand.Of($"tm cluster join {node}")}' undoes the removal.",
             check.Json);
         return check.Memberships == 0 ? ExitStatus.Done : ExitStatus.Refused;
     }

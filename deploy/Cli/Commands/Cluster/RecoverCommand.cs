@@ -34,7 +34,8 @@ internal sealed class RecoverCommand(Session session)
         }
 
         await ShowGroupsAsync(report);
-        session.Output.WriteResult($"Nothing was changed yet. To do it: tm cluster recover --confirm {code}", report);
+        var confirm = ShellCommand.Of($"tm cluster recover --confirm {code}");
+        session.Output.WriteResult($"Nothing was changed yet. To do it: {confirm}", report);
         if (TextsOf(report, "absent_nodes") is { Count: > 0 } absent)
         {
             session.Note($"These nodes do not run: {string.Join(", ", absent)}. If their disks still exist, start them "

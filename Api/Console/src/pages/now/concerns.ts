@@ -4,7 +4,7 @@ import type {
 } from "../../api/types";
 import { jobLink, link, routeLink, scheduleLink } from "../../state/address";
 import { isMapped } from "../../state/mapping";
-import { shellWord } from "../../text/curl";
+import { tm } from "../../text/curl";
 import { jobText, scheduleNaming, typeOf } from "../../text/names";
 import { bytes, count, plural } from "../../text/numbers";
 import { absolute, duration, lateMs } from "../../text/times";
@@ -168,8 +168,8 @@ export const doubtConcerns = (db: string, inDoubtCount: number): Concern[] => wh
   tone: "bad",
   title: `${plural(inDoubtCount, "job")} in doubt`,
   detail: "They may have been cancelled or delivered before data was lost, so they wait until you decide. "
-    + `Send them with "tm job redrive ${shellWord(db)} --reason ${inDoubt}", `
-    + `or end them with "tm job cancel ${shellWord(db)} --reason ${inDoubt}".`,
+    + `Send them with "${tm("job redrive", [db], "--reason", inDoubt)}", `
+    + `or end them with "${tm("job cancel", [db], "--reason", inDoubt)}".`,
   href: link("jobs", { state: "unknown", reason: inDoubt }),
 });
 
