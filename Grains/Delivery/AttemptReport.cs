@@ -27,6 +27,8 @@ internal sealed class AttemptReport
 
     public ref readonly SendRequest Attempt => ref _attempt;
 
+    public IAttemptLink Link => _link;
+
     /// <summary>The value of <c>traceparent</c>; empty for none.</summary>
     public string TraceHeader => NodeTracing.HeaderOf(_span, _attempt.Content.Trace);
 

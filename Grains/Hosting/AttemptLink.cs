@@ -22,6 +22,14 @@ internal sealed class AttemptLink(NodeMachine machine, GroupId group, CommandNum
         return answer.Task;
     }
 
+    public Task<TimeSpan> ExtendTimeoutAsync()
+    {
+        var answer = new TaskCompletionSource<TimeSpan>(TaskCreationOptions.RunContinuationsAsynchronously);
+        machine.Post(loop =>
+            answer.SetResult(TimeSpan.FromMilliseconds(loop.Core.Trigger.ExtendTimeout(group, claim, loop.Now))));
+        return answer.Task;
+    }
+
     public void OnEnded(AttemptResult result) => machine.PostOutcome(
         loop => loop.Core.Trigger.OnAttemptEnded(group, claim, result, loop.Now), result.Verdict);
 

@@ -12,6 +12,12 @@ public interface IAttemptLink
     /// that thread before any work whose duration the recipient controls.</remarks>
     public Task<bool> MayWriteAsync();
 
+    /// <summary>Asks how much longer a request may wait that has reached its timeout, because the recipient may be
+    /// working through a queue. The sender asks again after that time.</summary>
+    /// <returns>Zero if the attempt has timed out. A link without a node knows no other requests, and returns zero.
+    /// </returns>
+    public Task<TimeSpan> ExtendTimeoutAsync() => Task.FromResult(TimeSpan.Zero);
+
     /// <summary>Reports the outcome, once.</summary>
     public void OnEnded(AttemptResult result);
 

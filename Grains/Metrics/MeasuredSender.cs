@@ -67,6 +67,8 @@ internal sealed partial class MeasuredSender(
             return mayWrite;
         }
 
+        public Task<TimeSpan> ExtendTimeoutAsync() => link.ExtendTimeoutAsync();
+
         public void OnEnded(AttemptResult result)
         {
             owner.OnEnded(route, job, result, _latenessMs);

@@ -218,11 +218,19 @@ public sealed class TriggerEngine
         return FindReady(groupId, claim) is { } ready ? _claims.BeginSend(ready, isStillLeader) : SendAnswer.No;
     }
 
+    /// <summary>Called when a written request has reached its timeout. Returns how much longer the sender waits, in ms,
+    /// before it calls again; 0 if the attempt has timed out.</summary>
+    public int ExtendTimeout(GroupId groupId, CommandNumber claim, MonoMs now)
+    {
+        NoteInput(now);
+        return FindOpen(groupId, claim) is { IsSending: true } record ? _claims.ExtendTimeout(record) : 0;
+    }
+
     /// <summary>Proposes the outcome of an attempt. Ignores attempts that have already ended.</summary>
     public void OnAttemptEnded(GroupId groupId, CommandNumber claim, in AttemptResult result, MonoMs now)
     {
         NoteInput(now);
-        if ((_claims.Deposed.Find(groupId, claim) ?? _groups.Find(groupId)?.FindClaim(claim)) is { } record)
+        if (FindOpen(groupId, claim) is { } record)
         {
             _claims.OnAttemptEnded(record, result);
         }
@@ -299,10 +307,12 @@ public sealed class TriggerEngine
         }
     }
 
-    /// <summary>Follows the claims of this node's earlier terms. Called for each entry that a replica applies, whether
-    /// it leads or not, before <see cref="OnEffects"/>. <paramref name="entryTerm"/> is the entry's own term.</summary>
+    /// <summary>Follows the recipients' responses, and the claims of this node's earlier terms. Called for each entry
+    /// that a replica applies, whether it leads or not, before <see cref="OnEffects"/>. <paramref name="entryTerm"/> is
+    /// the entry's own term.</summary>
     public void OnApplied(GroupId groupId, Term entryTerm, ReadOnlySpan<JobEffect> effects, MonoMs now)
     {
+        _queues.NoteResponses(effects, now);
         if (!_claims.Deposed.IsEmpty)
         {
             NoteInput(now);
@@ -376,6 +386,9 @@ public sealed class TriggerEngine
 
     /// <inheritdoc cref="TurnBuffer.RetentionOf"/>
     public DatabaseTerms RetentionOf(string database) => _buffer.RetentionOf(database);
+
+    private ClaimRecord? FindOpen(GroupId groupId, CommandNumber claim) =>
+        _claims.Deposed.Find(groupId, claim) ?? _groups.Find(groupId)?.FindClaim(claim);
 
     private ClaimRecord? FindReady(GroupId groupId, CommandNumber claim) =>
         _groups.Find(groupId)?.FindClaim(claim) is { Stage: ClaimStage.Ready } ready ? ready : null;

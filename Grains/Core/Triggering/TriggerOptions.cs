@@ -123,6 +123,9 @@ public sealed record TriggerOptions
     /// reports may still be queued after a pause of the process.</summary>
     public int AttemptGraceMs { get; init; } = 5_000;
 
+    /// <summary>A request times out after this many ms even if its recipient's queue still moves.</summary>
+    public int QueueWaitMaxMs { get; init; } = 3_600_000;
+
     /// <summary>How long a new leader waits for the outcomes of inherited claims, in ms.</summary>
     public int InheritGraceMs { get; init; } = 100;
 

@@ -1,16 +1,24 @@
+using TimeMachine.Grains.Failures;
+using TimeMachine.Grains.Hosting;
+
 namespace TimeMachine.Grains.Delivery.Http;
 
-/// <summary>Ends an exchange that exceeds its time limit. All exchanges of a connection share one timer, which is
-/// cheaper than a cancellation source for each.</summary>
+/// <summary>Ends an exchange that exceeds its time limit, unless the node extends it. All exchanges of a connection
+/// share one timer, which is cheaper than a cancellation source for each.</summary>
 internal sealed class Deadline : IDisposable
 {
+    /// <summary>How long to wait for the node's decision, because its thread may hang or have ended.</summary>
+    private static readonly TimeSpan DecisionWaitMax = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly Action _expire;
     private readonly ITimer _timer;
     private long _begun;
     private TimeSpan _limit;
-    private bool _isRunning;
+
+    /// <summary>The link of the running exchange; null if none runs.</summary>
+    private IAttemptLink? _link;
     private volatile bool _isExpired;
 
     public Deadline(TimeProvider time, Action expire)
@@ -23,14 +31,12 @@ internal sealed class Deadline : IDisposable
 
     public bool IsExpired => _isExpired;
 
-    public void Start(TimeSpan limit)
+    public void Start(TimeSpan limit, IAttemptLink link)
     {
         lock (_gate)
         {
-            _begun = _time.GetTimestamp();
-            _limit = limit;
-            _isRunning = true;
-            _timer.Change(limit, Timeout.InfiniteTimeSpan);
+            _link = link;
+            SetLimit(limit);
         }
     }
 
@@ -39,7 +45,7 @@ internal sealed class Deadline : IDisposable
     {
         lock (_gate)
         {
-            _isRunning = false;
+            _link = null;
             _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
             return !_isExpired;
         }
@@ -47,11 +53,19 @@ internal sealed class Deadline : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
+    private void SetLimit(TimeSpan limit)
+    {
+        _begun = _time.GetTimestamp();
+        _limit = limit;
+        _timer.Change(limit, Timeout.InfiniteTimeSpan);
+    }
+
     private void OnTimer()
     {
+        IAttemptLink link;
         lock (_gate)
         {
-            if (!_isRunning)
+            if (_link is null)
             {
                 return;
             }
@@ -61,6 +75,38 @@ internal sealed class Deadline : IDisposable
             if (left > TimeSpan.Zero)
             {
                 _timer.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+                return;
+            }
+
+            link = _link;
+        }
+
+        ExtendOrExpireAsync(link).EndProcessOnFailure();
+    }
+
+    private async Task ExtendOrExpireAsync(IAttemptLink link)
+    {
+        TimeSpan extension;
+        try
+        {
+            extension = await link.ExtendTimeoutAsync().WaitAsync(DecisionWaitMax, _time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            extension = TimeSpan.Zero;
+        }
+
+        lock (_gate)
+        {
+            if (_link != link)
+            {
+                // The response has arrived meanwhile, and the connection may carry another request.
+                return;
+            }
+
+            if (extension > TimeSpan.Zero)
+            {
+                SetLimit(extension);
                 return;
             }
 

@@ -17,7 +17,7 @@ internal sealed class Exchange(
     /// <returns>False, without a report, if the recipient provably closed before any byte arrived.</returns>
     public async Task<bool> TryRunAsync(RequestBuffer request, AttemptReport report)
     {
-        connection.Begin(report.Left);
+        connection.Begin(report.Left, report.Link);
         var write = connection.WriteAsync(request.Written);
         var response = new ResponseReader(connection.Stream, target.HasBody);
         try

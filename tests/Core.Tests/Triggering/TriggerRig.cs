@@ -316,6 +316,7 @@ internal sealed class TriggerRig
         _machine.Apply(_index, Term, EntryKind.Commands, payload, _applied);
         Claims.AddRange(_applied.Effects.Where(effect => effect.Kind == JobEffectKind.Claimed));
         var heard = _applied.Effects.Where(effect => !IsEffectLost(effect)).ToArray();
+        Leader?.Engine.OnApplied(Group, Term, heard, Leader.Mono(Now));
         Leader?.Engine.OnEffects(Group, Term, heard, Leader.Mono(Now));
     }
 

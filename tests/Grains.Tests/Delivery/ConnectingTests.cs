@@ -189,7 +189,7 @@ public sealed class ConnectingTests
             recipient.Close();
         }
 
-        connection.Begin(TimeSpan.FromMinutes(1));
+        connection.Begin(TimeSpan.FromMinutes(1), new OpenLink());
         await connection.WriteAsync("POST / HTTP/1.1\r\n\r\n"u8.ToArray());
         if (isRead)
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
 
@@ -20,6 +21,12 @@ internal sealed class OpenLink(TaskCompletionSource<bool>? permission = null) : 
 
     /// <summary>Ends when the sender has a connection and asks.</summary>
     public Task Asked => _asked.Task;
+
+    /// <summary>The node's decisions about the timeout, in their order. Afterwards, it extends nothing.</summary>
+    public ConcurrentQueue<Task<TimeSpan>> Extensions { get; } = [];
+
+    public Task<TimeSpan> ExtendTimeoutAsync() =>
+        Extensions.TryDequeue(out var extension) ? extension : Task.FromResult(TimeSpan.Zero);
 
     public Task<bool> MayWriteAsync()
     {

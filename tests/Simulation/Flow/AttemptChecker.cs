@@ -64,7 +64,7 @@ internal sealed class AttemptChecker(FlowChecker flow)
     private void CheckWire(Claim claim, List<Claim> earlier, int placeCount)
     {
         var open = earlier.FindAll(other => other is { IsLost: false, Send.Saw: SenderSaw.Nothing }
-            && flow.NowUs - other.Send.StartUs < 1_000L * other.Send.Info.TimeoutMs);
+            && flow.NowUs - other.Send.StartUs < 1_000L * other.Send.TimeoutMs);
         flow.Require(!open.Exists(other => other.Key == claim.Key), "debounce-overlap", $"{claim.Key} is sent twice");
         flow.Require(open.Count < placeCount, "lane-wire", $"{claim.Key} is sent beside {open.Count} open requests");
         var isRising = placeCount > 1 || earlier.TrueForAll(other => other.Number < claim.Number);

@@ -234,7 +234,7 @@ public sealed partial class SimNode
         _openSends.LastOrDefault(send => send.Info.Route == route.ToString());
 
     private int OpenSendsOf(string route, long nowUs) => _openSends.Count(send =>
-        send.Info.Route == route && nowUs - send.StartUs <= send.Info.TimeoutMs * 1_000L);
+        send.Info.Route == route && nowUs - send.StartUs <= send.TimeoutMs * 1_000L);
 
     /// <summary>Checks that no holder uses, or may use, more than its applied record.</summary>
     private void CheckGrants(SystemStateMachine machine, ReadOnlyMemory<byte> payload)

@@ -182,7 +182,14 @@ public sealed partial class SimNode
     {
         var info = record.Info;
         var durationMs = (int)((_observer.Violations.NowUs - record.StartUs) / 1_000);
-        var isTimeout = durationMs >= info.TimeoutMs && record.Plan.AfterMs >= info.TimeoutMs;
+        var isTimeout = durationMs >= record.TimeoutMs && record.Plan.AfterMs >= record.TimeoutMs;
+        if (isTimeout && _core!.Trigger.ExtendTimeout(info.Group, info.Claim, Now) is > 0 and var moreMs)
+        {
+            record.TimeoutMs = durationMs + moreMs;
+            Host.Work(Math.Clamp(record.Plan.AfterMs - durationMs, 0, moreMs) * 1_000, AnswerWork, 0, record);
+            return;
+        }
+
         var saw = isTimeout ? SenderSaw.Timeout : record.Plan.Saw;
         var status = saw == SenderSaw.Status ? record.Plan.Status : 0;
         _observer.Recipients.See(record, saw, status);
@@ -193,8 +200,8 @@ public sealed partial class SimNode
             SenderSaw.Broken => AttemptResult.Lost(AttemptError.Broken, durationMs),
             _ => AttemptResult.Lost(AttemptError.Timeout, durationMs),
         };
-        var openMs = saw == SenderSaw.Status ? Math.Min(record.Plan.OpenMs, info.TimeoutMs - durationMs) : 0;
-        var wasHeld = !record.SawSuccess && durationMs <= info.TimeoutMs + ReportLateMsMax && IsHeld(info);
+        var openMs = saw == SenderSaw.Status ? Math.Min(record.Plan.OpenMs, record.TimeoutMs - durationMs) : 0;
+        var wasHeld = !record.SawSuccess && durationMs <= record.TimeoutMs + ReportLateMsMax && IsHeld(info);
         _core!.Trigger.OnAttemptEnded(info.Group, info.Claim, result with { IsResponseOpen = openMs > 0 }, Now);
         record.EndedInHold = wasHeld && IsHeld(info);
         CheckHold(record);

@@ -18,6 +18,9 @@ public sealed class SendRecord(SendInfo info, long startUs, RecipientPlan plan)
     /// <summary>True time of the end at the sender; <see cref="long.MaxValue"/> while it is open.</summary>
     public long EndUs { get; internal set; } = long.MaxValue;
 
+    /// <summary>The route's timeout with the extensions that the node has granted, in ms.</summary>
+    public long TimeoutMs { get; internal set; } = info.TimeoutMs;
+
     /// <summary>How it ended for its sender.</summary>
     public SenderSaw Saw { get; internal set; }
 

@@ -71,6 +71,8 @@ public record RecordOutcome : VersionCommand
         .With(FeatureLevel.OpeningHours, HasHours)
         .With(FeatureLevel.WorkDetails, Flags >= DetailsFlag || Error >= AttemptError.Postponed);
 
+    private protected override int ResponseMs => HttpStatus == 0 ? 0 : DurationMs;
+
     private protected bool IsForReplay => KeepsDelivered && Outcome == OutcomeKind.Complete;
 
     private bool HasHours => OpenedAt != default || ClosedMs != 0;

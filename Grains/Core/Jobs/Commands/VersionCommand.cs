@@ -8,6 +8,9 @@ public abstract record VersionCommand : KeyedCommand
     /// <summary>The version that the leader saw.</summary>
     public CommandNumber Version { get; init; }
 
+    /// <inheritdoc cref="JobEffect.ResponseMs"/>
+    private protected virtual int ResponseMs => 0;
+
     /// <summary>Returns whether the row is this version, and is not finished, parked or claimed.</summary>
     private protected bool IsWaiting(ApplyContext vnode, [NotNullWhen(true)] JobRow? row) =>
         row is { IsUnfinished: true, IsParked: false } && row.Version == Version && !vnode.Jobs.IsClaimed(Key);
@@ -17,6 +20,7 @@ public abstract record VersionCommand : KeyedCommand
         {
             Claim = claim,
             State = state,
+            ResponseMs = ResponseMs,
         });
 
     /// <summary>Makes a job dead because its route was deleted.</summary>

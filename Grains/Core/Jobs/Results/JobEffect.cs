@@ -76,6 +76,9 @@ public readonly record struct JobEffect(JobEffectKind Kind, JobKey Key, CommandN
     /// <summary>Settled: the job's new state.</summary>
     public JobState State { get; init; }
 
+    /// <summary>Settled: how long a webhook has waited for its response, in ms; 0 if it got none.</summary>
+    public int ResponseMs { get; init; }
+
     /// <summary>ClaimRefused: the reason.</summary>
     public ErrorCode Code { get; init; }
 

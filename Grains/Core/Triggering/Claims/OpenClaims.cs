@@ -162,6 +162,9 @@ internal sealed class OpenClaims
 
     public SendAnswer BeginSend(ClaimRecord claim, bool isStillLeader) => _sendCheck.BeginSend(claim, isStillLeader);
 
+    /// <inheritdoc cref="SendCheck.ExtendTimeout"/>
+    public int ExtendTimeout(ClaimRecord claim) => _sendCheck.ExtendTimeout(claim);
+
     /// <summary>Forgets a claim whose job is on its way to a worker. From now on, only its lease is tracked.</summary>
     public void OnHandedOver(ClaimRecord claim)
     {

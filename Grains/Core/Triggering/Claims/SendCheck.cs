@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Triggering.Claims;
 
-/// <summary>The last check before a request is written to its socket.</summary>
+/// <summary>The last check before a request is written to its socket, or waits beyond its timeout.</summary>
 /// <remarks>A committed claim is not enough. Connecting can take seconds, and the process may pause at any time.
 /// Meanwhile a client may cancel the job or change the route, the route may close, a clock may be set back, or
 /// another node may become the leader. So the sender connects first and runs this check afterwards.</remarks>
@@ -46,6 +46,29 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
         };
     }
 
+    /// <summary>Returns the time that is left of a request's timeout, counted from when its recipient's queue has last
+    /// moved, in ms; 0 if none is left.</summary>
+    public int ExtendTimeout(ClaimRecord claim)
+    {
+        var route = claim.Route!;
+
+        // Other nodes get this node's slots one timeout after its last confirmation has ended.
+        var keepsSlot = route.Concurrency == 0 || context.Gate.IsConfirmed(context.Now);
+        if (!keepsSlot || claim.Queue!.Progress.LastMovedAt(claim.WrittenAt) is not { } movedAt)
+        {
+            return 0;
+        }
+
+        var timeoutAt = MonoMs.Min(movedAt + route.TimeoutMs, claim.WrittenAt + Options.QueueWaitMaxMs);
+        if (timeoutAt <= context.Now)
+        {
+            return 0;
+        }
+
+        AwaitResponse(claim, timeoutAt);
+        return (int)(timeoutAt - context.Now);
+    }
+
     private SendAnswer Release(ClaimRecord claim)
     {
         outcomes.Release(claim);
@@ -71,12 +94,17 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
             return AskAgain(WriteRetryMs);
         }
 
-        claim.Stage = ClaimStage.Sending;
         claim.SentAt = time;
         claim.WrittenAt = context.Now;
         claim.Queue!.LaneRequests.OnWritten(claim);
         context.Counters.SendsBegun++;
-        table.SetTimer(claim, context.Now + claim.Route!.TimeoutMs + (Options.AttemptGraceMs / 2));
+        AwaitResponse(claim, context.Now + claim.Route!.TimeoutMs);
         return SendAnswer.Write;
+    }
+
+    private void AwaitResponse(ClaimRecord claim, MonoMs timeoutAt)
+    {
+        claim.Stage = ClaimStage.Sending;
+        table.SetTimer(claim, timeoutAt + (Options.AttemptGraceMs / 2));
     }
 }

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Triggering;
 
 /// <summary>Detects that passed requests do not hang, but wait in a queue of the recipient. More requests would then
-/// only time out, so passing and scouts pause.</summary>
+/// only make it longer, so passing and scouts pause.</summary>
 /// <remarks>A passed request that succeeds has waited, or belongs to a slow lane. In a queue, the durations grow, and
 /// several requests wait at once. So the evidence is a <i>run</i>: passed requests in a row that were open together,
 /// and took half as long again as the shortest recent one.

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using TimeMachine.Grains.Hosting;
 
 namespace TimeMachine.Grains.Delivery.Http;
 
@@ -85,12 +86,13 @@ internal sealed class Connection : IDisposable
         return IsOpenNow();
     }
 
-    /// <summary>Starts an exchange, and closes the connection if it exceeds <paramref name="limit"/>.</summary>
-    public void Begin(TimeSpan limit)
+    /// <summary>Starts an exchange, and closes the connection if it exceeds <paramref name="limit"/> and the extensions
+    /// that <paramref name="link"/> grants.</summary>
+    public void Begin(TimeSpan limit, IAttemptLink link)
     {
         _ = TcpState.TryRead(_socket, out _stateAtBegin);
         _isWritten = false;
-        _deadline.Start(limit);
+        _deadline.Start(limit, link);
     }
 
     /// <summary>Ends an exchange after its complete response was read.</summary>

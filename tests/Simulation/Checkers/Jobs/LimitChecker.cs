@@ -53,7 +53,7 @@ public sealed class LimitChecker
     /// than that: a lost node's slots come back after permit, send deadline and timeout, whatever it left open.
     /// </summary>
     private static bool IsGivenUp(SendRecord open, long nowUs) =>
-        nowUs - open.StartUs > open.Info.TimeoutMs * 1_000L;
+        nowUs - open.StartUs > open.TimeoutMs * 1_000L;
 
     private sealed class Counts
     {
