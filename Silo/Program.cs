@@ -24,13 +24,6 @@ try
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
     DeprecatedSettings.LogWarnings(settings, logger);
-
-    // A parent has chosen the directories, and knows whether they are meant to last.
-    if (parent is null)
-    {
-        UnsafeDisks.LogWarnings(settings.Node, logger);
-    }
-
     return await new SiloProcess(settings, logger, new ProcessClock()).RunAsync(parent);
 }
 catch (BadSettingsException found)

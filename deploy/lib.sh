@@ -300,7 +300,9 @@ start_node() {
     [[ -z $(supervisor_of "$i") ]] || return 0
     [[ -z $(process_of "$i") ]] || fail "node$i runs without its supervisor: stop-cluster.sh ends it"
     (umask 077 && mkdir -p "$directory"/{data,raft} && touch "$directory/node.log")
-    SUPERVISE_PID_FILE=$directory/node.pid SUPERVISE_LOG_FILE=$directory/node.log \
+    # These nodes are for trials, so they may be on a container's temporary disk.
+    DOTNET_ENVIRONMENT=${DOTNET_ENVIRONMENT:-Development} \
+        SUPERVISE_PID_FILE=$directory/node.pid SUPERVISE_LOG_FILE=$directory/node.log \
         nohup "$root/deploy/supervise.sh" dotnet "$(silo_dll)" \
         --config "$data/cluster.json" \
         "--Node:Name=node$i" "--Node:DataDirectory=$directory/data" "--Node:LogDirectory=$directory/raft" \

@@ -21,7 +21,7 @@ public sealed partial class NodeSettings
     [Required]
     public string LogDirectory { get; set; } = "data/node1/raft";
 
-    /// <summary>Whether the directories may be on a network share or a temporary disk without a warning.</summary>
+    /// <summary>Whether the directories may be on a network share or a temporary disk outside development.</summary>
     public bool AllowUnsafeDisk { get; set; }
 
     /// <summary>The number of vnodes of a cluster that this node forms: 1 to 4,096. Fixed for the life of the cluster.

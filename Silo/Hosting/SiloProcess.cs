@@ -63,7 +63,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         using var request = parent?.StopRequest.Register(stop.Cancel);
         using var failures = new ProcessFailures(FatalErrors.End);
         PrivateFiles.Begin();
-        return CheckMachine() ?? (TryAddFirstKey() ? await RunOrAbandonAsync(stop) : Failed);
+        return CheckMachine(parent) ?? (TryAddFirstKey() ? await RunOrAbandonAsync(stop) : Failed);
 
         void Ask(PosixSignalContext context)
         {
@@ -113,11 +113,14 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     }
 
     /// <returns>The exit status if the node must not start.</returns>
-    private int? CheckMachine()
+    private int? CheckMachine(ParentProcess? parent)
     {
         try
         {
+            // A parent has chosen the directories, and knows whether they are meant to last.
             var refusal = WritableDirectories.FindProblem(settings.Node)
+                ?? UnsafeDisks.FindUnsyncable(settings)
+                ?? (parent is null ? UnsafeDisks.FindRisk(settings) : null)
                 ?? settings.Memory.Refuse(hasData: settings.StoredReplicaCount > 0)
                 ?? (ProcessDescriptors.Limit is { } limit ? DescriptorNeed.Of(settings).Refuse(limit) : null);
             if (refusal is not null)

@@ -51,6 +51,11 @@ internal sealed class SqlDatabase
 
     public string Script => ReadScript(_isSqlite ? "sqlite.sql" : "postgresql.sql");
 
+    /// <summary>Returns <see cref="FilePath"/>, but creates no directory.</summary>
+    public static string? FileOf(SqlSettings settings) => settings.Provider == SqlSettings.Sqlite
+        ? Path.GetFullPath(new SqliteConnectionStringBuilder(settings.ConnectionString).DataSource)
+        : null;
+
     /// <summary>The connection is not pooled, so that each try of a start resolves the host's name again.</summary>
     public DbConnection CreateConnection() => _isSqlite
         ? new SqliteConnection(ConnectionString)

@@ -218,6 +218,9 @@ internal sealed class NodeProcess : IDisposable
             ? new ProcessStartInfo("bash", ["-c", WithFewDescriptors, "bash", $"{limit}", $"{inherited}", .. arguments])
             : new ProcessStartInfo(_builds.Command[0], [.. _builds.Command.Skip(1), .. arguments]);
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
+
+        // A run may use a temporary disk, and older releases would refuse the setting that allows it.
+        start.Environment["DOTNET_ENVIRONMENT"] = "Development";
         foreach (var (name, value) in _machine?.Environment ?? new Dictionary<string, string>())
         {
             start.Environment[name] = value;

@@ -7,6 +7,7 @@ using TimeMachine.Client;
 using TimeMachine.ConsoleApplication;
 
 var builder = WebApplication.CreateBuilder(args);
+builder.Configuration["TimeMachine:LocalNode:Node:AllowUnsafeDisk"] = "true";
 builder.Services.AddDataProtection().PersistKeysToFileSystem(new DirectoryInfo("cookie-keys"));
 builder.Services.AddAuthentication().AddCookie(cookie =>
 {

@@ -14,6 +14,7 @@ cd "$2"
 work=$PWD
 url=http://127.0.0.1:19110
 unset "${!TimeMachine__@}"
+export TimeMachine__LocalNode__Node__AllowUnsafeDisk=true
 trap 'jobs -pr | xargs -r kill; wait' EXIT
 
 # This target is the first of each build, and needs no packages of the platform.

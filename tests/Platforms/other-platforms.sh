@@ -57,6 +57,7 @@ publish() {
 start_application() {
     log=$work/$1
     "${program[@]}" --urls http://127.0.0.1:0 --TimeMachine:LocalNode:Checkpoints:AgeSecondsMax=1 "${@:2}" \
+        "--TimeMachine:LocalNode:Node:AllowUnsafeDisk=$([[ $platform == wine ]] && echo false || echo true)" \
         < /dev/null > "$log" 2>&1 &
     pid=$!
     disown
@@ -102,11 +103,14 @@ check_stored_jobs() {
 check_windows() {
     grep -q 'The scanner holds .*raft' "$work/first.log" || fail 'the scanner has held no file of the log'
     grep -q 'The scanner holds .*store' "$work/first.log" || fail 'the scanner has held no file of a job store'
-    ! grep 'network share' "$work/first.log" || fail 'a local drive gets a warning'
 
-    start_application share.log '--TimeMachine:LocalNode:Directory=N:\jobs'
-    grep -q 'is on a network share (a mapped drive)' "$log" || fail "a mapped drive gets no warning: $(< "$log")"
-    end_application TERM
+    log=$work/share.log
+    if "${program[@]}" --urls http://127.0.0.1:0 '--TimeMachine:LocalNode:Directory=N:\jobs' \
+        < /dev/null > "$log" 2>&1; then
+        fail 'the application has started on a mapped drive'
+    fi
+
+    grep -q 'is on a network share (a mapped drive)' "$log" || fail "a mapped drive is not refused: $(< "$log")"
 }
 
 trap finish EXIT

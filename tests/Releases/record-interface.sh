@@ -123,7 +123,7 @@ record_metrics() {
     fi
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=node -keyout node.key -out node.pem \
         2> openssl.log
-    dotnet artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll --Api:AllowAnonymous=true \
+    DOTNET_ENVIRONMENT=Development dotnet artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll --Api:AllowAnonymous=true \
         --Webhooks:AllowLoopback=true --Node:VNodes=4 --Log:SegmentMib=4 --Log:ReserveMib=8 --Log:RetainMib=8 \
         --Tls:CertificateFile=node.pem --Tls:KeyFile=node.key --Tls:AuthorityFile=node.pem "--Listen:RestPort=$port" \
         "--Listen:SiloPort=${TIME_MACHINE_SILO_PORT:-11111}" "--Listen:GatewayPort=${TIME_MACHINE_GATEWAY_PORT:-30001}" \

@@ -29,6 +29,9 @@ internal static class NodeVariables
         variables["TIMEMACHINE_WEBHOOKS__ALLOWLOOPBACK"] = "true";
         variables["TIMEMACHINE_API__ADMINKEY"] = node.ApiKey;
 
+        // This node runs only on a developer's machine or in a test, which may be a container.
+        variables["TIMEMACHINE_NODE__ALLOWUNSAFEDISK"] = "true";
+
         // Only the application's traces are continued. Health checks and idle workers would bury them in the dashboard.
         variables["OTEL_TRACES_SAMPLER"] = "parentbased_always_off";
     }

@@ -44,7 +44,7 @@ export async function startCluster(port) {
 export function startNode(port, Api, Webhooks) {
   const directory = mkdtempSync(join(tmpdir(), "time-machine-node-"));
   const Listen = { RestPort: port, SiloPort: port + 1, GatewayPort: port + 2 };
-  const TimeMachine = { Node: { Replicas: 1 }, Listen, Api, Webhooks };
+  const TimeMachine = { Node: { Replicas: 1, AllowUnsafeDisk: true }, Listen, Api, Webhooks };
   writeFileSync(join(directory, "node.json"), JSON.stringify({ TimeMachine }));
   const program = join(root, "artifacts/bin/TimeMachine.Silo/release/TimeMachine.Silo.dll");
   const stdio = ["ignore", "ignore", "inherit"];

@@ -13,6 +13,7 @@ class Application(int typeCount)
     public Task StartAsync()
     {
         var builder = Host.CreateApplicationBuilder();
+        builder.Configuration["TimeMachine:LocalNode:Node:AllowUnsafeDisk"] = "true";
         var timeMachine = builder.Services.AddTimeMachine().UseLocalNode($"data/{typeCount}");
         timeMachine.UseDefaults(new() { Retries = new(10, over: TimeSpan.FromHours(4)), HandlersMax = HandlersMax });
         AddTypes<int>(timeMachine);

@@ -35,7 +35,7 @@ internal sealed class NodePlace : IDisposable
         string.Create(CultureInfo.InvariantCulture, $"--Listen:RestPort={Ports[2]}"),
         "--Node:VNodes=4", "--Log:SegmentMib=1", "--Log:SegmentsMax=32", "--Log:ReserveMib=4", "--Log:RetainMib=8",
         "--Log:BatchMib=1", "--Checkpoints:MemoryMib=16", "--Console:LibraryLevel=error", "--Console:Level=warning",
-        "--Api:AllowAnonymous=true",
+        "--Api:AllowAnonymous=true", "--Node:AllowUnsafeDisk=true",
         .. more,
     ];
 

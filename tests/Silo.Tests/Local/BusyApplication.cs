@@ -18,7 +18,8 @@ internal static class BusyApplication
     public static async Task<int> RunAsync(string directory, string records)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
-        builder.Configuration.AddCommandLine(["TimeMachine:RetryFor=00:05:00"]);
+        builder.Configuration.AddCommandLine(
+            ["TimeMachine:RetryFor=00:05:00", "TimeMachine:LocalNode:Node:AllowUnsafeDisk=true"]);
         builder.Logging.AddSimpleConsole();
         builder.Services.AddTimeMachine().UseLocalNode(directory)
             .AddJobType((Greeting job) => { Append(records + ".ran", job.Name); });

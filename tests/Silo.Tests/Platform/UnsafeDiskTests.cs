@@ -1,4 +1,4 @@
-using TimeMachine.Silo.Tests.Hosting;
+using TimeMachine.Silo.Hosting;
 
 namespace TimeMachine.Silo.Tests.Platform;
 
@@ -7,6 +7,7 @@ namespace TimeMachine.Silo.Tests.Platform;
 public sealed class UnsafeDiskTests : IDisposable
 {
     private const string Memory = "mount -t tmpfs test 'a disk'";
+    private const string NextRefusal = "needs at least 512 MiB";
     private readonly string _root = Directory.CreateTempSubdirectory("time-machine-mounts-").FullName;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
@@ -20,37 +21,60 @@ public sealed class UnsafeDiskTests : IDisposable
     [InlineData(
         "mkdir -p data kubernetes.io~empty-dir/jobs && mount --bind kubernetes.io~empty-dir/jobs data",
         "in an emptyDir volume of Kubernetes")]
-    public async Task A_node_warns_about_a_temporary_disk_before_it_creates_its_directories(string mounts, string place)
+    public async Task A_node_refuses_a_temporary_disk_and_says_how_to_keep_its_jobs(string mounts, string place)
     {
         var output = await StartAsync(mounts);
 
-        Assert.Contains($"'{_root}/data/node1/data' and '{_root}/data/node1/raft' are {place}.", output);
+        Assert.Contains($"'{_root}/data/node1/data' (Node:DataDirectory) and '{_root}/data/node1/raft'", output);
+        Assert.Contains($" are {place}.", output);
+        Assert.Contains("To keep the jobs that are already stored, copy these files", output);
         Assert.Contains("set TimeMachine:Node:AllowUnsafeDisk to true", output);
+        Assert.DoesNotContain(NextRefusal, output);
+    }
+
+    [Theory]
+    [InlineData("--Node:LogDirectory=a disk/raft", "raft' (Node:LogDirectory)")]
+    [InlineData("--Sql:ConnectionString=Data Source=a disk/cluster.db", "cluster.db' (Sql:ConnectionString)")]
+    public async Task One_part_on_a_temporary_disk_is_enough(string setting, string part)
+    {
+        var output = await StartAsync(Memory, setting);
+
+        Assert.Contains($"/a disk/{part} are in memory (tmpfs).", output);
+        Assert.DoesNotContain(NextRefusal, output);
+    }
+
+    [Theory]
+    [InlineData("TIMEMACHINE_NODE__ALLOWUNSAFEDISK=true")]
+    [InlineData("DOTNET_ENVIRONMENT=Development")]
+    [InlineData("ASPNETCORE_ENVIRONMENT=development")]
+    public async Task The_setting_or_development_accepts_the_risk(string variable)
+    {
+        var output = await StartAsync($"{Memory} && ln -s 'a disk' data && export {variable}");
+
+        Assert.DoesNotContain("tmpfs", output);
+        Assert.Contains(NextRefusal, output);
     }
 
     [Fact]
-    public async Task The_setting_accepts_the_risk()
+    public async Task No_setting_accepts_a_file_system_that_cannot_sync_a_directory()
     {
-        var output = await StartAsync(Memory + " && ln -s 'a disk' data", "--Node:AllowUnsafeDisk=true");
+        // The node syncs the parent of its log, and /proc has no sync.
+        var output = await StartAsync(
+            "mount -t tmpfs test /proc/fs", "--Node:LogDirectory=/proc/fs", "--Node:AllowUnsafeDisk=true");
 
-        Assert.DoesNotContain("tmpfs", output);
+        Assert.Contains("The file system of '/proc' cannot sync a directory", output);
     }
 
-    private static ChildProcess InNamespace(params string[] command) =>
-        new("unshare", ["--map-root-user", "--mount", .. command], new Dictionary<string, string>());
-
-    /// <summary>The node has too little memory, so it ends right after its warnings.</summary>
+    /// <summary>The node has too little memory, so it ends even if it accepts its disks.</summary>
     private async Task<string> StartAsync(string mounts, params string[] settings)
     {
-        Suite.Require(OperatingSystem.IsLinux(), "It needs Linux.");
-        using var trial = InNamespace("true");
-        Suite.Require(await trial.StatusAsync() == 0, $"It needs a mount namespace: {trial.Output}");
-
-        var script = $"cd \"$0\" && mkdir 'a disk' && {mounts} && exec dotnet \"$@\"";
+        await MountNamespace.RequireAsync();
+        var script = $"cd \"$0\" && unset {{DOTNET,ASPNETCORE}}_ENVIRONMENT && mkdir 'a disk' && {mounts}"
+            + " && exec dotnet \"$@\"";
         var program = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
-        using var node = InNamespace(["bash", "-c", script, _root, program, "--Node:MemoryLimitMib=100", .. settings]);
-        await node.StatusAsync();
-        Assert.Contains("needs at least 512 MiB", node.Output);
+        using var node = MountNamespace.Run(
+            ["bash", "-c", script, _root, program, "--Node:MemoryLimitMib=100", .. settings]);
+        Assert.True(await node.StatusAsync() == SiloProcess.BadConfiguration, node.Output);
         return node.Output;
     }
 }

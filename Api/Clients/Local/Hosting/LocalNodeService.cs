@@ -23,7 +23,6 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly ILogger _log;
     private readonly TestDirectory? _temporary;
     private readonly LocalDirectory _directory;
-    private readonly DiskWarning _disk;
     private readonly AbandonedStores _abandoned;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
@@ -36,7 +35,6 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _log = services.GetService<ILoggerFactory>()?.CreateLogger("TimeMachine.LocalNode") ?? NullLogger.Instance;
         _temporary = choice.IsInheritedByTest() ? new TestDirectory(_log) : null;
         _directory = new LocalDirectory(_temporary?.FullPath ?? choice.FullPath);
-        _disk = new DiskWarning(_directory.FullPath, services);
         var settings = ChosenSettings.Read(services.GetService<IConfiguration>(), choice, _temporary is not null);
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
@@ -63,7 +61,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     }
 
     public IHealthCheck CreateHealthCheck() =>
-        _disk.AddTo(new LocalNodeHealth(Start(), _directory, _services.GetRequiredService<StrandedJobs>()));
+        new LocalNodeHealth(Start(), _directory, _services.GetRequiredService<StrandedJobs>());
 
     public void WarnAboutTokens() => LogTokensUnused(_directory.FullPath);
 
@@ -180,14 +178,15 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         try
         {
-            if (await _abandoned.FindBesideNodeAsync(_stop.Token).ConfigureAwait(false) is { } refusal)
+            var refusal = DiskRefusal.Find(_directory.FullPath, _services)
+                ?? await _abandoned.FindBesideNodeAsync(_stop.Token).ConfigureAwait(false);
+            if (refusal is not null)
             {
                 _supervisor.Status.SetFailed(refusal, failsTheStart: true);
                 return;
             }
 
             WarnAboutMemory();
-            _disk.Log(_log);
             using var temporary = _temporary?.Open();
             await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
         }

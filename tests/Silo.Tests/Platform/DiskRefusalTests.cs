@@ -2,19 +2,19 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
 using TimeMachine.Silo.Tests.Local;
 
 namespace TimeMachine.Silo.Tests.Platform;
 
 /// <summary>An application whose local node has its directory on a real tmpfs.</summary>
 [Extended]
-public sealed class DiskWarningTests : IDisposable
+public sealed class DiskRefusalTests : IDisposable
 {
     private const string Memory = "/dev/shm";
     private const string Refusal = "LocalNode:Node:AllowUnsafeDisk=false";
     private readonly string _data = Path.Combine(Memory, "time-machine-" + Path.GetRandomFileName());
-
-    private string Warning => $"The directory '{_data}' of the local node is in memory (tmpfs).";
 
     public void Dispose()
     {
@@ -24,18 +24,32 @@ public sealed class DiskWarningTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task The_log_and_the_health_check_name_the_risk_and_its_remedy()
+    [Theory]
+    [InlineData("Production")]
+    [InlineData("Staging")]
+    public async Task Outside_development_the_start_fails_and_says_how_to_keep_the_jobs(string environment)
     {
         RequireMemoryDisk();
-        await using var application = new LocalApplication(_data, Refusal);
+        await using var application = new LocalApplication(_data, In(environment), Refusal);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
+
+        Assert.Contains($"The directory '{_data}' of the local node is in memory (tmpfs).", error.Message);
+        Assert.Contains("To keep the jobs that are already stored, first copy the whole directory", error.Message);
+        Assert.Contains("set TimeMachine:LocalNode:Node:AllowUnsafeDisk to true", error.Message);
+        Assert.False(Directory.Exists(_data));
+    }
+
+    [Fact]
+    public async Task In_development_the_node_is_healthy()
+    {
+        RequireMemoryDisk();
+        await using var application = new LocalApplication(_data, In("Development"), Refusal);
 
         await application.StartAsync();
 
-        var health = await application.WaitForHealthAsync(HealthStatus.Degraded);
-        Assert.Contains(Warning, health.Description);
-        Assert.Contains("set TimeMachine:LocalNode:Node:AllowUnsafeDisk to true", health.Description);
-        Assert.Contains($"Warning: {Warning}", application.Log.All);
+        Assert.DoesNotContain("tmpfs", application.Log.All);
+        await application.WaitForHealthAsync(HealthStatus.Healthy);
     }
 
     [Fact]
@@ -51,7 +65,7 @@ public sealed class DiskWarningTests : IDisposable
     }
 
     [Fact]
-    public async Task A_test_host_gets_no_warning()
+    public async Task A_test_host_is_not_refused()
     {
         RequireMemoryDisk();
         await using var application =
@@ -65,6 +79,10 @@ public sealed class DiskWarningTests : IDisposable
 
         static void AddTestServer(IServiceCollection services) => services.AddSingleton<IServer, TestServer>();
     }
+
+    private static Action<IServiceCollection> In(string environment) => services =>
+        services.AddSingleton<IHostEnvironment>(
+            new HostingEnvironment { EnvironmentName = environment, ContentRootPath = Memory });
 
     private static void RequireMemoryDisk() => Suite.Require(
         Directory.Exists(Memory) && new DriveInfo(Memory).AvailableFreeSpace > 256 << 20,
