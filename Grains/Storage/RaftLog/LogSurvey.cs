@@ -67,7 +67,7 @@ internal sealed class LogSurvey : IDisposable
             if (LogDirectory.SlotOf(path) is { } slot)
             {
                 using var file = files.Open(path, FileOpening.Read);
-                survey._images.AddReadable(slot, file);
+                survey._images.Add(slot, file);
             }
         }
 

@@ -48,8 +48,19 @@ public sealed class SegmentImages : ILogImages
         _all.Add(new SegmentImage(slot, mapped.Memory));
     }
 
-    /// <summary>Like <see cref="Add"/>, but copies the file, which another process may be writing.</summary>
-    internal void AddReadable(int slot, IStorageFile file)
+    /// <summary>Exchanges the content of a slot for that of a file, and frees the old one.</summary>
+    internal void Replace(int slot, IStorageFile file)
+    {
+        var index = _all.FindIndex(image => image.Slot == slot);
+        Add(slot, file);
+        _buffers[index].Dispose();
+        _buffers[index] = _buffers[^1];
+        _all[index] = _all[^1] with { BadSectors = [.. _all[index].BadSectors, .. _all[^1].BadSectors] };
+        _buffers.RemoveAt(_buffers.Count - 1);
+        _all.RemoveAt(_all.Count - 1);
+    }
+
+    private void AddReadable(int slot, IStorageFile file)
     {
         var buffer = new NativeBytes(checked((int)file.Length));
         _buffers.Add(buffer);

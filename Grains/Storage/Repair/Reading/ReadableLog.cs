@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Log;
 using TimeMachine.Storage.Files;
@@ -7,28 +6,41 @@ using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Storage.Repair;
 
-/// <summary>A copy in memory of all that is left of a node's log. It changes no file.</summary>
+/// <summary>All that is left of a node's log. It changes none of the log's files.</summary>
+/// <remarks>The log may be larger than the memory, so its slots are mapped, as when a node starts. A slot that differs
+/// from its file is mapped from a temporary copy.</remarks>
 internal sealed class ReadableLog : IDisposable
 {
     private const int CrcBytes = sizeof(uint);
+
+    /// <summary>A starting node deletes a file with this suffix, so a killed repair leaves no copy for long.</summary>
+    private const string CopyName = "repair.new";
+
     private readonly SegmentImages _images = new();
+    private readonly IFileSystem _files;
+    private readonly string _copy;
 
     public ReadableLog(IFileSystem files, string directory)
     {
+        _files = files;
+        _copy = Path.Combine(directory, CopyName);
         foreach (var path in files.Files(directory))
         {
             if (LogDirectory.SlotOf(path) is { } slot)
             {
                 using var file = files.Open(path, FileOpening.Read);
-                _images.AddReadable(slot, file);
-                DiffersFromDisk |= Images[^1].BadSectors.Count > 0;
+                _images.Add(slot, file);
+                if (Images[^1].BadSectors.Count > 0)
+                {
+                    MoveToCopy(slot, corrections: []);
+                }
             }
         }
     }
 
     public IReadOnlyList<SegmentImage> Images => _images.All;
 
-    /// <summary>Whether the copy has zeros for unreadable sectors, or corrected bits.</summary>
+    /// <summary>Whether an image has zeros for unreadable sectors, or corrected bits.</summary>
     public bool DiffersFromDisk { get; private set; }
 
     /// <summary>Returns the log id in the header of the newest segment; null if no header is intact.</summary>
@@ -43,14 +55,19 @@ internal sealed class ReadableLog : IDisposable
     public void CorrectFlippedBits(LogOptions options)
     {
         var walk = new RecordWalk();
+        var corrections = new List<Correction>();
         foreach (var stretch in RecoveryPlan.Of(options, LogScan.Of(options, Images)).Stretches)
         {
             walk.Walk(stretch);
             foreach (var record in walk.Records.Where(static record => !record.IsPayloadGood))
             {
-                var bytes = MemoryMarshal.AsMemory(stretch.Segment.Bytes).Span[record.Offset..];
-                DiffersFromDisk |= TryCorrect(bytes, record, stretch.Segment.Epoch);
+                corrections.AddRange(FindCorrections(stretch.Segment, record));
             }
+        }
+
+        foreach (var ofSlot in corrections.GroupBy(static correction => correction.Slot))
+        {
+            MoveToCopy(ofSlot.Key, ofSlot);
         }
     }
 
@@ -69,6 +86,25 @@ internal sealed class ReadableLog : IDisposable
     }
 
     public void Dispose() => _images.Dispose();
+
+    private static List<Correction> FindCorrections(FoundSegment segment, in FoundRecord record)
+    {
+        var offset = record.Offset;
+        var length = LogFormat.RecordHeaderBytes + (record.IsHeaderGood ? record.Header.PayloadLength : 0);
+        var found = segment.Bytes.Span[offset..];
+        var bytes = found[..Math.Min(length, found.Length)].ToArray();
+        var corrections = new List<Correction>();
+        var isCorrected = TryCorrect(bytes, record, segment.Epoch);
+        for (var at = 0; isCorrected && at < bytes.Length; at++)
+        {
+            if (bytes[at] != found[at])
+            {
+                corrections.Add(new Correction(segment.Slot, offset + at, bytes[at]));
+            }
+        }
+
+        return corrections;
+    }
 
     private static bool TryCorrect(Span<byte> bytes, in FoundRecord record, uint epoch)
     {
@@ -116,4 +152,29 @@ internal sealed class ReadableLog : IDisposable
         RecoveryPlan.Of(options, LogScan.Of(options, Images)).Stretches is [.., var previous, var last]
         && IsRollCall(previous)
         && IsRollCall(last);
+
+    /// <summary>The mapping keeps the copy's content after its name is deleted.</summary>
+    private void MoveToCopy(int slot, IEnumerable<Correction> corrections)
+    {
+        try
+        {
+            using var copy = _files.Open(_copy, FileOpening.Create);
+            copy.Write(0, Images.First(image => image.Slot == slot).Bytes.Span);
+            foreach (var correction in corrections)
+            {
+                copy.Write(correction.Offset, [correction.Value]);
+            }
+
+            // The system can drop only pages that are on the disk.
+            copy.Sync();
+            _images.Replace(slot, copy);
+            DiffersFromDisk = true;
+        }
+        finally
+        {
+            _files.DeleteFile(_copy);
+        }
+    }
+
+    private readonly record struct Correction(int Slot, int Offset, byte Value);
 }
