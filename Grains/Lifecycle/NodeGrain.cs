@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
+using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Backups;
@@ -25,7 +26,8 @@ internal sealed class NodeGrain(
     WorkerRoster roster,
     NodeServiceOptions options,
     BackupStatus backups,
-    IEnumerable<CertificateCheck> certificates) : Grain, INodeGrain
+    IEnumerable<CertificateCheck> certificates,
+    IEnumerable<StartCheck> startChecks) : Grain, INodeGrain
 {
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
         local.CheckHomeAsync(this.GetPrimaryKeyString());
@@ -36,33 +38,17 @@ internal sealed class NodeGrain(
         return Task.CompletedTask;
     }
 
-    public async Task<byte[]?> ReportAsync()
-    {
-        if (local.Host is not { } host)
-        {
-            return null;
-        }
-
-        var report = await host.ReportAsync(readiness.IsLeaving);
-        var worst = certificates.Select(static check => check().Worst).MaxBy(static problem => problem?.Harm);
-        report = report with
-        {
-            TimeZoneVersion = options.TimeZones.Version,
-            Certificate = worst,
-            BackupProblem = backups.Problem,
-        };
-        return report.Encode();
-    }
+    public async Task<byte[]?> ReportAsync() => (await BuildReportAsync())?.Encode();
 
     public async Task<NodeDescription?> DescribeAsync()
     {
         var statuses = Task.WhenAll(
             from handle in local.Host?.Replicas.All ?? []
             select GrainFactory.Vnode(handle.Group, local.Name).ReadStatusAsync());
-        var (report, replicas) = (await ReportAsync(), await statuses);
+        var (report, replicas) = (await BuildReportAsync(), await statuses);
         return report is null ? null : new NodeDescription
         {
-            Report = report,
+            Report = WithObstacle(report).Encode(),
             IsReady = readiness.IsReady(out _),
             RestAddress = options.RestAddress,
             Disks = DiskMetrics.Read(options.Node),
@@ -110,4 +96,29 @@ internal sealed class NodeGrain(
         host?.DeleteKept(new GroupId(group));
         return Task.FromResult(host is not null);
     }
+
+    private async Task<NodeReport?> BuildReportAsync()
+    {
+        if (local.Host is not { } host)
+        {
+            return null;
+        }
+
+        var report = await host.ReportAsync(readiness.IsLeaving);
+        var worst = certificates.Select(static check => check().Worst).MaxBy(static problem => problem?.Harm);
+        return report with
+        {
+            TimeZoneVersion = options.TimeZones.Version,
+            Certificate = worst,
+            BackupProblem = backups.Problem,
+        };
+    }
+
+    /// <summary>Any obstacle travels in the field of the certificates, so the previous release refuses the stop too.
+    /// The health does not read descriptions.</summary>
+    private NodeReport WithObstacle(NodeReport report) =>
+        report.Certificate is null or { Harm: CertificateHarm.None }
+        && startChecks.Select(static check => check()).FirstOrDefault(static found => found is not null) is { } obstacle
+            ? report with { Certificate = new CertificateProblem(CertificateHarm.NoStart, obstacle) }
+            : report;
 }

@@ -61,10 +61,24 @@ internal sealed partial class ProcessSteps(
     {
         _sql ??= new SqlDatabase(settings.Sql);
         NoteSqlWait();
+        SqliteReserve.Of(_sql, logger)?.MakeRoom();
         var secret = await new SqlStart(settings, _sql, logger, time).PrepareAsync(NoteWait, token);
         var generation = await new SqlGenerations(_sql, settings.Cluster.Id)
             .TakeAsync(SiloAddress.AllocateNewGeneration(), token);
         _entry = new SqlEntry(_sql, secret, generation);
+    }
+
+    /// <summary>Returns a message if a full disk has caused an error of SQLite, which does not always say so.</summary>
+    public string? FindFullDisk(Exception error)
+    {
+        if (_sql is null || !SqlDatabase.Causes(error).Any(SqlDatabase.IsOfDisk)
+            || SqliteReserve.Of(_sql, logger) is not { } reserve)
+        {
+            return null;
+        }
+
+        reserve.Refill();
+        return reserve.IsDiskFull ? reserve.Shortage : null;
     }
 
     // A host that failed to start cannot be started again, so each try builds a new one.

@@ -71,6 +71,7 @@ internal static class SiloHost
         builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);
         builder.Services.AddSingleton(time);
         SqlRepairLoop.AddTo(builder.Services, settings, sql, secret);
+        StartObstacles.AddTo(builder.Services, settings);
         ClusterCopyKeeper.AddTo(builder.Services, directory, secret, copy);
         builder.Services.AddSingleton(new RestTraffic(TimeProvider.System));
         AddEndpointServices(builder.Services, settings);

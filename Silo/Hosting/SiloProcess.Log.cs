@@ -46,7 +46,7 @@ internal sealed partial class SiloProcess
     private partial void LogUnreadable(string reason);
 
     [LoggerMessage(21, LogLevel.Critical, "The node was not started: {Reason}")]
-    private partial void LogMismatch(string reason);
+    private partial void LogNotStarted(string reason);
 
     [LoggerMessage(
         LogLevel.Warning,

@@ -264,8 +264,13 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (SqlMismatchException mismatch)
         {
-            LogMismatch(mismatch.Message);
+            LogNotStarted(mismatch.Message);
             return NeedsDecision;
+        }
+        catch (Exception error) when (process.FindFullDisk(error) is { } shortage)
+        {
+            LogNotStarted(shortage);
+            return StorageFull;
         }
         catch (Exception error) when (SqlDatabase.IsMisconfigured(error))
         {

@@ -24,6 +24,23 @@ internal sealed class SqlCluster(SqlDatabase database, string cluster, TimeProvi
         }
     }
 
+    /// <summary>Checks what a start needs, and pooled reads do not show: the server accepts a new connection, and
+    /// allows it to write. It changes no row. The schema must exist.</summary>
+    /// <exception cref="DbException">The database does not respond, or refuses.</exception>
+    public async Task CheckAccessAsync(CancellationToken cancellation)
+    {
+        // No connection to SQLite is pooled, and even a read must create files.
+        if (database.FilePath is not null)
+        {
+            return;
+        }
+
+        await using var connection = database.CreateConnection();
+        await SqlDatabase.OpenAsync(connection, cancellation);
+        await SqlSchema.ExecuteAsync(
+            connection, transaction: null, "UPDATE TimeMachineSecrets SET Value = Value WHERE false", cancellation);
+    }
+
     /// <summary>Creates the schema if needed, reads the content, and writes the rows that <paramref name="decide"/>
     /// returns. Nodes do this one at a time. After a refusal the database is unchanged, its schema included.</summary>
     /// <returns>The content before the repair, and the repair. Null if nothing was written because of a concurrent

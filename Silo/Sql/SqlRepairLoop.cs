@@ -11,8 +11,17 @@ internal sealed partial class SqlRepairLoop : BackgroundService
     /// <summary>After this many consecutive failed checks, a local node replaces its file.</summary>
     private const int LocalFailuresMax = 3;
 
+    /// <summary>A new connection costs the server a process, so only one check in this many makes one.</summary>
+    private const int ChecksPerAccessCheck = 5;
+
+    private const string DiskFull = "the disk of its file is full";
+
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StopWaitMax = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A frozen server causes no error for a long time. It counts as unusable once a check takes this long.
+    /// </summary>
+    private static readonly TimeSpan CheckMax = TimeSpan.FromSeconds(5);
 
     /// <summary>How long the cluster's health mentions a repair.</summary>
     private static readonly TimeSpan RepairShownFor = TimeSpan.FromMinutes(15);
@@ -24,7 +33,11 @@ internal sealed partial class SqlRepairLoop : BackgroundService
     private readonly ILogger _logger;
     private (long At, string Warning)? _lastRepair;
     private LocalSqlFile? _localFile;
+    private SqliteReserve? _reserve;
     private volatile bool _isUsable = true;
+    private volatile string? _obstacle;
+    private long _checkBeganAt;
+    private long _checkCount;
     private int _repairCount;
     private int _failureCount;
 
@@ -52,8 +65,23 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         {
             var loop = ActivatorUtilities.CreateInstance<SqlRepairLoop>(provider);
             loop._localFile = LocalSqlFile.Of(settings, sql, loop._logger, loop._time);
+            loop._reserve = SqliteReserve.Of(sql, loop._logger);
             return loop;
         });
+    }
+
+    /// <summary>Returns why the database would prevent a start of this node; null if it would not.</summary>
+    public string? FindObstacle() =>
+        _obstacle ?? (Volatile.Read(ref _checkBeganAt) is not 0 and var at && _time.GetElapsedTime(at) > CheckMax
+            ? "the SQL database does not respond"
+            : null);
+
+    /// <summary>The reserve must exist before the node accepts its first job.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        _reserve?.Refill();
+        NoteUsable(lost: []);
+        return base.StartAsync(cancellationToken);
     }
 
     /// <summary>Does not wait long: a statement to a frozen server ignores its cancellation for many seconds.</summary>
@@ -66,27 +94,47 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         using var timer = new PeriodicTimer(Every, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            Volatile.Write(ref _checkBeganAt, _time.GetTimestamp());
             try
             {
                 await CheckAsync(stoppingToken);
             }
             catch (Exception error) when (error is not OutOfMemoryException && !stoppingToken.IsCancellationRequested)
             {
-                _state.IsForeign |= error is BadSettingsException;
-                var reason = error is BadSettingsException
-                    ? "it belongs to another application"
-                    : "it cannot be read or written";
-
-                // Only the message: the exception's data may hold the connection string.
-                NoteUnusable(reason, $" ({error.GetBaseException().Message})");
+                NoteError(error);
                 if (SqlDatabase.IsOfDisk(error))
                 {
                     continue;
                 }
             }
+            finally
+            {
+                Volatile.Write(ref _checkBeganAt, 0);
+            }
 
             ReplaceUnusableFile();
         }
+    }
+
+    private void NoteError(Exception error)
+    {
+        if (_reserve is not null && SqlDatabase.IsOfDisk(error))
+        {
+            _reserve.Refill();
+            if (_reserve.IsDiskFull)
+            {
+                NoteUnusable(DiskFull, $". {_reserve.Shortage}", allowsStart: _reserve.AllowsStart);
+                return;
+            }
+        }
+
+        _state.IsForeign |= error is BadSettingsException;
+        var reason = error is BadSettingsException
+            ? "it belongs to another application"
+            : "it cannot be read or written";
+
+        // Only the message: the exception's data may hold the connection string.
+        NoteUnusable(reason, $" ({error.GetBaseException().Message})");
     }
 
     private void ReplaceUnusableFile()
@@ -141,6 +189,16 @@ internal sealed partial class SqlRepairLoop : BackgroundService
             _state.Note(plan);
         }
 
+        if (!_isUsable || ++_checkCount % ChecksPerAccessCheck == 0)
+        {
+            await _cluster.CheckAccessAsync(cancellation);
+        }
+
+        if (_reserve is { IsDiskFull: true })
+        {
+            _reserve.Refill();
+        }
+
         NoteUsable(repair.Lost);
         if (_state.Warning.Length == 0 && found!.Plan is { } stored)
         {
@@ -149,7 +207,7 @@ internal sealed partial class SqlRepairLoop : BackgroundService
     }
 
     /// <summary>The cluster's health needs no API key, so only the log gets the details.</summary>
-    private void NoteUnusable(string reason, string details = "")
+    private void NoteUnusable(string reason, string details = "", bool allowsStart = false)
     {
         var warning = $"The SQL database cannot be used: {reason}.";
         if (_state.Warning != warning)
@@ -158,6 +216,7 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         }
 
         (_isUsable, _state.Warning) = (false, warning);
+        _obstacle = allowsStart ? null : $"the SQL database cannot be used: {reason}";
     }
 
     private void NoteUsable(IReadOnlyList<string> lost)
@@ -175,8 +234,30 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         }
 
         _isUsable = true;
+        _obstacle = null;
+        if (_reserve is { IsDiskFull: true })
+        {
+            NoteDiskFull(_reserve);
+            return;
+        }
+
         _state.Warning = _lastRepair is var (at, warning) && _time.GetElapsedTime(at) < RepairShownFor ? warning : "";
     }
+
+    /// <summary>SQLite may work for a while on the room that the reserve has given up.</summary>
+    private void NoteDiskFull(SqliteReserve reserve)
+    {
+        const string Warning = $"The SQL database is short of room: {DiskFull}.";
+        if (_state.Warning != Warning)
+        {
+            LogDiskFull(_logger, reserve.Shortage);
+        }
+
+        _state.Warning = Warning;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "{Shortage}")]
+    private static partial void LogDiskFull(ILogger logger, string shortage);
 
     [LoggerMessage(LogLevel.Warning, "The SQL database was empty or older. The node has written again: {Parts}.")]
     private static partial void LogRepaired(ILogger logger, string parts);

@@ -57,7 +57,8 @@ public sealed record NodeReport
     /// <summary>The version of the node's time-zone data; empty if it is not reported.</summary>
     public string TimeZoneVersion { get; init; } = "";
 
-    /// <summary>Null if the node's certificates need no attention, or if it has none.</summary>
+    /// <summary>Null if the node's certificates need no attention, or if it has none. In a report for a
+    /// <see cref="StopCheck"/>, it may name any other obstacle to the node's next start.</summary>
     public CertificateProblem? Certificate { get; init; }
 
     /// <summary>The groups whose replica on the node differs from a voter, without a majority for either.</summary>

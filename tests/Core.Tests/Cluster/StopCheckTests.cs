@@ -101,14 +101,21 @@ public sealed class StopCheckTests
     }
 
     [Fact]
-    public void The_only_node_that_reaches_both_ends_of_a_broken_link_may_not_stop()
+    public void Neither_the_ends_of_a_broken_link_nor_the_only_node_that_reaches_both_may_stop()
     {
         var all = _cluster.Reports.All;
         var reports = new ClusterReports([all[0], all[1], all[2] with { CutFrom = [new NodeId(2)] }]);
 
         var checks = all.Select(report => StopCheck.Of(report.Node, _cluster.Plan, reports, new HashSet<NodeId>()));
 
-        Assert.Equal([false, true, true], checks.Select(check => check.MayStop));
+        Assert.DoesNotContain(checks, check => check.MayStop);
+        Assert.Equal(
+            [
+                "10 vnodes and the system group would have no majority: a link between other nodes is broken",
+                "the cluster would lose a node that cannot return: its link to n3 is broken",
+                "the cluster would lose a node that cannot return: its link to n2 is broken",
+            ],
+            checks.Select(check => check.Reason));
     }
 
     [Fact]

@@ -57,6 +57,8 @@ public sealed class PostgresServer : IAsyncDisposable
             $"--hot_standby={isReadable}");
     }
 
+    internal Task StartAgainAsync() => StartAsync("ready to accept connections");
+
     internal Task PromoteAsync() => ControlAsync("promote");
 
     /// <summary>The server refuses new connections, and runs until the open ones have ended.</summary>

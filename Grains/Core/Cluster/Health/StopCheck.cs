@@ -33,7 +33,8 @@ public sealed record StopCheck
         var copies = new Copies(plan, reports);
         var held = reports.Of(node)?.Replicas.Select(static replica => replica.Group).ToHashSet();
         var endangered = copies.Groups.Where(IsEndangered).ToList();
-        var obstacle = CertificateProblems.FindObstacle(node, plan, reports);
+        var obstacle = CertificateProblems.FindObstacle(node, plan, reports)
+            ?? (endangered.Count == 0 ? FindBrokenLink(node, plan, reports) : null);
         var isUnavoidable = obstacle is null && endangered.Count > 0 && endangered.TrueForAll(IsAtItsBest);
         var missed = plan.Nodes.Where(other => other.Node != node
             && (leaving.Contains(other.Node) || (other.IsIn && reports.Of(other.Node) is null)));
@@ -90,6 +91,14 @@ public sealed record StopCheck
         !groups[0].IsSystem ? $"{groups.Count} vnodes"
         : groups.Count == 1 ? "the system group"
         : $"{groups.Count - 1} vnodes and the system group";
+
+    /// <summary>A starting node needs a response from each running one.</summary>
+    private static string? FindBrokenLink(NodeId node, KeeperPlan plan, ClusterReports reports)
+    {
+        var mustReturn = reports.Of(node) is not null && plan.Nodes.Any(own => own.Node == node && own.IsIn);
+        var cut = plan.Nodes.Where(other => reports.Of(other.Node) is not null && reports.IsCut(node, other.Node));
+        return mustReturn && NamesOf([.. cut]) is { Length: > 0 } names ? $"its link to {names} is broken" : null;
+    }
 
     private static string CauseOf(bool isUnavoidable, List<KeeperNode> missed, List<KeeperNode> full, bool isCut)
     {
