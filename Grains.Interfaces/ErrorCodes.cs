@@ -57,7 +57,7 @@ public static partial class ErrorCodes
     /// <summary>No leader answered in time; nothing took effect.</summary>
     public const string Unavailable = "E018";
 
-    /// <summary>Too little disk, log or index space on a majority; only new work is refused.</summary>
+    /// <summary>Too little disk space, log space or memory; only new work is refused.</summary>
     public const string StorageFull = "E019";
 
     /// <summary>The vnode's only copy is damaged.</summary>

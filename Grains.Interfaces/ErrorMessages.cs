@@ -42,7 +42,8 @@ public static class ErrorMessages
             "No response came in time: the change may or may not take effect. "
             + "Repeat it with the same Idempotency-Key."),
         [ErrorCodes.Unavailable] = (503, "No leader responded in time. Nothing was done."),
-        [ErrorCodes.StorageFull] = (507, "Too little disk, log or index space is left for new jobs. Nothing was done."),
+        [ErrorCodes.StorageFull] =
+            (507, "Too little disk space, log space or memory is left. Nothing was done. Add disk space or memory."),
         [ErrorCodes.VNodeDamaged] = (503, "The only copy of the job's vnode is damaged. An operator must repair it."),
         [ErrorCodes.UnsupportedFormat] = (503, "Another node uses a newer version of the format."),
         [ErrorCodes.MalformedFormat] = (503, "Another node sent a message that cannot be read."),

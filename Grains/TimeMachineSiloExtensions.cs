@@ -54,6 +54,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         AddLifecycle(services, options);
         silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
+        silo.AddIncomingGrainCallFilter<IdleGrains>();
         silo.AddIncomingGrainCallFilter<ClientFilter>();
         silo.AddIncomingGrainCallFilter<ClientAudit>();
         services.AddSingleton<ISystemGroup, SystemGroupClient>();
@@ -70,6 +71,16 @@ public static class TimeMachineSiloExtensions
         services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
         services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());
         return silo;
+    }
+
+    private static RecentAttempts HistoryOf(IServiceProvider provider)
+    {
+        var memory = provider.GetRequiredService<MemoryBudget>();
+        var recent = new RecentAttempts(provider.GetRequiredService<TimeProvider>());
+        recent.Limit(memory.BytesOf(MemoryPart.History) + memory.TenantAndIndexBytes);
+        provider.GetRequiredService<MemoryGauges>()
+            .Observe(MemoryPart.History, () => recent.Bytes, () => recent.BytesMax);
+        return recent;
     }
 
     private static void AddLifecycle(IServiceCollection services, NodeServiceOptions options)
@@ -100,7 +111,7 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<IBackgroundLoop, LostLogWatch>();
         services.AddSingleton<IBackgroundLoop, DiskMarkLoop>();
         services.AddSingleton<IBackgroundLoop, EncryptionLoop>();
-        services.AddSingleton<RecentAttempts>().AddSingleton<RouteWatch>().AddSingleton<HistoryLoop>();
+        services.AddSingleton(HistoryOf).AddSingleton<RouteWatch>().AddSingleton<HistoryLoop>();
         services.AddSingleton<IBackgroundLoop>(static provider => provider.GetRequiredService<HistoryLoop>());
         services.AddSingleton<IOwnCluster, OwnCluster>().AddSingleton<BackupStatus>().AddSingleton<NodeBackups>();
         services.AddSingleton<IBackgroundLoop, BackupLoop>();

@@ -13,7 +13,6 @@ internal sealed class KeyRing : IClientKeys
     private readonly ImmutableArray<Entry> _settings;
     private readonly bool _isAnonymousAllowed;
     private readonly IKeySource _source;
-    private volatile StoredEntries _stored = new([]);
 
     public KeyRing(ApiOptions options, IKeySource source)
     {
@@ -68,7 +67,7 @@ internal sealed class KeyRing : IClientKeys
             return new KeyMatch(AccessOutcome.Granted, known);
         }
 
-        if (await _source.ReadAsync() is not { } keys)
+        if (await _source.FindAsync(hash) is not { } keys)
         {
             return new KeyMatch(AccessOutcome.Unsure, null);
         }
@@ -94,17 +93,8 @@ internal sealed class KeyRing : IClientKeys
     }
 
     /// <summary>Stored keys are random, so the duration of a lookup by hash reveals nothing useful.</summary>
-    private Caller? FindStored(ImmutableArray<StoredKey> keys, byte[] hash)
-    {
-        var stored = _stored;
-        if (stored.Source != keys)
-        {
-            stored = new StoredEntries(keys);
-            _stored = stored;
-        }
-
-        return stored.ByHash.GetValueOrDefault(KeyOf(hash));
-    }
+    private static Caller? FindStored(ImmutableArray<StoredKey> keys, byte[] hash) =>
+        keys.FirstOrDefault(key => key.Sha256.AsSpan().SequenceEqual(hash)) is { } found ? Caller.Of(found.Key) : null;
 
     public static (UInt128 Low, UInt128 High) KeyOf(ReadOnlySpan<byte> hash)
     {
@@ -113,13 +103,4 @@ internal sealed class KeyRing : IClientKeys
     }
 
     private sealed record Entry(byte[] Hash, Caller Caller);
-
-    private sealed class StoredEntries(ImmutableArray<StoredKey> source)
-    {
-        public ImmutableArray<StoredKey> Source { get; } = source;
-
-        /// <summary>The cluster never stores a hash twice.</summary>
-        public Dictionary<(UInt128 Low, UInt128 High), Caller> ByHash { get; } =
-            source.ToDictionary(stored => KeyOf(stored.Sha256.AsSpan()), stored => Caller.Of(stored.Key));
-    }
 }

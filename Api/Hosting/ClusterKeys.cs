@@ -1,3 +1,5 @@
+using TimeMachine.Api.Access;
+
 namespace TimeMachine.Api.Hosting;
 
 /// <summary>Provides the stored keys in the separate process. Fetches them on demand, at most once a second.</summary>
@@ -16,11 +18,11 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
     private bool _hasTried;
     private bool _isAway;
 
-    public async ValueTask<StoredKeys?> ReadAsync()
+    public async ValueTask<StoredKeys?> FindAsync(byte[] sha256)
     {
         if (_latest is { } fresh && clock.GetElapsedTime(fresh.AskedAt) < FreshFor)
         {
-            return NowOf(fresh);
+            return Find(fresh, sha256);
         }
 
         await _one.WaitAsync();
@@ -39,13 +41,14 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
             _one.Release();
         }
 
-        return _latest is { } latest && clock.GetElapsedTime(latest.AskedAt) < TrustedFor ? NowOf(latest) : null;
+        return _latest is { } last && clock.GetElapsedTime(last.AskedAt) < TrustedFor ? Find(last, sha256) : null;
     }
 
     public void Dispose() => _one.Dispose();
 
-    private StoredKeys NowOf(Answer answer) => answer.Keys with
+    private StoredKeys Find(Answer answer, byte[] sha256) => new()
     {
+        Keys = answer.ByHash.TryGetValue(KeyRing.KeyOf(sha256), out var key) ? [key] : [],
         NowMs = answer.Keys.NowMs + (long)clock.GetElapsedTime(answer.AskedAt).TotalMilliseconds,
     };
 
@@ -70,7 +73,12 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         }
     }
 
-    private sealed record Answer(StoredKeys Keys, long AskedAt);
+    private sealed record Answer(StoredKeys Keys, long AskedAt)
+    {
+        /// <summary>The cluster never stores a hash twice.</summary>
+        public Dictionary<(UInt128 Low, UInt128 High), StoredKey> ByHash { get; } =
+            Keys.Keys.ToDictionary(static key => KeyRing.KeyOf(key.Sha256.AsSpan()));
+    }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The stored API keys cannot be read at the moment.")]
     private partial void LogNotRead(Exception error);

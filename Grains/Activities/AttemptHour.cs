@@ -26,6 +26,9 @@ internal sealed class AttemptHour
     [Id(2)]
     public AttemptSeries Series { get; init; } = new();
 
+    /// <summary>An estimate of its memory.</summary>
+    public int Bytes => 48 + Series.Bytes + BytesOf(_lateness) + BytesOf(_durations);
+
     public static int MinuteOf(long unixMs) => (int)(unixMs / TimeSpan.MillisecondsPerMinute);
 
     /// <summary>Whether the last attempt is outside the hour. It is in the future if the clock was set back.</summary>
@@ -58,6 +61,17 @@ internal sealed class AttemptHour
         }
 
         return sum;
+    }
+
+    private static int BytesOf((int Slice, TimeHistogram? Values)[]? slices)
+    {
+        var bytes = 0;
+        foreach (var (_, values) in slices ?? [])
+        {
+            bytes += 20 + (values?.Bytes ?? 0);
+        }
+
+        return bytes;
     }
 
     private static TimeHistogram HistogramOf((int Slice, TimeHistogram? Values)[] slices, int minute)

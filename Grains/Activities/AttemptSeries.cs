@@ -8,8 +8,7 @@ namespace TimeMachine.Grains.Activities;
 [Alias("timemachine.attempt-series")]
 internal sealed class AttemptSeries
 {
-    [Id(0)]
-    private readonly List<Step> _steps = [];
+    private List<PackedStep> _steps = [];
 
     /// <summary>The lateness of the last step in the list, which that step's figures do not include yet.</summary>
     [Id(1)]
@@ -18,6 +17,17 @@ internal sealed class AttemptSeries
     /// <summary>The same for durations; null for none.</summary>
     [Id(2)]
     private TimeHistogram? _openDurations;
+
+    /// <summary>An estimate of its memory.</summary>
+    public int Bytes => 96 + (_steps.Capacity * PackedStep.Bytes) + _open.Bytes + (_openDurations?.Bytes ?? 0);
+
+    /// <summary>The steps in the form of the file.</summary>
+    [Id(0)]
+    internal List<Step> StoredSteps
+    {
+        get => _steps.ConvertAll(static step => step.Unpack());
+        set => _steps = value.ConvertAll(PackedStep.Of);
+    }
 
     /// <summary>Returns the higher value of each figure. For percentiles, that is an upper bound of the true value.
     /// </summary>
@@ -56,7 +66,7 @@ internal sealed class AttemptSeries
 
     /// <summary>Returns the steps with attempts among the <paramref name="count"/> that end with a number.</summary>
     public IEnumerable<Step> Read(int lastNumber, int count) => _steps
-        .Select((step, index) => index == _steps.Count - 1 ? WithOpen(step) : step)
+        .Select((step, index) => index == _steps.Count - 1 ? WithOpen(step.Unpack()) : step.Unpack())
         .Where(step => step.Number <= lastNumber && step.Number > lastNumber - count);
 
     private Step WithOpen(Step step) => step with
@@ -70,7 +80,7 @@ internal sealed class AttemptSeries
     {
         if (_steps.Count > 0)
         {
-            _steps[^1] = WithOpen(_steps[^1]);
+            _steps[^1] = PackedStep.Of(WithOpen(_steps[^1].Unpack()));
             _open = new TimeHistogram();
             _openDurations = null;
         }
@@ -78,6 +88,11 @@ internal sealed class AttemptSeries
         var step = _steps.Find(known => known.Number == number) with { Number = number };
         _steps.Remove(step);
         _steps.RemoveRange(0, Math.Max(0, _steps.Count + 1 - stepsMax));
+        if (_steps.Count == _steps.Capacity)
+        {
+            _steps.Capacity = Math.Min(stepsMax, (2 * _steps.Count) + 1);
+        }
+
         _steps.Add(step);
     }
 
@@ -91,4 +106,29 @@ internal sealed class AttemptSeries
         [property: Id(2)] int Failed,
         [property: Id(3)] Lateness? Lateness,
         [property: Id(4)] AttemptDuration? Duration);
+
+    /// <summary>A step without objects, which takes about half of the memory.</summary>
+    private readonly record struct PackedStep(
+        int Number,
+        int Succeeded,
+        int Failed,
+        (int P50Ms, int P99Ms, int MaxMs)? Duration,
+        (long P50Ms, long P99Ms, long MaxMs)? Lateness)
+    {
+        public const int Bytes = 64;
+
+        public static PackedStep Of(Step step) => new(
+            step.Number,
+            step.Succeeded,
+            step.Failed,
+            step.Duration is { } duration ? ((int)duration.P50Ms, (int)duration.P99Ms, (int)duration.MaxMs) : null,
+            step.Lateness is { } lateness ? (lateness.P50Ms, lateness.P99Ms, lateness.MaxMs) : null);
+
+        public Step Unpack() => new(
+            Number,
+            Succeeded,
+            Failed,
+            Lateness is { } lateness ? new(lateness.P50Ms, lateness.P99Ms, lateness.MaxMs) : null,
+            Duration is { } duration ? new(duration.P50Ms, duration.P99Ms, duration.MaxMs) : null);
+    }
 }

@@ -54,6 +54,13 @@ internal sealed class AttemptWeek
     [Id(9)]
     public int LossMinute { get; set; }
 
+    /// <summary>The value of <see cref="Bytes"/> that its <see cref="WeekTable"/> has counted.</summary>
+    public int CountedBytes { get; set; }
+
+    /// <summary>An estimate of its memory, with its entries in the tables.</summary>
+    public int Bytes => 450 + BytesOf(Database) + BytesOf(Route) + Hour.Bytes + _hours.Bytes
+        + BytesOf(_failures) + BytesOf(_successes) + (56 * (_changes.Count + _holds.Count));
+
     public PastAttempt? LastFailure => _failures.LastOrDefault();
 
     public bool IsHeld => _holds is [.., { Kind: RouteEventKind.Held }];
@@ -102,6 +109,19 @@ internal sealed class AttemptWeek
         Attempts = [.. _failures, .. _successes],
         Events = [.. _changes, .. _holds],
     };
+
+    private static int BytesOf(string? text) => text is null ? 0 : 24 + (sizeof(char) * text.Length);
+
+    private static int BytesOf(List<PastAttempt> attempts)
+    {
+        var bytes = 0;
+        foreach (var (_, _, _, message, collection, id) in attempts)
+        {
+            bytes += 80 + BytesOf(message) + BytesOf(collection) + BytesOf(id);
+        }
+
+        return bytes;
+    }
 
     private static string? StartOf(string? message) => message?.Length > MessageCharsMax
         ? message[..(MessageCharsMax - (char.IsLowSurrogate(message[MessageCharsMax]) ? 1 : 0))]

@@ -18,7 +18,10 @@ internal sealed partial class RecentAttempts
         {
             HasNews = true;
             RemoveIdle(AttemptHour.MinuteOf(NowMs));
-            _weeks.FindOrAdd(route.Database, route.Id).Remember(new RouteEvent(NowMs, kind, version.Value));
+            var week = _weeks.FindOrAdd(route.Database, route.Id);
+            week.Remember(new RouteEvent(NowMs, kind, version.Value));
+            _weeks.Recount(week);
+            FitIntoLimit();
         }
     }
 
@@ -30,6 +33,7 @@ internal sealed partial class RecentAttempts
         lock (_gate)
         {
             HasNews |= _weeks.Expire(nowMs, Math.Min(ageMs, AttemptWeek.Hours * TimeSpan.MillisecondsPerHour), routes);
+            RemoveRecords(static _ => false);
             _expiries.RemoveIdle(AttemptHour.MinuteOf(nowMs));
             RemoveIdle(AttemptHour.MinuteOf(nowMs));
         }
@@ -70,23 +74,29 @@ internal sealed partial class RecentAttempts
     /// <summary>Continues the histories of an earlier process. Call it before the first attempt.</summary>
     public void Restore(StoredHistory stored, Serializer serializer)
     {
-        var weeks = stored.Weeks.ConvertAll(bytes => serializer.Deserialize<AttemptWeek>(bytes)!);
         lock (_gate)
         {
             _departedMinute = stored.DepartedMinute;
             _weeks.RefusedMinute = stored.RefusedMinute;
-            weeks.ForEach(week => _weeks.Put(week));
-            foreach (var week in weeks.Where(week => !week.Hour.IsIdle(AttemptHour.MinuteOf(NowMs))))
+            foreach (var week in stored.Weeks.Select(bytes => serializer.Deserialize<AttemptWeek>(bytes)!))
+            {
+                // A hold ends with its process.
+                if (week.IsHeld)
+                {
+                    week.Remember(new RouteEvent(NowMs, RouteEventKind.Released, Version: 0));
+                }
+
+                _weeks.Put(week);
+                FitIntoLimit();
+            }
+
+            foreach (var week in _weeks.All.Where(week => !week.Hour.IsIdle(AttemptHour.MinuteOf(NowMs))).ToList())
             {
                 if (FindOrAdd(week.Database) is { } database && week.Route is { } id)
                 {
                     Add(RouteKey.Of(week.Database, id), database);
                 }
             }
-
-            // A hold ends with its process.
-            weeks.FindAll(static week => week.IsHeld)
-                .ForEach(week => week.Remember(new RouteEvent(NowMs, RouteEventKind.Released, Version: 0)));
         }
     }
 }

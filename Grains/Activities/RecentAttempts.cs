@@ -10,22 +10,46 @@ namespace TimeMachine.Grains.Activities;
 /// idle ones.</param>
 /// <remarks>A record is kept until it has been idle for an hour, so no database can push out another one's. A database
 /// uses at most as many records as are still free, and half as many for routes that have not failed. The attempts of
-/// its other routes count only in its totals.</remarks>
+/// its other routes count only in its totals. If the histories outgrow their memory, some are dropped, and their
+/// databases report losses.</remarks>
 internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax = 10_000)
 {
+    /// <summary>The memory of a record with a few attempts.</summary>
+    private const int NewRecordBytes = 2_048;
+
+    /// <summary>Writing the file copies the histories, in a form that takes at most as much memory again.</summary>
+    private const int CopyCount = 2;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, DatabaseRecord> _databases = [];
     private readonly Dictionary<RouteKey, RouteRecord> _routes = [];
     private readonly WeekTable _weeks = new(recordsMax);
-    private readonly RecentExpiries _expiries = new(recordsMax);
+    private readonly RecentExpiries _expiries = new();
     private int _sweptMinute;
 
     /// <summary>The last minute in which a crash or the loss of a disk was noticed; 0 for none.</summary>
     private int _departedMinute;
 
+    /// <summary>The memory of the histories, with the room for writing them to their file.</summary>
+    public long Bytes => CopyCount * (_weeks.Bytes + _expiries.Bytes);
+
+    public long BytesMax { get; private set; } = long.MaxValue;
+
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private int FreeCount => recordsMax - _databases.Count - _routes.Count;
+    private int RecordsMax => (int)Math.Min(recordsMax, BytesMax / CopyCount / NewRecordBytes);
+
+    private int FreeCount => RecordsMax - _databases.Count - _routes.Count;
+
+    /// <summary>Sets the limit of <see cref="Bytes"/>.</summary>
+    public void Limit(long bytesMax)
+    {
+        lock (_gate)
+        {
+            BytesMax = bytesMax;
+            FitIntoLimit();
+        }
+    }
 
     /// <summary>Counts an attempt that has ended. Its lateness is null if it had no connection.</summary>
     public void Add(RouteKey route, JobKey job, in AttemptResult result, long? latenessMs)
@@ -58,6 +82,13 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
             {
                 database.Week.LossMinute = minute;
             }
+            else
+            {
+                _weeks.Recount(record.Week);
+            }
+
+            _weeks.Recount(database.Week);
+            FitIntoLimit();
         }
     }
 
@@ -66,7 +97,7 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
     {
         lock (_gate)
         {
-            _expiries.Add(job.Database, AttemptHour.MinuteOf(NowMs));
+            _expiries.Add(job.Database, AttemptHour.MinuteOf(NowMs), RecordsMax);
         }
     }
 
@@ -170,10 +201,31 @@ internal sealed partial class RecentAttempts(TimeProvider time, int recordsMax =
 
         _sweptMinute = minute;
         _weeks.Trim(minute);
+        RemoveRecords(week => week.Hour.IsIdle(minute));
+    }
+
+    /// <summary>Frees an eighth more than necessary, because that sorts all histories.</summary>
+    private void FitIntoLimit()
+    {
+        if (Bytes <= BytesMax)
+        {
+            return;
+        }
+
+        HasNews = true;
+        _weeks.Shrink((BytesMax / CopyCount / 8 * 7) - _expiries.Bytes, AttemptHour.MinuteOf(NowMs));
+        RemoveRecords(static _ => false);
+    }
+
+    /// <summary>Removes the records that match, and those whose histories are gone.</summary>
+    private void RemoveRecords(Predicate<AttemptWeek> match)
+    {
         foreach (var (name, database) in _databases)
         {
-            database.Routes.RemoveAll(route => route.Hour.IsIdle(minute) && _routes.Remove(route.Key));
-            if (database.Routes.Count == 0 && database.Hour.IsIdle(minute))
+            var isGone = !_weeks.Contains(database.Week);
+            database.Routes.RemoveAll(route =>
+                (isGone || match(route.Week) || !_weeks.Contains(route.Week)) && _routes.Remove(route.Key));
+            if (database.Routes.Count == 0 && (isGone || match(database.Week)))
             {
                 _databases.Remove(name);
             }

@@ -2,18 +2,22 @@ namespace TimeMachine.Grains.Activities;
 
 /// <summary>Counts the jobs of each database that have expired in the last hour. The stored jobs are not enough,
 /// because a schedule keeps only its last ones. Minutes are counted since 1970. Not thread-safe.</summary>
-/// <param name="databasesMax">The jobs of further databases are not counted until a database is idle.</param>
-internal sealed class RecentExpiries(int databasesMax)
+internal sealed class RecentExpiries
 {
+    private const int DatabaseBytes = 600;
     private readonly Dictionary<string, MinuteCount[]> _databases = [];
     private int _sweptMinute;
 
-    public void Add(string database, int minute)
+    public long Bytes => _databases.Count * DatabaseBytes;
+
+    /// <summary>Counts a job, unless its database is new and <paramref name="databasesMax"/> others are not idle.
+    /// </summary>
+    public void Add(string database, int minute, int databasesMax)
     {
         RemoveIdle(minute);
         if (!_databases.TryGetValue(database, out var hour))
         {
-            if (_databases.Count == databasesMax)
+            if (_databases.Count >= databasesMax)
             {
                 return;
             }

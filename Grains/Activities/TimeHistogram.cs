@@ -18,6 +18,8 @@ internal sealed class TimeHistogram
     [Id(1)]
     private long _maxMs;
 
+    public int Bytes => 56 + (sizeof(long) * _counts.Length);
+
     /// <summary>Counts a value. A lateness is negative if this node's clock lags the cluster's, and then counts as 0.
     /// </summary>
     public void Add(long ms)

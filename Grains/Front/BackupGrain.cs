@@ -86,7 +86,7 @@ internal sealed class BackupGrain(
 
         var restore = new JobRestore
         {
-            Now = new UnixMs(node.ReadKeys()?.NowMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
+            Now = new UnixMs(node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
             ExpireBefore = new UnixMs(page.ExpireBeforeMs ?? 0),
             ReplacesCancelled = page.RestoresCancelled,
             Database = page.Database,

@@ -92,7 +92,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
         });
         return new DatabaseReply
         {
-            Error = Replies.ErrorOf(answer),
+            Error = Replies.CatalogErrorOf(answer),
             Name = record.Name,
             Version = answer.Version.Value,
             IsNew = answer.IsNew,

@@ -41,7 +41,7 @@ internal sealed class FillGrain(
 
         var restore = new JobRestore
         {
-            Now = new UnixMs(node.ReadKeys()?.NowMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
+            Now = new UnixMs(node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
             Database = page.Database,
             Numbered = new LogIndex(page.Offset),
             VNodeCount = vnodes.Count,

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Orleans.Concurrency;
 using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
@@ -40,7 +41,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
             return new ApiKeyReply { Error = Replies.NeedsLevel("Keys can be created", FeatureLevel.ApiKeys) };
         }
 
-        var nowMs = node.ReadKeys()?.NowMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
+        var nowMs = node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
         var secret = Base64Url.EncodeToString(NewBytes(KeyBytes));
         var record = new ApiKey
         {
@@ -63,7 +64,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
             {
                 Error = answer.Code == ErrorCode.InvalidRequest
                     ? InvalidField.Because("expires_at", "must be in the future")
-                    : Replies.ErrorOf(answer),
+                    : ErrorOf(answer),
             };
         }
 
@@ -111,4 +112,13 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         await systemGroup.RoutesAsync() is not null && node.ReadKeys() is { } keys
             ? keys
             : new StoredKeys { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
+
+    private ErrorReply? ErrorOf(in JobAnswer answer) =>
+        answer.Code == ErrorCode.ApiKeysFull && systemGroup.Level < FeatureLevel.ManyKeys
+            ? Replies.ErrorOf(answer.Code) with
+            {
+                Message = $"Below feature level {FeatureLevel.ManyKeys}, a cluster stores {CreateKey.FewKeysMax} keys. "
+                    + "Finish the upgrade, or delete some.",
+            }
+            : Replies.CatalogErrorOf(answer);
 }

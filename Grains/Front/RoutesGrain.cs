@@ -347,7 +347,9 @@ internal sealed class RoutesGrain(
         var answer = await systemGroup.AskAsync(command);
         return new RouteReply
         {
-            Error = answer.Code == ErrorCode.RouteNotFound ? Replies.NoRoute(Database, id) : Replies.ErrorOf(answer),
+            Error = answer.Code == ErrorCode.RouteNotFound ? Replies.NoRoute(Database, id)
+                : command is WriteRoute ? Replies.CatalogErrorOf(answer)
+                : Replies.ErrorOf(answer),
             Id = id,
             Version = answer.Version.Value,
             IsNew = answer.IsNew,

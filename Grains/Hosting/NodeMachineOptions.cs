@@ -60,6 +60,7 @@ public sealed record NodeMachineOptions
         Node = Node with
         {
             ChangeBytesMax = memory.BytesOf(MemoryPart.Events),
+            TenantAndIndexBytesMax = memory.TenantAndIndexBytes,
             Engine = Node.Engine with { EntryBytesMax = memory.BytesOf(MemoryPart.Entries) },
             Trigger = Node.Trigger with
             {

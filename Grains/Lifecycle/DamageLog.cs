@@ -11,6 +11,7 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
     /// other seems to hang.</summary>
     private static readonly TimeSpan ErrorPause = TimeSpan.FromSeconds(10);
 
+    private long? _tenantsLoggedAt;
     private long? _errorLoggedAt;
     private long? _hangLoggedAt;
 
@@ -70,6 +71,14 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
         }
     }
 
+    public void OnTenantMemoryFull()
+    {
+        if (IsPauseOver(ref _tenantsLoggedAt))
+        {
+            LogTenantMemoryFull();
+        }
+    }
+
     /// <summary>Begins the next pause if the last one is over.</summary>
     private bool IsPauseOver(ref long? loggedAt)
     {
@@ -87,6 +96,10 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
     [LoggerMessage(LogLevel.Error, "The indexes of the job stores fill their part of the memory, so the node refuses "
         + "new jobs. Raise its memory limit, or add nodes. See docs/capacity.md.")]
     private partial void LogIndexFull();
+
+    [LoggerMessage(LogLevel.Error, "Databases, routes, keys and lanes fill their part of the memory, so the node "
+        + "refuses new jobs. Raise its memory limit, or delete unused ones. See docs/capacity.md.")]
+    private partial void LogTenantMemoryFull();
 
     [LoggerMessage(LogLevel.Error, "Replica {Replica:x16} of group {Group} is damaged or lost: {Reason}. {Repair}")]
     private partial void LogLost(ulong replica, int group, string reason, string repair);

@@ -9,8 +9,8 @@ using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Lifecycle;
 
-/// <summary>Keeps the node's history of attempts in a file. No job depends on it, so a file that cannot be read or
-/// written does not stop the node.</summary>
+/// <summary>Keeps the node's history of attempts in a file. No job depends on it, so no failure to read or
+/// write it stops the node, not even a lack of memory.</summary>
 internal sealed partial class HistoryLoop(
     RecentAttempts recent,
     NodeServiceOptions options,
@@ -54,7 +54,7 @@ internal sealed partial class HistoryLoop(
                 isWhole = stored.FinalBatch >= known.Batch;
             }
         }
-        catch (Exception error) when (IsOfFile(error) || error is InvalidDataException or SerializerException)
+        catch (Exception error)
         {
             LogNotRead(error.Message);
         }
@@ -102,24 +102,21 @@ internal sealed partial class HistoryLoop(
                 return;
             }
 
-            var bytes = serializer.SerializeToArray(recent.Copy(serializer) with { FinalBatch = finalBatch });
-            _fileBytes = bytes.Length;
             _isClosed = finalBatch is not null;
             _isWritten = false;
             try
             {
+                var bytes = serializer.SerializeToArray(recent.Copy(serializer) with { FinalBatch = finalBatch });
+                _fileBytes = bytes.Length;
                 HistoryFile.Write(Files, Directory, bytes);
                 _isWritten = true;
             }
-            catch (Exception error) when (IsOfFile(error))
+            catch (Exception error)
             {
                 LogNotWritten(error.Message);
             }
         }
     }
-
-    private static bool IsOfFile(Exception error) =>
-        error is IOException or UnauthorizedAccessException or StorageFullException;
 
     [LoggerMessage(LogLevel.Warning, "The history of attempts cannot be read, so it begins again: {Reason}")]
     private partial void LogNotRead(string reason);

@@ -3,6 +3,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Metrics;
 
 namespace TimeMachine.Grains.Lifecycle;
@@ -14,6 +15,7 @@ internal sealed class LocalAttempts(
     NodeMetrics metrics,
     RecentAttempts recent,
     RouteWatch routes,
+    MemoryBudget memory,
     TimeProvider time,
     ILogger<LocalAttempts> log)
 {
@@ -52,6 +54,7 @@ internal sealed class LocalAttempts(
             routes.Begin(host.Routes);
         }
 
+        recent.Limit(memory.BytesOf(MemoryPart.History) + figures.Memory.SpareBytes);
         NoteDepartures();
         routes.NoteChanges(host.Routes);
         routes.NoteHolds(figures.AllHeld);

@@ -31,7 +31,11 @@ internal sealed partial class NodeService(
 
     public bool IsReady(out string reason) => readiness.IsReady(out reason);
 
+    public long? ClusterTimeMs => keys.ClusterTimeMs;
+
     public StoredKeys? ReadKeys() => keys.Read();
+
+    public StoredKeys? FindKey(ReadOnlySpan<byte> sha256) => keys.Find(sha256);
 
     public Task HandOverAsync(CancellationToken cancellationToken)
     {

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
@@ -16,8 +15,21 @@ internal sealed class TrustedKeys(TimeProvider time)
     /// <summary>Takes the newest sample; null if the system group has never confirmed the keys.</summary>
     public void Update(KeyCopy? keys) => _keys = keys;
 
+    /// <inheritdoc cref="Cluster.INode.ClusterTimeMs"/>
+    public long? ClusterTimeMs => Trusted()?.NowMs;
+
     /// <inheritdoc cref="Cluster.INode.ReadKeys"/>
-    public StoredKeys? Read()
+    public StoredKeys? Read() =>
+        Trusted() is var (table, nowMs) ? new StoredKeys { Keys = Convert(table), NowMs = nowMs } : null;
+
+    /// <inheritdoc cref="Cluster.INode.FindKey"/>
+    public StoredKeys? Find(ReadOnlySpan<byte> sha256) => Trusted() is var (table, nowMs)
+        ? new StoredKeys { Keys = table.FindByHash(sha256) is { } key ? [Convert(key)] : [], NowMs = nowMs }
+        : null;
+
+    private static StoredKey Convert(Core.Catalog.ApiKey key) => new(KeyMapper.RecordOf(key), [.. key.Sha256.Span]);
+
+    private (ApiKeyTable Table, long NowMs)? Trusted()
     {
         if (_keys is not { } copy)
         {
@@ -25,9 +37,7 @@ internal sealed class TrustedKeys(TimeProvider time)
         }
 
         var sinceMs = (long)time.GetElapsedTime(copy.SampledAt).TotalMilliseconds;
-        return copy.AgeMs + sinceMs < ApiKeyLimits.TrustedMs
-            ? new StoredKeys { Keys = Convert(copy.Table), NowMs = copy.ClusterTimeMs + sinceMs }
-            : null;
+        return copy.AgeMs + sinceMs < ApiKeyLimits.TrustedMs ? (copy.Table, copy.ClusterTimeMs + sinceMs) : null;
     }
 
     private ImmutableArray<StoredKey> Convert(ApiKeyTable table)
@@ -38,9 +48,7 @@ internal sealed class TrustedKeys(TimeProvider time)
             return known.Keys;
         }
 
-        var keys = source.Values.Select(key => new StoredKey(
-            KeyMapper.RecordOf(key), ImmutableCollectionsMarshal.AsImmutableArray(key.Sha256.ToArray())));
-        var converted = new ConvertedKeys(source, [.. keys]);
+        var converted = new ConvertedKeys(source, [.. source.Values.Select(Convert)]);
         _converted = converted;
         return converted.Keys;
     }

@@ -13,6 +13,10 @@ internal static class Replies
 {
     private const int SoonMs = 1_000;
 
+    private const string NoCatalogMemory =
+        "The nodes have no memory for more or larger databases, routes or keys. Raise the memory limit of each node "
+        + "(Node:MemoryLimitMib, or that of its container), or delete unused ones. See docs/capacity.md.";
+
     /// <summary>The longest until a job that remembers too many requests forgets one, in ms.</summary>
     private static readonly int CalmMs = (int)new JobOptions().RequestAgeMs;
 
@@ -49,6 +53,12 @@ internal static class Replies
         var error = ErrorOf(answer.Code);
         return error with { Details = details, Message = MessageOf(answer) ?? error.Message };
     }
+
+    /// <summary>Like <see cref="ErrorOf(in JobAnswer)"/>, for a command that writes a database, a route or a key. Only
+    /// a lack of memory refuses such a command as full.</summary>
+    public static ErrorReply? CatalogErrorOf(in JobAnswer answer) => answer.Code == ErrorCode.StorageFull
+        ? ErrorOf(answer.Code) with { Message = NoCatalogMemory }
+        : ErrorOf(answer);
 
     /// <summary>What the state of the job or route adds to a code; null for nothing.</summary>
     private static string? MessageOf(in JobAnswer answer) => (answer.Code, answer.State) switch

@@ -19,7 +19,7 @@ public sealed class MemoryBudget
 
     private static readonly Dictionary<MemoryPart, (int MinMib, int Percent, int MaxMib)> Shares = new()
     {
-        [MemoryPart.Cache] = (32, 25, 32_768),
+        [MemoryPart.Cache] = (16, 25, 32_768),
         [MemoryPart.Memtables] = (48, 22, 512),
         [MemoryPart.Indexes] = (24, 7, int.MaxValue),
         [MemoryPart.Entries] = (16, 2, 256),
@@ -31,6 +31,8 @@ public sealed class MemoryBudget
         [MemoryPart.Pulls] = (8, 1, 256),
         [MemoryPart.Events] = (4, 3, 64),
         [MemoryPart.Snapshots] = (8, 2, 512),
+        [MemoryPart.Tenants] = (24, 7, 2_048),
+        [MemoryPart.History] = (4, 1, 256),
     };
 
     private readonly Dictionary<MemoryPart, long> _mibOf = [];
@@ -69,6 +71,9 @@ public sealed class MemoryBudget
 
     /// <summary>The size of the garbage-collected heap that keeps the process within its limit.</summary>
     public long HeapBytes { get; }
+
+    /// <summary>The memory that the tenants and the indexes share.</summary>
+    public long TenantAndIndexBytes => BytesOf(MemoryPart.Tenants) + BytesOf(MemoryPart.Indexes);
 
     public long BytesOf(MemoryPart part) => _mibOf[part] << 20;
 

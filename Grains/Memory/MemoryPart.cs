@@ -38,4 +38,12 @@ public enum MemoryPart
 
     /// <summary>The rows of arriving snapshots.</summary>
     Snapshots,
+
+    /// <summary>Databases, routes, keys and lanes. It borrows from <see cref="Indexes"/> and <see cref="Memtables"/>.
+    /// </summary>
+    Tenants,
+
+    /// <summary>The history of attempts. It borrows what <see cref="Tenants"/> and <see cref="Indexes"/> do not use.
+    /// </summary>
+    History,
 }

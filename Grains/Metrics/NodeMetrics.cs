@@ -98,6 +98,7 @@ internal sealed class NodeMetrics
         memory.Observe(MemoryPart.Timers, () => _figures.Memory.TimerBytes);
         memory.Observe(MemoryPart.Claims, () => _figures.Memory.ClaimBytes);
         memory.Observe(MemoryPart.Pulls, () => _figures.Memory.PullBytes);
+        memory.Observe(MemoryPart.Tenants, () => _figures.Memory.TenantBytes, () => _figures.Memory.TenantBytesMax);
         memory.AddTo(_meter);
     }
 

@@ -6,5 +6,5 @@ namespace TimeMachine.Silo.Hosting;
 
 internal sealed class NodeKeys(INode node) : IKeySource
 {
-    public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult(node.ReadKeys());
+    public ValueTask<StoredKeys?> FindAsync(byte[] sha256) => ValueTask.FromResult(node.FindKey(sha256));
 }

@@ -43,7 +43,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Routes are replaced and
     /// paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.</remarks>
     [Body("""{"offset":0}""", BytesMax = Limits.RestoreBytesMax)]
-    [Errors(ErrorCodes.VNodeFull, ErrorCodes.RouteDeleted)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.RouteDeleted)]
     [Errors(ErrorCodes.DatabaseRoutesFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     private async Task<ApiResult<RestoreResultResponse>> RestoreAsync(RestorePageRequest body, ApiCall call)
     {
@@ -80,7 +80,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     /// databases and routes first, then those of jobs and schedules, and then <c>complete</c>.
     /// <c>tm backup restore --fill</c> does this. Repeating the request is safe. It needs feature level 6.</remarks>
     [Body("""{"begun_at":"2030-01-01T00:00:00Z","offset":0}""", BytesMax = Limits.RestoreBytesMax)]
-    [Errors(ErrorCodes.VNodeFull)]
+    [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull)]
     private async Task<ApiResult<FillResultResponse>> FillAsync(FillPageRequest body)
     {
         if (body is not { BegunAt: { } begunAt, Offset: { } offset })

@@ -46,7 +46,7 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
     /// <response code="200">It existed already, and was replaced.</response>
     [Body("""{"routes_max":1000,"jobs_max":1000000}""")]
     [TakesVersion]
-    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.VNodeFull)]
+    [Errors(ErrorCodes.VersionMismatch, ErrorCodes.VNodeFull, ErrorCodes.StorageFull)]
     private async Task<ApiResult<DatabaseChangeResponse>> PutAsync(string db, DatabaseSpecRequest body, ApiCall call)
     {
         if (body.Check(db, out var database) is { } invalid)

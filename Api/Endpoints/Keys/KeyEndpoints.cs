@@ -27,7 +27,7 @@ internal sealed class KeyEndpoints(IGrainFactory grains, KeyRing keys)
     /// arrives. The new key cannot have more scopes than yours, or expire later than your key.</remarks>
     /// <response code="201">The key was created.</response>
     [Body("""{"name":"swagger-1","scopes":["read:demo"]}""")]
-    [Errors(ErrorCodes.ApiKeyExists, ErrorCodes.ApiKeysFull)]
+    [Errors(ErrorCodes.ApiKeyExists, ErrorCodes.ApiKeysFull, ErrorCodes.StorageFull)]
     private async Task<ApiResult<CreatedKeyResponse>> CreateAsync(KeySpecRequest body, ApiCall call)
     {
         var spec = new ApiKeySpec { Name = body.Name!, Scopes = [.. body.Scopes ?? []], ExpiresAtMs = body.ExpiresAt };

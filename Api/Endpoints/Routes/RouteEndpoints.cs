@@ -30,6 +30,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     /// <response code="200">It existed already, with the same content. The response shows its current state.</response>
     [Body("""{"id":"swagger-2","webhook_url":"http://127.0.0.1:9000/hook"}""")]
     [Errors(ErrorCodes.RouteExists, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.DatabaseRoutesFull)]
+    [Errors(ErrorCodes.StorageFull)]
     private async Task<ApiResult<RouteChangeResponse>> CreateAsync(string db, RouteSpecRequest body, ApiCall call)
     {
         if ((body.Check(pathId: null, out var route) ?? RouteRules.Check(route, isNew: true)) is { } invalid)
@@ -84,6 +85,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
         DocumentedAs = typeof(RouteSpecRequest))]
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.DatabaseRoutesFull)]
+    [Errors(ErrorCodes.StorageFull)]
     private async Task<ApiResult<RouteChangeResponse>> PutAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.Check(route, isNew: false))
@@ -96,7 +98,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     [Body("""{"timeout_ms":8000}""")]
     [TakesVersion]
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.VersionMismatch, ErrorCodes.RouteDeleted)]
-    [Errors(ErrorCodes.DatabaseRoutesFull)]
+    [Errors(ErrorCodes.DatabaseRoutesFull, ErrorCodes.StorageFull)]
     private async Task<ApiResult<RouteChangeResponse>> PatchAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.CheckPatch(route, body.Given))

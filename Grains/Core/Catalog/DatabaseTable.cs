@@ -25,6 +25,9 @@ public sealed class DatabaseTable
         }
     } = new();
 
+    /// <summary>The memory of the databases, with their records and routes; see <see cref="CatalogMemory"/>.</summary>
+    public long MemoryBytes { get; private set; }
+
     /// <summary>Whether any database may have a retention other than the usual one.</summary>
     public bool HasRetention { get; private set; }
 
@@ -67,7 +70,7 @@ public sealed class DatabaseTable
     public void Put(Database database)
     {
         var entry = _entries.GetValueOrDefault(database.Name);
-        _entries = _entries.SetItem(database.Name, entry with { Record = database });
+        Set(database.Name, entry with { Record = database });
         HasRetention |= (database.FinishedRetentionMs ?? database.DeadRetentionMs) is not null;
         MayKeepDelivered |= database.KeepsDelivered;
     }
@@ -76,7 +79,7 @@ public sealed class DatabaseTable
     internal void Remove(string name)
     {
         Invariant.Require(RoutesOf(name) == 0);
-        _entries = _entries.Remove(name);
+        Set(name, default);
     }
 
     internal bool KeepsDelivered(RouteKey route) =>
@@ -85,15 +88,21 @@ public sealed class DatabaseTable
     internal void Follow(DatabaseTable other)
     {
         _entries = other._entries;
+        MemoryBytes = other.MemoryBytes;
         HasRetention |= other.HasRetention;
         MayKeepDelivered |= other.MayKeepDelivered;
     }
 
-    internal void Clear() => _entries = Empty;
+    internal void Clear()
+    {
+        _entries = Empty;
+        MemoryBytes = 0;
+    }
 
     /// <summary>Updates the route count when one route replaces another. Null means no route.</summary>
     internal void Count(RouteKey key, Route? old, Route? next)
     {
+        MemoryBytes += CatalogMemory.BytesOf(next) - CatalogMemory.BytesOf(old);
         var change = CountOf(next) - CountOf(old);
         if (change == 0)
         {
@@ -104,7 +113,16 @@ public sealed class DatabaseTable
         var entry = _entries.GetValueOrDefault(name);
         entry = entry with { Routes = entry.Routes + change };
         Invariant.Require(entry.Routes >= 0);
-        _entries = entry is { Routes: 0, Record: null } ? _entries.Remove(name) : _entries.SetItem(name, entry);
+        Set(name, entry);
+    }
+
+    private static int BytesOf(string name, Entry entry) =>
+        entry == default ? 0 : CatalogMemory.BytesOfName(name) + CatalogMemory.BytesOf(entry.Record);
+
+    private void Set(string name, Entry entry)
+    {
+        MemoryBytes += BytesOf(name, entry) - BytesOf(name, _entries.GetValueOrDefault(name));
+        _entries = entry == default ? _entries.Remove(name) : _entries.SetItem(name, entry);
     }
 
     private readonly record struct Entry(Database? Record, int Routes);

@@ -26,6 +26,9 @@ public sealed class RouteTable
 
     public int Count => _copy.Routes.Count;
 
+    /// <summary>The memory of all routes, databases and keys; see <see cref="CatalogMemory"/>.</summary>
+    public long MemoryBytes => Databases.MemoryBytes + Keys.MemoryBytes;
+
     /// <summary>The last 256 changes since the table was loaded, oldest first.</summary>
     public ImmutableList<RouteChange> RecentChanges => _copy.Changes;
 

@@ -26,6 +26,9 @@ public sealed partial class JobStateMachine
         };
     });
 
+    /// <summary>The memory that grows with the number of databases and routes, including deleted ones.</summary>
+    public long CountBytes => Jobs.CountBytes + Fences.MemoryBytes;
+
     /// <summary>The routes that have a backlog, sorted.</summary>
     public IReadOnlyList<RouteKey> RoutesWithBacklog => Jobs.RoutesWithBacklog();
 

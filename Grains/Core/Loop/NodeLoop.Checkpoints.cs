@@ -122,10 +122,16 @@ public sealed partial class NodeLoop
         }
 
         _maintainAt = Now + MaintainEveryMs;
+        Core.IndexBytes = _rows.IndexBytes;
         if (Core.IsIndexFull != _rows.IsIndexFull)
         {
             Core.IsIndexFull = !Core.IsIndexFull;
             _observer.OnIndexFull(Core.IsIndexFull);
+        }
+
+        if (Core.IsTenantMemoryFull)
+        {
+            _observer.OnTenantMemoryFull();
         }
 
         var isOnlyCopy = Core.Engine.Groups.All(static raft => raft.Configuration.IsOnlyVoter(raft.Self));

@@ -41,7 +41,7 @@ public sealed partial class NodeCore
     /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
-        Engine.IsHostStorageFull = Checkpoints.IsStuck || IsIndexFull;
+        Engine.IsHostStorageFull = Checkpoints.IsStuck || IsIndexFull || IsTenantMemoryFull;
         _duties.Advance(now, output);
         _node.Proposer.ProposeAll(now, output);
         Engine.Advance(new TurnContext(now, Clock.Own(now), Clock.Wall(now)), output.Engine);

@@ -20,6 +20,7 @@ public sealed partial class NodeCore
     private readonly Triggers _triggers;
     private readonly SystemLeader _systemLeader;
     private readonly Quotas _quotas;
+    private readonly TenantMemory _tenants;
     private readonly Handovers _handovers;
     private readonly Polls _polls;
     private readonly Leases _leases;
@@ -56,7 +57,8 @@ public sealed partial class NodeCore
         _comparisons = new Comparisons(_node);
         var waitRewinds = new WaitRewinds(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitRewinds);
-        _systemCalls = new SystemCalls(_node, _systemLeader, deletions);
+        _tenants = new TenantMemory(_node);
+        _systemCalls = new SystemCalls(_node, _systemLeader, deletions, _tenants);
 
         // The duties get each event in this order.
         _duties.Start(
@@ -79,6 +81,7 @@ public sealed partial class NodeCore
             new BulkOperations(_node),
             new Leftovers(_node),
             _quotas,
+            _tenants,
             _comparisons,
             followerFetches,
             Fitness,
@@ -127,7 +130,20 @@ public sealed partial class NodeCore
         TimerBytes = (long)Trigger.PendingCount * NodeMemory.BytesPerTimer,
         ClaimBytes = Trigger.ClaimBytes,
         PullBytes = _polls.HeldBytes,
+        TenantBytes = _tenants.Bytes,
+        TenantBytesMax = _tenants.BytesMax,
+        SpareBytes = _tenants.SpareBytes,
     };
+
+    /// <summary>Whether databases, routes, keys and lanes fill their memory. The node then refuses new jobs.</summary>
+    public bool IsTenantMemoryFull => _tenants.IsFull;
+
+    /// <inheritdoc cref="TenantMemory.IndexBytes"/>
+    public long IndexBytes
+    {
+        get => _tenants.IndexBytes;
+        set => _tenants.IndexBytes = value;
+    }
 
     /// <inheritdoc cref="Quotas.UnfinishedCount"/>
     public long UnfinishedCount => _quotas.UnfinishedCount;

@@ -23,4 +23,13 @@ public readonly record struct NodeMemory
 
     /// <summary>The jobs on their way to this node's workers.</summary>
     public long PullBytes { get; init; }
+
+    /// <summary>Databases, routes, keys and lanes.</summary>
+    public long TenantBytes { get; init; }
+
+    /// <inheritdoc cref="TenantMemory.BytesMax"/>
+    public long TenantBytesMax { get; init; }
+
+    /// <inheritdoc cref="TenantMemory.SpareBytes"/>
+    public long SpareBytes { get; init; }
 }

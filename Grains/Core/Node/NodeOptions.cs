@@ -53,6 +53,10 @@ public sealed record NodeOptions
     /// <summary>The memory for the recent changes of jobs, in bytes. At the limit, the oldest are dropped.</summary>
     public long ChangeBytesMax { get; init; } = 64 << 20;
 
+    /// <summary>The memory that databases, routes, keys and lanes share with the indexes of the job stores, in bytes;
+    /// see <see cref="TenantMemory"/>.</summary>
+    public long TenantAndIndexBytesMax { get; init; } = 1L << 40;
+
     /// <summary>How many vnodes the cluster has; fixed at its formation, the same on every node.</summary>
     public int VNodeCount { get; init; } = 64;
 

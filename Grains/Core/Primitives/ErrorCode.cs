@@ -60,7 +60,7 @@ public enum ErrorCode : ushort
     /// <summary>No leader responded in time; nothing took effect.</summary>
     Unavailable = 18,
 
-    /// <summary>Too little disk, log or index space on a majority; only new work is refused.</summary>
+    /// <summary>Too little disk space, log space or memory; only new work is refused.</summary>
     StorageFull = 19,
 
     /// <summary>The vnode's only copy is damaged.</summary>

@@ -243,8 +243,11 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// newer ones replace them.</summary>
     public static readonly FeatureLevel Leftovers = new(6);
 
+    /// <summary>The cluster stores more than 1,000 API keys. Below this level further ones are refused.</summary>
+    public static readonly FeatureLevel ManyKeys = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
-    public static readonly FeatureLevel Newest = new(6);
+    public static readonly FeatureLevel Newest = new(7);
 
     /// <summary>Returns the higher of this level and that of a feature, if the feature is used.</summary>
     public FeatureLevel With(FeatureLevel feature, bool isUsed) => isUsed && feature > this ? feature : this;

@@ -9,8 +9,9 @@ public sealed record SystemOptions
     /// <summary>The maximum number of databases with a record; more are refused with VNodeFull.</summary>
     public int DatabasesMax { get; init; } = 100_000;
 
-    /// <summary>The maximum number of API keys; more are refused with ApiKeysFull.</summary>
-    public int KeysMax { get; init; } = 1_000;
+    /// <summary>The maximum number of API keys; more are refused with ApiKeysFull. Each database can have two, so that
+    /// its key can be replaced without a gap.</summary>
+    public int KeysMax { get; init; } = 200_000;
 
     /// <summary>The maximum number of node names ever admitted; more are refused with VNodeFull.</summary>
     public int NodesMax { get; init; } = 1_024;

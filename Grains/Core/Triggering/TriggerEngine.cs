@@ -381,6 +381,18 @@ public sealed class TriggerEngine
     /// has accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
 
+    /// <summary>Returns the memory of the lanes that fail or wait. All other lanes are only rows.</summary>
+    public long CountLaneBytes(MonoMs now)
+    {
+        var bytes = 0L;
+        foreach (var queue in _queues.All)
+        {
+            bytes += queue.FailingLanes.CountBytes(now) + queue.Window.Lanes.CountBytes(now);
+        }
+
+        return bytes;
+    }
+
     /// <inheritdoc cref="TurnBuffer.WithRetention"/>
     public JobCommand WithRetention(JobCommand command) => _buffer.WithRetention(command);
 

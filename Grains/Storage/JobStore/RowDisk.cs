@@ -23,6 +23,8 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
 
     public bool IsIndexFull => shared is { Indexes.IsFull: true };
 
+    public long IndexBytes => shared?.Indexes.Bytes ?? 0;
+
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List()
     {
         var found = new List<(GroupId, ReplicaId)>();

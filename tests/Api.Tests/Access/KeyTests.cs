@@ -48,7 +48,7 @@ public sealed class KeyTests : IAsyncLifetime
 
     private sealed class NoSource : IKeySource
     {
-        public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult<StoredKeys?>(null);
+        public ValueTask<StoredKeys?> FindAsync(byte[] sha256) => ValueTask.FromResult<StoredKeys?>(null);
     }
 
     [Theory]

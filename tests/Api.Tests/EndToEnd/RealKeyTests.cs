@@ -109,6 +109,6 @@ public sealed class RealKeyTests : IAsyncLifetime
 
     private sealed class KeysOf(INode node) : IKeySource
     {
-        public ValueTask<StoredKeys?> ReadAsync() => ValueTask.FromResult(node.ReadKeys());
+        public ValueTask<StoredKeys?> FindAsync(byte[] sha256) => ValueTask.FromResult(node.FindKey(sha256));
     }
 }

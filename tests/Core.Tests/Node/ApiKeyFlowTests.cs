@@ -36,6 +36,32 @@ public sealed class ApiKeyFlowTests
         Assert.True(_world.Now - lost.Core.Gate.ConfirmedBy >= ApiKeyLimits.TrustedMs);
     }
 
+    [Theory]
+    [InlineData(6, 1_000)]
+    [InlineData(7, 1_001)]
+    public void More_than_a_thousand_keys_need_a_level_that_all_nodes_read(ushort level, int expectedCount)
+    {
+        var world = new NodeWorld(engine: new() { LevelMax = new FeatureLevel(level) }, segmentBytes: 1 << 20);
+        world.RunUntil(() => world.Nodes.TrueForAll(node => node.Core.Engine.Level.Value == level));
+
+        foreach (var numbers in Enumerable.Range(0, 1_001).Chunk(100))
+        {
+            var tokens = Array.ConvertAll(numbers, number => world.Ask(world.Leader!, new CreateKey
+            {
+                RequestId = new RequestId(++_requests),
+                ApiKey = new ApiKey
+                {
+                    Id = $"{number}",
+                    Name = $"{number}",
+                    Sha256 = System.Security.Cryptography.SHA256.HashData(BitConverter.GetBytes(number)),
+                },
+            }));
+            Array.ForEach(tokens, token => world.Answer(token));
+        }
+
+        Assert.All(world.Nodes, node => Assert.Equal(expectedCount, node.Core.Routes.Keys.ByName.Count));
+    }
+
     private ulong Create() => _world.Ask(_world.Leader!, new CreateKey
     {
         RequestId = new RequestId(++_requests),

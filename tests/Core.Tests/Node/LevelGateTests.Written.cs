@@ -165,7 +165,7 @@ public sealed partial class LevelGateTests
         SettleRouteDelete: Key Mark UnfinishedCount
         UndoRouteDelete: Refusal
         PutDatabase: Database IfMatch
-        CreateKey: ApiKey
+        CreateKey: ApiKey AllowsMany=7
         DeleteKey: KeyId
         DeleteDatabase: Name IfMatch
         ForgetNode: Node

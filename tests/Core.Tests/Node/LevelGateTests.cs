@@ -39,6 +39,7 @@ public sealed partial class LevelGateTests
             new ChangeSchedule { Key = default, Command = new RestoreSchedule(), ChecksLimits = true }.LevelNeeded,
         ["RestoreRoute.ChecksLimits"] =
             new RestoreRoute { Route = NodeWorld.ARoute(), ChecksLimits = true }.LevelNeeded,
+        ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
         ["JobContent.Trace"] = new JobContent { Trace = ATrace }.LevelNeeded,
         ["JobContent.TraceState"] = new JobContent { TraceState = "a=1" }.LevelNeeded,
         ["JobContent.OriginVNode"] = new JobContent { OriginVNode = 0 }.LevelNeeded,

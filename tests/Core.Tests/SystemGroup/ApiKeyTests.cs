@@ -79,6 +79,24 @@ public sealed class ApiKeyTests
     }
 
     [Fact]
+    public void Each_database_can_have_two_keys_but_a_released_command_still_ends_at_a_thousand()
+    {
+        for (var number = 0; number < 1_000; number++)
+        {
+            _desk.Apply(Create(AKey($"{number}")));
+        }
+
+        var released = _desk.Apply(Create(AKey("a")));
+        var newer = _desk.Apply(Create(AKey("a")) with { AllowsMany = true });
+        _desk.Restart();
+
+        Assert.Equal((ErrorCode.ApiKeysFull, ErrorCode.None), (released.Code, newer.Code));
+        Assert.Equal("a", Keys.FindByHash(AKey("a").Sha256.Span)?.Name);
+        Assert.True(_desk.Options.KeysMax >= 2 * _desk.Options.DatabasesMax);
+        Assert.True(_desk.Options.RoutesMax >= _desk.Options.DatabasesMax);
+    }
+
+    [Fact]
     public void A_key_that_has_expired_is_not_created() =>
         Assert.Equal(ErrorCode.InvalidRequest, _desk.Apply(Create(AKey("a") with { ExpiresAt = Now })).Code);
 

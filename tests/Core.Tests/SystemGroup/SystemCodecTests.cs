@@ -35,6 +35,9 @@ public sealed class SystemCodecTests
         Assert.Equal(GoldenPut, Convert.ToHexString(SystemCommandCodec.Encode(APut)));
         Assert.Equal(GoldenGrant, Convert.ToHexString(SystemCommandCodec.Encode(AGrant)));
         Assert.Equal(GoldenCreateKey, Convert.ToHexString(SystemCommandCodec.Encode(ACreateKey)));
+        Assert.Equal(
+            "01018E" + GoldenCreateKey[6..],
+            Convert.ToHexString(SystemCommandCodec.Encode(ACreateKey with { AllowsMany = true })));
         Assert.Equal(GoldenRaise, Convert.ToHexString(SystemCommandCodec.Encode(ARaise)));
         Assert.Equal(GoldenAdmit, Convert.ToHexString(SystemCommandCodec.Encode(AnAdmission)));
         Assert.Equal(GoldenRequest, Convert.ToHexString(Bytes(writer => PermitCodec.Write(writer, ARequest))));
@@ -181,7 +184,7 @@ public sealed class SystemCodecTests
 
     private static SystemCommand[] AllKinds =>
     [
-        APut, AGrant, ACreateKey, ARaise, AnAdmission,
+        APut, AGrant, ACreateKey, ACreateKey with { AllowsMany = true }, ARaise, AnAdmission,
         new PatchRoute { Route = ARoute(), Fields = RouteFields.TimeoutMs, RoutesMax = 3, IfMatch = new(4) },
         new RestoreRoute { Route = ARoute(), NumbersFrom = new LogIndex(5) },
         new RestoreRoute { Route = ARoute(), NumbersFrom = new LogIndex(5), ChecksLimits = true, RoutesMax = 3 },

@@ -52,7 +52,7 @@ internal static class RestHost
         public ValueTask<ReadinessReport> CheckAsync(CancellationToken cancellationToken) =>
             ValueTask.FromResult(new ReadinessReport(IsReady: true, "ready"));
 
-        public ValueTask<Grains.Interfaces.StoredKeys?> ReadAsync() =>
+        public ValueTask<Grains.Interfaces.StoredKeys?> FindAsync(byte[] sha256) =>
             ValueTask.FromResult<Grains.Interfaces.StoredKeys?>(new() { Keys = [] });
 
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs;
@@ -6,46 +7,53 @@ namespace TimeMachine.Core.Jobs;
 /// <see cref="HourlyBytes"/>, so their bytes stay for a while after their retention.</summary>
 internal sealed class DatabaseCounts
 {
-    private readonly Dictionary<byte[], Counts> _databases = new(NameComparer.Instance);
-    private readonly Dictionary<byte[], Counts>.AlternateLookup<ReadOnlySpan<byte>> _byName;
+    private readonly NameTable<Counts> _databases = new();
+    private long _hoursBytes;
 
-    public DatabaseCounts() => _byName = _databases.GetAlternateLookup<ReadOnlySpan<byte>>();
+    /// <summary>The memory of the counts.</summary>
+    public long MemoryBytes => _databases.Bytes + _hoursBytes;
 
     /// <summary>Adds a job (sign 1), or removes it (sign -1, bytes negative).</summary>
     public void Add(JobKey key, JobRow row, int sign, long bytes)
     {
-        var counts = CountsOf(key);
+        ref var counts = ref CountsOf(key.PartBytes(0));
         counts.Use += new DatabaseUse(row.IsUnfinished ? sign : 0, bytes);
         if (!row.IsUnfinished)
         {
-            (row.KeepsBody ? counts.Kept : counts.Done).Add(row.FinishedAt, bytes);
+            ref var hours = ref row.KeepsBody ? ref counts.Kept : ref counts.Done;
+            _hoursBytes -= hours.MemoryBytes;
+            hours.Add(row.FinishedAt, bytes);
+            _hoursBytes += hours.MemoryBytes;
         }
     }
 
     /// <summary>Adds the use of a row that no retention ends.</summary>
-    public void Add(JobKey key, DatabaseUse use) => CountsOf(key).Use += use;
+    public void Add(JobKey key, DatabaseUse use) => CountsOf(key.PartBytes(0)).Use += use;
 
     public void DropBelow(UnixMs doneFloor, UnixMs keptFloor)
     {
-        foreach (var (name, counts) in _databases)
+        _hoursBytes = 0;
+        for (var index = 0; index < _databases.Count; index++)
         {
+            ref var counts = ref _databases.ValueAt(index);
             var bytes = counts.Done.DropBelow(doneFloor) + counts.Kept.DropBelow(keptFloor);
             counts.Use += new DatabaseUse(0, -bytes);
-            if (counts.Use == default && counts.Done.IsEmpty && counts.Kept.IsEmpty)
-            {
-                _databases.Remove(name);
-            }
+            _hoursBytes += counts.Done.MemoryBytes + counts.Kept.MemoryBytes;
         }
+
+        _databases.RemoveAll(static counts => counts.Use == default && counts.Done.IsEmpty && counts.Kept.IsEmpty);
     }
 
-    public DatabaseUse Of(ReadOnlySpan<byte> name) =>
-        _byName.TryGetValue(name, out var counts) ? counts.Use : default;
+    public DatabaseUse Of(ReadOnlySpan<byte> name) => _databases.Of(name).Use;
 
+    /// <summary>Adds the counts to a table whose comparer is <see cref="NameComparer"/>.</summary>
     public int AddTo(Dictionary<byte[], DatabaseUse> sums)
     {
-        foreach (var (name, counts) in _databases)
+        var byName = sums.GetAlternateLookup<ReadOnlySpan<byte>>();
+        for (var index = 0; index < _databases.Count; index++)
         {
-            sums[name] = sums.GetValueOrDefault(name) + counts.Use;
+            CollectionsMarshal.GetValueRefOrAddDefault(byName, _databases.NameAt(index), out _) +=
+                _databases.ValueAt(index).Use;
         }
 
         return _databases.Count;
@@ -53,13 +61,11 @@ internal sealed class DatabaseCounts
 
     public void Write(ByteWriter writer)
     {
-        var names = new List<byte[]>(_databases.Keys);
-        names.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        writer.VarInt(names.Count);
-        foreach (var name in names)
+        writer.VarInt(_databases.Count);
+        for (var index = 0; index < _databases.Count; index++)
         {
-            var counts = _databases[name];
-            writer.Bytes(name);
+            var counts = _databases.ValueAt(index);
+            writer.Bytes(_databases.NameAt(index));
             writer.VarI64(counts.Use.Jobs);
             writer.VarI64(counts.Use.Bytes);
             counts.Done.Write(writer);
@@ -71,32 +77,20 @@ internal sealed class DatabaseCounts
     {
         for (var count = reader.VarInt(); count > 0 && !reader.Failed; count--)
         {
-            var name = reader.Bytes(JobKey.PartBytesMax).ToArray();
-            var counts = new Counts { Use = new DatabaseUse(reader.VarI64(), reader.VarI64()) };
+            ref var counts = ref CountsOf(reader.Bytes(JobKey.PartBytesMax));
+            counts = new Counts { Use = new DatabaseUse(reader.VarI64(), reader.VarI64()) };
             counts.Done.Read(ref reader);
             counts.Kept.Read(ref reader);
-            _databases[name] = counts;
+            _hoursBytes += counts.Done.MemoryBytes + counts.Kept.MemoryBytes;
         }
     }
 
-    private Counts CountsOf(JobKey key)
+    private ref Counts CountsOf(ReadOnlySpan<byte> name) => ref _databases.ValueAt(_databases.FindOrAdd(name));
+
+    private struct Counts
     {
-        var name = key.PartBytes(0);
-        if (!_byName.TryGetValue(name, out var counts))
-        {
-            counts = new Counts();
-            _byName[name] = counts;
-        }
-
-        return counts;
-    }
-
-    private sealed class Counts
-    {
-        public DatabaseUse Use { get; set; }
-
-        public HourlyBytes Done { get; } = new();
-
-        public HourlyBytes Kept { get; } = new();
+        public DatabaseUse Use;
+        public HourlyBytes Done;
+        public HourlyBytes Kept;
     }
 }

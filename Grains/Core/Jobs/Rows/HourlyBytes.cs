@@ -4,99 +4,108 @@ namespace TimeMachine.Core.Jobs;
 
 /// <summary>The bytes of a database's finished jobs, by the hour from which their retention counts.</summary>
 /// <remarks>A long retention would need an entry for each of its hours. So if there are too many, neighbours are merged
-/// into the later one. Bytes then count for longer, by less than 1% of the time that the list spans.</remarks>
-internal sealed class HourlyBytes
+/// into the later one. Bytes then count for longer, by less than 1% of the time that the list spans. It is a mutable
+/// struct with one exact array, because each pair of a vnode and a database has two.</remarks>
+internal struct HourlyBytes
 {
     public const int EntriesMax = 512;
     private const long HourMs = 3_600_000;
-    private readonly List<long> _hours = [];
-    private readonly List<long> _bytes = [];
+    private const int ArrayBytes = 24;
+    private const int EntryBytes = 16;
+    private Entry[]? _entries;
 
-    public bool IsEmpty => _hours.Count == 0;
+    public readonly bool IsEmpty => Entries.IsEmpty;
+
+    public readonly long MemoryBytes => IsEmpty ? 0 : ArrayBytes + (Entries.Length * EntryBytes);
+
+    private readonly Span<Entry> Entries => _entries;
 
     /// <summary>Adds the bytes of a job. Negative bytes remove it, from the entry that has absorbed its hour.</summary>
     public void Add(UnixMs finishedAt, long bytes)
     {
-        var hour = finishedAt.Value / HourMs;
-        var found = _hours.BinarySearch(hour);
+        var entries = Entries;
+        var added = new Entry(finishedAt.Value / HourMs, bytes);
+        var found = entries.BinarySearch(new HourOrder(added.Hour));
         var at = found < 0 ? ~found : found;
-        if (found >= 0 || (bytes < 0 && at < _hours.Count))
+        if (found >= 0 || (bytes < 0 && at < entries.Length))
         {
-            _bytes[at] += bytes;
+            entries[at].Bytes += bytes;
             return;
         }
 
-        _hours.Insert(at, hour);
-        _bytes.Insert(at, bytes);
-        MergeIfLong();
+        Keep([.. entries[..at], added, .. entries[at..]]);
     }
 
     /// <summary>Removes the hours that have ended before a floor, and returns their bytes.</summary>
     public long DropBelow(UnixMs floor)
     {
+        var entries = Entries;
         var bytes = 0L;
         var count = 0;
-        for (; count < _hours.Count && _hours[count] < floor.Value / HourMs; count++)
+        for (; count < entries.Length && entries[count].Hour < floor.Value / HourMs; count++)
         {
-            bytes += _bytes[count];
+            bytes += entries[count].Bytes;
         }
 
-        _hours.RemoveRange(0, count);
-        _bytes.RemoveRange(0, count);
+        if (count > 0)
+        {
+            Keep(entries[count..]);
+        }
+
         return bytes;
     }
 
-    public void Write(ByteWriter writer)
+    public readonly void Write(ByteWriter writer)
     {
-        writer.VarInt(_hours.Count);
-        for (var at = 0; at < _hours.Count; at++)
+        writer.VarInt(Entries.Length);
+        foreach (var (hour, bytes) in Entries)
         {
-            writer.VarI64(_hours[at]);
-            writer.VarI64(_bytes[at]);
+            writer.VarI64(hour);
+            writer.VarI64(bytes);
         }
     }
 
     public void Read(ref ByteReader reader)
     {
+        var entries = new List<Entry>();
         for (var count = reader.VarInt(); count > 0 && !reader.Failed; count--)
         {
-            _hours.Add(reader.VarI64());
-            _bytes.Add(reader.VarI64());
+            entries.Add(new Entry(reader.VarI64(), reader.VarI64()));
         }
 
-        MergeIfLong();
+        Keep([.. entries]);
     }
 
     /// <summary>The spans are aligned powers of two, so repeated merges never move bytes out of their span.</summary>
-    private void MergeIfLong()
-    {
-        if (_hours.Count <= EntriesMax)
-        {
-            return;
-        }
-
-        for (var shift = 1; _hours.Count > EntriesMax / 2; shift++)
-        {
-            MergeSpans(shift);
-        }
-
-        _hours.TrimExcess();
-        _bytes.TrimExcess();
-    }
-
-    private void MergeSpans(int shift)
+    private static Span<Entry> MergeSpans(Span<Entry> entries, int shift)
     {
         var last = 0;
-        for (var at = 1; at < _hours.Count; at++)
+        foreach (var entry in entries[1..])
         {
-            var isSameSpan = _hours[at] >> shift == _hours[last] >> shift;
-            var bytes = isSameSpan ? _bytes[last] + _bytes[at] : _bytes[at];
+            var isSameSpan = entry.Hour >> shift == entries[last].Hour >> shift;
+            var bytes = isSameSpan ? entries[last].Bytes + entry.Bytes : entry.Bytes;
             last += isSameSpan ? 0 : 1;
-            _hours[last] = _hours[at];
-            _bytes[last] = bytes;
+            entries[last] = entry with { Bytes = bytes };
         }
 
-        _hours.RemoveRange(last + 1, _hours.Count - last - 1);
-        _bytes.RemoveRange(last + 1, _bytes.Count - last - 1);
+        return entries[..(last + 1)];
+    }
+
+    private void Keep(Span<Entry> entries)
+    {
+        var countMax = entries.Length > EntriesMax ? EntriesMax / 2 : EntriesMax;
+        for (var shift = 1; entries.Length > countMax; shift++)
+        {
+            entries = MergeSpans(entries, shift);
+        }
+
+        _entries = entries.ToArray();
+    }
+
+    private record struct Entry(long Hour, long Bytes);
+
+    private readonly struct HourOrder(long hour) : IComparable<Entry>
+    {
+        public int CompareTo(Entry other) => hour.CompareTo(other.Hour);
     }
 }

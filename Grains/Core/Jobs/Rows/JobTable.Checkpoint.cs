@@ -32,11 +32,11 @@ internal sealed partial class JobTable
     public void WriteRoutes(ByteWriter writer)
     {
         writer.VarInt(_routes.Count);
-        foreach (var route in new SortedSet<RouteKey>(_routes.Keys))
+        for (var index = 0; index < _routes.Count; index++)
         {
-            writer.Bytes(route.Bytes);
-            writer.VarI64(_routes[route].Unfinished);
-            writer.VarI64(_routes[route].InBacklog);
+            writer.Bytes(_routes.NameAt(index));
+            writer.VarI64(_routes.ValueAt(index).Unfinished);
+            writer.VarI64(_routes.ValueAt(index).InBacklog);
         }
     }
 
@@ -44,7 +44,8 @@ internal sealed partial class JobTable
     {
         for (var count = reader.VarInt(CountMax); count > 0 && !reader.Failed; count--)
         {
-            _routes[reader.Route()] = (reader.VarI64(), reader.VarI64());
+            var index = _routes.FindOrAdd(reader.Route().Bytes);
+            _routes.ValueAt(index) = ((int)reader.VarI64(), (int)reader.VarI64());
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
     private const int CopyBytesMax = 512;
     private const int FoundBytesMax = 8 * 1024;
     private readonly Dictionary<JobKey, OpenClaim> _claims = [];
-    private readonly Dictionary<RouteKey, (long Unfinished, long InBacklog)> _routes = [];
+    private readonly NameTable<(int Unfinished, int InBacklog)> _routes = new();
     private readonly ByteWriter _rowWriter = new(1024);
     private readonly ByteWriter _keyWriter = new();
     private readonly ByteWriter _claimWriter = new();
@@ -75,6 +75,9 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public int ClaimCount => _claims.Count;
 
+    /// <summary>The memory of the counts by database and by route.</summary>
+    public long CountBytes => Databases.MemoryBytes + _routes.Bytes;
+
     public static UInt128 HashOf(JobKey key, ReadOnlySpan<byte> value) =>
         XxHash128.HashToUInt128(value, (long)key.Hash);
 
@@ -122,7 +125,7 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
         return value;
     }
 
-    public bool HasBacklog(RouteKey route) => _routes.GetValueOrDefault(route).InBacklog > 0;
+    public bool HasBacklog(RouteKey route) => _routes.Of(route.Bytes).InBacklog > 0;
 
     /// <summary>Frees the memory that a large row has needed.</summary>
     public void Shrink() => _rowWriter.ClearAndShrink();
@@ -139,14 +142,14 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public JobView ViewOf(JobKey key, JobRow row) => JobView.Of(key, row, ClaimOf(key));
 
-    public long UnfinishedByRoute(RouteKey route) => _routes.GetValueOrDefault(route).Unfinished;
+    public long UnfinishedByRoute(RouteKey route) => _routes.Of(route.Bytes).Unfinished;
 
     /// <summary>Returns whether a new version would exceed a limit. Only applied state counts, never the disk's use, so
     /// all replicas decide alike.</summary>
     public bool IsFull(JobKey key, JobContent content, JobRow? old) =>
         (old is null && LiveCount + FinishedCount >= options.RowsMax)
         || (old is not { IsUnfinished: true } && LiveCount >= options.LiveJobsMax)
-        || (_routes.Count >= options.RoutesMax && !_routes.ContainsKey(content.Route))
+        || (_routes.Count >= options.RoutesMax && !_routes.Contains(content.Route.Bytes))
         || RowBytes + key.Bytes.Length + content.Meta.Length > options.BytesMax;
 
     public List<OpenClaim> SortedClaims()
@@ -158,8 +161,15 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     public List<RouteKey> RoutesWithBacklog()
     {
-        var routes = new List<RouteKey>(_routes.Keys).FindAll(route => _routes[route].InBacklog > 0);
-        routes.Sort();
+        var routes = new List<RouteKey>();
+        for (var index = 0; index < _routes.Count; index++)
+        {
+            if (_routes.ValueAt(index).InBacklog > 0 && RouteKey.TryDecode(_routes.NameAt(index), out var route))
+            {
+                routes.Add(route);
+            }
+        }
+
         return routes;
     }
 
@@ -324,14 +334,13 @@ internal sealed partial class JobTable(IRowStore store, JobOptions options)
 
     private void CountByRoute(RouteKey route, int sign, bool isInBacklog)
     {
-        var (unfinished, inBacklog) = _routes.GetValueOrDefault(route);
-        if (unfinished + sign == 0)
+        var index = _routes.FindOrAdd(route.Bytes);
+        ref var counts = ref _routes.ValueAt(index);
+        counts.Unfinished += sign;
+        counts.InBacklog += isInBacklog ? sign : 0;
+        if (counts.Unfinished == 0)
         {
-            _routes.Remove(route);
-        }
-        else
-        {
-            _routes[route] = (unfinished + sign, inBacklog + (isInBacklog ? sign : 0));
+            _routes.RemoveAt(index);
         }
     }
 }

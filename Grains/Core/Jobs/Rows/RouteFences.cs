@@ -6,6 +6,10 @@ namespace TimeMachine.Core.Jobs;
 internal sealed class RouteFences
 {
     private const int CountMax = 10_000_000;
+
+    /// <summary>The memory of a fence, if its names have a usual length.</summary>
+    private const int FenceBytes = 128;
+
     private readonly Dictionary<RouteKey, CommandNumber> _fences = [];
 
     /// <summary>Jobs that were accepted with an older route table are refused, whatever their route. The router repeats
@@ -13,6 +17,8 @@ internal sealed class RouteFences
     public CommandNumber Floor { get; private set; }
 
     public int Count => _fences.Count;
+
+    public long MemoryBytes => (long)Count * FenceBytes;
 
     /// <summary>Stays true after the floor has replaced the fences.</summary>
     public bool HasSeenDeletion => Count > 0 || Floor != CommandNumber.None;

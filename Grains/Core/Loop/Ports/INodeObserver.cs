@@ -88,6 +88,11 @@ public interface INodeObserver
     {
     }
 
+    /// <summary>Called once a second while <see cref="Node.NodeCore.IsTenantMemoryFull"/> holds.</summary>
+    public void OnTenantMemoryFull()
+    {
+    }
+
     /// <summary>Called when a running node ends a replica. Its id is dead once that record is synced.</summary>
     public void OnEnded(GroupId group, ReplicaId replica)
     {

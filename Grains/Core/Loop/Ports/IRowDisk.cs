@@ -9,6 +9,9 @@ public interface IRowDisk
     /// <summary>Whether the indexes of the rows fill their memory, so that the node must accept no new jobs.</summary>
     public bool IsIndexFull => false;
 
+    /// <summary>The memory of the stores' filters and indexes.</summary>
+    public long IndexBytes => 0;
+
     /// <summary>Lists the replicas that have rows here, in no particular order.</summary>
     public IReadOnlyList<(GroupId Group, ReplicaId Replica)> List();
 

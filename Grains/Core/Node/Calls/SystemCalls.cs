@@ -6,7 +6,8 @@ using TimeMachine.Core.SystemGroup;
 namespace TimeMachine.Core.Node;
 
 /// <summary>Serves the calls that change routes, databases, API keys and nodes in the system group.</summary>
-internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDeletions deletions) : IWaiterOwner
+internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDeletions deletions, TenantMemory tenants)
+    : IWaiterOwner
 {
     private readonly Awaited<(ulong Token, SystemCommandKind Kind)> _proposed = new();
 
@@ -28,10 +29,21 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
         }
 
         var timed = command.WithRoutesMax(node.Options.Databases.RoutesMax) with { Time = time };
+        if (timed is CreateKey create)
+        {
+            timed = create with { AllowsMany = node.Engine.Level >= FeatureLevel.ManyKeys };
+        }
+
         if (SystemCommandCodec.TryDecode(SystemCommandCodec.Encode(timed), out _) != ErrorCode.None)
         {
             // A field is out of range. In the log, this command would stop every replica.
             OpenCalls.Refuse(token, ErrorCode.InvalidRequest, output);
+            return;
+        }
+
+        if (!tenants.HasRoomFor(timed))
+        {
+            OpenCalls.Refuse(token, ErrorCode.StorageFull, output);
             return;
         }
 

@@ -26,10 +26,14 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private long _freshBytes;
     private long _endingBytes;
     private long _unwrittenBytes;
+    private long _lentBytes;
     private int _failedCount;
 
     /// <summary>The memory of all rows that are not on disk yet.</summary>
     public long Bytes => _freshBytes + _endingBytes + _unwrittenBytes;
+
+    /// <summary>The part of the budget that the rows can do without.</summary>
+    public long LendableBytes => options.FreshBytesMax / 6 * 5;
 
     /// <summary>The group whose store hangs. It begins no checkpoint, and no other group waits for it.</summary>
     public GroupId? Hanging { get; set; }
@@ -58,13 +62,15 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// A shorter one would rewrite the newest segments more often.</summary>
     private long TurnMs => (options.AgeMsMax - (options.AgeMsMax / EarlyPart)) / _byGroup.Count;
 
+    private long BytesMax => options.FreshBytesMax - _lentBytes;
+
     private Progress? Hung => Hanging is { } group ? _byGroup.GetValueOrDefault(group) : null;
 
     private long WorkingBytes => Bytes - (Hung?.Bytes ?? 0);
 
     /// <summary>A replica may take the whole budget before it is found to hang. The others still get a quarter.
     /// </summary>
-    private long WorkingBytesMax => Math.Max(options.FreshBytesMax - (Hung?.Bytes ?? 0), options.FreshBytesMax / 4);
+    private long WorkingBytesMax => Math.Max(BytesMax - (Hung?.Bytes ?? 0), BytesMax / 4);
 
     private int WorkingCount => _running - (Hung is { IsRunning: true } ? 1 : 0);
 
@@ -75,7 +81,11 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     private bool IsOverBudget => WorkingBytes >= WorkingBytesMax;
 
     /// <summary>Returns whether one group's rows take half of the budget.</summary>
-    public bool UsesHalf(GroupId group) => _byGroup.GetValueOrDefault(group)?.Bytes >= options.FreshBytesMax / 2;
+    public bool UsesHalf(GroupId group) => _byGroup.GetValueOrDefault(group)?.Bytes >= BytesMax / 2;
+
+    /// <summary>Lowers the budget by a size, but by at most <see cref="LendableBytes"/>. It replaces the last one.
+    /// </summary>
+    public void Lend(long bytes) => _lentBytes = Math.Clamp(bytes, 0, LendableBytes);
 
     /// <summary>Returns whether a group must apply nothing more, because its store hangs.</summary>
     public bool IsBlocked(GroupId group) => group == Hanging && UsesHalf(group);

@@ -3,7 +3,9 @@ namespace TimeMachine.Core.Triggering;
 /// <summary>One database's share of a node's claims, and its routes that wait for their turn.</summary>
 internal sealed class DatabaseShare(string name)
 {
-    private readonly LinkedList<RouteQueue>[] _turns = [[], [], [], [], []];
+    /// <summary>A list is null until a route waits for its pool, because most databases use only a few.</summary>
+    private readonly LinkedList<RouteQueue>?[] _turns = new LinkedList<RouteQueue>?[ClaimCounts.PoolCount];
+
     private readonly bool[] _isFull = new bool[ClaimCounts.PoolCount];
 
     public string Name { get; } = name;
@@ -24,7 +26,7 @@ internal sealed class DatabaseShare(string name)
     /// <summary>Whether the database is in <see cref="RouteQueues.Turns"/>.</summary>
     public bool IsListed { get; set; }
 
-    public bool HasTurns => Array.Exists(_turns, static turns => turns.Count > 0);
+    public bool HasTurns => Array.Exists(_turns, static turns => turns?.Count > 0);
 
     /// <summary>Whether a pool had no room for a claim at its last turn.</summary>
     public bool IsFull(ClaimPool pool) => _isFull[(int)pool];
@@ -32,9 +34,9 @@ internal sealed class DatabaseShare(string name)
     public void SetFull(ClaimPool pool, bool isFull) => _isFull[(int)pool] = isFull;
 
     /// <summary>The route that has waited longest for a pool; null if none waits.</summary>
-    public RouteQueue? Oldest(ClaimPool pool) => _turns[(int)pool].First?.Value;
+    public RouteQueue? Oldest(ClaimPool pool) => _turns[(int)pool]?.First?.Value;
 
-    public RouteQueue? Newest(ClaimPool pool) => _turns[(int)pool].Last?.Value;
+    public RouteQueue? Newest(ClaimPool pool) => _turns[(int)pool]?.Last?.Value;
 
     /// <summary>Appends a route to those that wait for a pool. It leaves its earlier place.</summary>
     public void Add(RouteQueue route, ClaimPool pool, MonoMs now)
@@ -42,6 +44,7 @@ internal sealed class DatabaseShare(string name)
         route.LeaveTurns();
         route.Pool = pool;
         route.WaitsSince = now;
-        _turns[(int)pool].AddLast(route.Turn);
+        var turns = _turns[(int)pool] ??= [];
+        turns.AddLast(route.Turn);
     }
 }

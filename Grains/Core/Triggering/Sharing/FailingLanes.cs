@@ -16,6 +16,15 @@ internal sealed class FailingLanes(TriggerOptions options)
     private readonly Dictionary<ulong, MonoMs> _failedAt = [];
     private MonoMs _pruneAt;
 
+    /// <summary>Forgets old failures, and returns the memory of the others.</summary>
+    public long CountBytes(MonoMs now)
+    {
+        const int LaneBytes = 32;
+        Prune(now);
+        _failedAt.TrimExcess(2 * _failedAt.Count);
+        return _failedAt.Count == 0 ? 0 : _failedAt.Capacity * LaneBytes;
+    }
+
     public bool Contains(JobKey job, MonoMs now) =>
         _failedAt.Count > 0 && _failedAt.TryGetValue(HashOf(job), out var at) && now - at < options.ProvenForMs;
 

@@ -20,6 +20,15 @@ internal sealed class LaneDelays(TriggerOptions options)
     public long WaitMsOf(JobKey job, MonoMs now) =>
         _lanes.Count > 0 && _lanes.TryGetValue(LaneRow.KeyOf(job), out var lane) ? Math.Max(0, lane.Until - now) : 0;
 
+    /// <summary>Forgets old delays, and returns the memory of the others, for keys of a usual length.</summary>
+    public long CountBytes(MonoMs now)
+    {
+        const int LaneBytes = 128;
+        Prune(now);
+        _lanes.TrimExcess(2 * _lanes.Count);
+        return _lanes.Count == 0 ? 0 : _lanes.Capacity * LaneBytes;
+    }
+
     /// <summary>Delays the lane of a refused job.</summary>
     public void Delay(JobKey job, long askedMs, MonoMs now)
     {
