@@ -30,6 +30,9 @@ switch (args)
         return await new OneSlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["growth", .. var rest] when TimerOptions.Parse(rest, GrowthBenchmark.Defaults) is { } timers:
         return await new GrowthBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["tenants", .. var rest]
+        when TimerOptions.Parse(rest, TenantsBenchmark.Defaults) is { Rounds: 1, OlderSilo: null } timers:
+        return await new TenantsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["scrub", .. var rest] when TimerOptions.Parse(rest, ScrubBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new ScrubBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["light", .. var rest] when TimerOptions.Parse(rest, LightBenchmark.Defaults) is { } timers:

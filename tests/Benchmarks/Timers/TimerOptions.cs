@@ -21,6 +21,9 @@ internal sealed record TimerOptions
                  for growth:     --small-jobs N  of the small store (300000)
                  for timeouts:   --operations N  then the CPU of N creates, cancels, moves, debounces and webhooks
                  for timeouts and growth:  --rounds N  on the same nodes; medians are shown (1)
+               dotnet run -c Release --project tests/Benchmarks -- tenants [OPTION VALUE]...
+                 CPU and memory of a node with many databases, routes and keys, and with a tenth of them. Needs Linux
+                 --jobs N  20 for each tenant (200000)   --limit-mib N (512)   --seconds N  idle (20)   --first-port N
                dotnet run -c Release --project tests/Benchmarks -- restart [OPTION VALUE]...
                  restart    the lateness of routes with a concurrency, while three nodes restart in turn. Needs Linux
                  --seconds N  after each start (4)   --warm-up N (10)   --silo FILE   --older-silo FILE   --first-port N
