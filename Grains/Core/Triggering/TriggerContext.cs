@@ -15,6 +15,8 @@ internal sealed class TriggerContext(
 
     public RouteTable Routes => routes;
 
+    public RecipientResponses Responses { get; } = new(routes);
+
     public RouteGate Gate => gate;
 
     public DueClock Clock => clock;

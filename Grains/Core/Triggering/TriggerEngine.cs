@@ -312,7 +312,7 @@ public sealed class TriggerEngine
     /// the entry's own term.</summary>
     public void OnApplied(GroupId groupId, Term entryTerm, ReadOnlySpan<JobEffect> effects, MonoMs now)
     {
-        _queues.NoteResponses(effects, now);
+        _context.Responses.OnApplied(effects, now);
         if (!_claims.Deposed.IsEmpty)
         {
             NoteInput(now);

@@ -50,14 +50,19 @@ public sealed class QueueProgressTests
         Assert.InRange(WaitForTimeout(rig), expectedMs, expectedMs + SlackMs);
     }
 
-    [Fact]
-    public void The_responses_of_another_route_extend_nothing()
+    [Theory]
+    [InlineData("other", "http://recipient/other", 18_000)]
+    [InlineData("other", "http://Recipient?to=/other", 18_000)]
+    [InlineData("tenant/other", "http://recipient", 18_000)]
+    [InlineData("other", "http://recipient:81/r", 10_000)]
+    [InlineData("other", "http://another/r", 10_000)]
+    public void The_responses_of_another_route_count_if_it_has_the_same_recipient(string id, string url, int expectedMs)
     {
         var rig = Start(new TriggerOptions(), concurrency: 0, _ => 8_000);
-        rig.PutRoute("other");
-        rig.Create("job", DueAt, route: "other");
+        rig.PutRoute(id, route => route with { WebhookUrl = url });
+        rig.Create("job", DueAt, route: id);
 
-        Assert.Equal(TimeoutMs, WaitForTimeout(rig));
+        Assert.InRange(WaitForTimeout(rig), expectedMs, expectedMs + SlackMs);
     }
 
     /// <summary>Three other jobs get their responses after 8, 16 and 24 s.</summary>

@@ -54,7 +54,7 @@ internal sealed class SendCheck(TriggerContext context, ClaimTable table, Outcom
 
         // Other nodes get this node's slots one timeout after its last confirmation has ended.
         var keepsSlot = route.Concurrency == 0 || context.Gate.IsConfirmed(context.Now);
-        if (!keepsSlot || claim.Queue!.Progress.LastMovedAt(claim.WrittenAt) is not { } movedAt)
+        if (!keepsSlot || context.Responses.LastMovedAt(route, claim.WrittenAt) is not { } movedAt)
         {
             return 0;
         }

@@ -1,6 +1,6 @@
 namespace TimeMachine.Core.Triggering;
 
-/// <summary>Remembers when a route's recipient has responded to requests that had waited. A request that is queued
+/// <summary>Remembers when a recipient has responded to requests that had waited. A request that is queued
 /// behind them does not hang, so its timeout starts again with each such response.</summary>
 /// <remarks>No limit on open requests can replace this. Until the first response, a burst of slow jobs looks like one
 /// of quick jobs, or like lanes that hang, and by then all of it may have been sent.
@@ -15,14 +15,13 @@ internal sealed class QueueProgress
     /// <summary>Each response counts for the requests written since a time. Both times ascend.</summary>
     private readonly List<(MonoMs WrittenSince, MonoMs At)> _responses = [];
 
+    public MonoMs RespondedAt => _responses[^1].At;
+
+    public static bool Counts(int durationMs, int timeoutMs) => durationMs > timeoutMs / TimeoutDivisor;
+
+    /// <summary>Notes a response that <see cref="Counts"/>.</summary>
     public void OnResponse(int durationMs, int timeoutMs, MonoMs now)
     {
-        var stepMs = timeoutMs / TimeoutDivisor;
-        if (durationMs <= stepMs)
-        {
-            return;
-        }
-
         var writtenSince = now - (2L * durationMs);
         while (_responses.Count > 0 && _responses[^1].WrittenSince >= writtenSince)
         {
@@ -34,7 +33,7 @@ internal sealed class QueueProgress
             _responses.RemoveAt(0);
         }
 
-        if (_responses.Count == 0 || now - _responses[^1].At > stepMs)
+        if (_responses.Count == 0 || now - _responses[^1].At > timeoutMs / TimeoutDivisor)
         {
             _responses.Add((writtenSince, now));
         }

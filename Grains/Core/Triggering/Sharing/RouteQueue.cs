@@ -118,8 +118,6 @@ internal sealed class RouteQueue(RouteKey key, DatabaseShare database, TriggerOp
 
     public FailingLanes FailingLanes { get; } = new(options);
 
-    public QueueProgress Progress => field ??= new();
-
     /// <summary>The claims that count towards the window. At the limit of connections, these are all claims.</summary>
     public int WindowCount =>
         ClaimCount < options.ConnectionsPerRouteMax ? ClaimCount - LaneRequests.PassedCount : ClaimCount;

@@ -136,20 +136,6 @@ internal sealed class RouteQueues(TriggerContext context)
         }
     }
 
-    /// <summary>Notes the responses in an applied entry. The requests of all nodes share the recipient's queue, and
-    /// only the log tells this node about those of the others.</summary>
-    public void NoteResponses(ReadOnlySpan<JobEffect> effects, MonoMs now)
-    {
-        foreach (ref readonly var effect in effects)
-        {
-            if (effect.ResponseMs > 0 && Find(effect.Route) is { ClaimCount: > 0 } queue
-                && context.Routes.TryGet(effect.Route, out var route))
-            {
-                queue.Progress.OnResponse(effect.ResponseMs, route.TimeoutMs, now);
-            }
-        }
-    }
-
     public void OnRouteChanged(RouteKey route)
     {
         if (_queues.TryGetValue(route, out var queue))
