@@ -23,11 +23,27 @@ public sealed class RecipientQueueTests
 
     public static MatrixTheoryData<string, int, bool> All { get; } = new(Cases.Keys, [1, 3], [true, false]);
 
+    /// <summary>The slow jobs of these cases are all sent before a queue is detected, and leave connections free.
+    /// </summary>
+    public static MatrixTheoryData<string, int> Bursts { get; } = new(
+        ["a burst beside quick jobs", "a burst within a herd of quick jobs", "a stream", "uneven work"], [1, 3]);
+
     [Theory, Long]
     [MemberData(nameof(All))]
     public void Each_job_is_sent_once(string name, int nodeCount, bool hasLanes)
     {
         var setup = new QueueSetup(Cases[name] with { NodeCount = nodeCount, HasLanes = hasLanes });
+
+        var result = SeedRunner.RunOne(seed: 1, setup);
+
+        Assert.Empty(result.Violations);
+    }
+
+    [Theory, Long]
+    [MemberData(nameof(Bursts))]
+    public void Quick_lanes_stay_on_time(string name, int nodeCount)
+    {
+        var setup = new QueueSetup(Cases[name] with { NodeCount = nodeCount, QuickLateMsMax = 500 });
 
         var result = SeedRunner.RunOne(seed: 1, setup);
 

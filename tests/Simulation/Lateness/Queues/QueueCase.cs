@@ -33,4 +33,7 @@ public sealed record QueueCase
 
     /// <summary>The interval between quick jobs, in ms; 0 if they are due together.</summary>
     public int QuickEveryMs { get; init; } = 50;
+
+    /// <summary>How late a quick job may arrive, in ms; null if that is not checked.</summary>
+    public int? QuickLateMsMax { get; init; }
 }

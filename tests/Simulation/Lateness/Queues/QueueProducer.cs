@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Simulation.Recipients;
 
 namespace TimeMachine.Simulation.Lateness.Queues;
 
@@ -9,7 +10,7 @@ internal sealed class QueueProducer(TimedCluster cluster, QueueCase queueCase)
 {
     private const int DelayMs = 3_000;
     private const long CheckEveryUs = 500_000;
-    private bool _hasJobs;
+    private readonly Dictionary<string, UnixMs> _dueAt = [];
 
     public void AfterEvent(World world, int address)
     {
@@ -21,7 +22,7 @@ internal sealed class QueueProducer(TimedCluster cluster, QueueCase queueCase)
 
     protected override long CreateJobs()
     {
-        if (_hasJobs)
+        if (_dueAt.Count > 0)
         {
             Check();
         }
@@ -29,7 +30,6 @@ internal sealed class QueueProducer(TimedCluster cluster, QueueCase queueCase)
         {
             Create("quick", queueCase.QuickCount, DelayMs, queueCase.QuickEveryMs);
             Create(QueueingRecipient.Slow, queueCase.SlowCount, DelayMs + queueCase.SlowAfterMs, queueCase.SlowEveryMs);
-            _hasJobs = true;
         }
 
         return NowUs + CheckEveryUs;
@@ -39,7 +39,9 @@ internal sealed class QueueProducer(TimedCluster cluster, QueueCase queueCase)
     {
         for (var i = 0; i < count; i++)
         {
-            Create($"{{{name}{i}}}job", Wall + afterMs + (i * everyMs), queueCase.HasLanes ? new LaneTerms(1) : default);
+            var due = Wall + afterMs + (i * everyMs);
+            var key = Create($"{{{name}{i}}}job", due, queueCase.HasLanes ? new LaneTerms(1) : default);
+            _dueAt.Add(key.ToString(), due);
         }
     }
 
@@ -50,9 +52,20 @@ internal sealed class QueueProducer(TimedCluster cluster, QueueCase queueCase)
         {
             Cluster.World.Violate("repeated-in-queue", $"{repeat.Info.Key} is sent again");
         }
-        else if (sends.Count(static send => send.SawSuccess) == queueCase.QuickCount + queueCase.SlowCount)
+        else if (sends.Count(static send => send.SawSuccess) == _dueAt.Count)
         {
+            CheckLateness(sends);
             Cluster.World.Stop();
+        }
+    }
+
+    private void CheckLateness(IReadOnlyList<SendRecord> sends)
+    {
+        var lateMs = sends.Where(static send => !QueueingRecipient.IsSlow(send.Info))
+            .Max(send => (long?)(send.StartUs / 1_000) - _dueAt[send.Info.Key].Value);
+        if (lateMs > queueCase.QuickLateMsMax)
+        {
+            Cluster.World.Violate("late-beside-queue", $"a quick job is {lateMs} ms late");
         }
     }
 }

@@ -10,10 +10,12 @@ internal sealed class QueueingRecipient(TimedCluster cluster, QueueCase queueCas
 
     private readonly long[] _freeAtMs = new long[queueCase.SlotCount];
 
+    public static bool IsSlow(SendInfo send) => send.Key.Contains(Slow, StringComparison.Ordinal);
+
     /// <summary>Returns the response to a slow job; null for a quick one.</summary>
     public RecipientPlan? Take(SendInfo send)
     {
-        if (!send.Key.Contains(Slow, StringComparison.Ordinal))
+        if (!IsSlow(send))
         {
             return null;
         }
