@@ -5,7 +5,6 @@ using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
-using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
@@ -44,11 +43,6 @@ internal static class OperationFilter
         {
             operation.Parameters.Add(Header(WorkerHeaders.Busy, WorkerHeaders.BusyDescription));
             operation.Parameters.Add(Header(WorkerHeaders.Version, WorkerHeaders.VersionDescription));
-        }
-
-        if (rules.TakesKeepLimits)
-        {
-            operation.Parameters.Add(Header(KeepLimitsHeaderAttribute.Name, KeepLimitsHeaderAttribute.Description));
         }
 
         operation.RequestBody = rules.Body is null ? null : BodyOf(rules, rules.Body, context);

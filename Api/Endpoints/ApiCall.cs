@@ -13,9 +13,6 @@ internal sealed class ApiCall(Caller caller, RequestOptions? options) : IBindabl
     /// <summary>The idempotency key, preconditions and trace of a change. Null if the request has none.</summary>
     public RequestOptions? Options { get; set; } = options;
 
-    /// <summary>Whether a job that names no limits leaves those of its lane as they are.</summary>
-    public bool KeepsLimits { get; init; }
-
     /// <summary>Whether the audit log gets a line. A handler sets it for a change of many jobs.</summary>
     public bool IsAudited { get; set; }
 

@@ -2,7 +2,6 @@ using System.Reflection;
 using Microsoft.AspNetCore.Routing.Patterns;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
-using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
@@ -22,7 +21,6 @@ internal sealed class Operation
         Method = metadata.OfType<IHttpMethodMetadata>().Last().HttpMethods[0];
         Required = metadata.OfType<RequiredScope>().Single();
         TakesVersion = metadata.OfType<TakesVersionAttribute>().Any();
-        TakesKeepLimits = metadata.OfType<KeepLimitsHeaderAttribute>().Any();
         PageBytes = metadata.OfType<ReservedPage>().SingleOrDefault()?.Bytes ?? 0;
         Query = [.. parameters.SelectMany(QueryParameter.AllOf)];
         BodyType = parameters.Select(parameter => parameter.ParameterType)
@@ -40,8 +38,6 @@ internal sealed class Operation
     public ApiScope Scope => Required.Scope;
 
     public bool TakesVersion { get; }
-
-    public bool TakesKeepLimits { get; }
 
     public QueryParameter[] Query { get; }
 

@@ -1,6 +1,5 @@
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
-using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
@@ -41,17 +40,10 @@ internal sealed partial class OperationPipeline(
         {
             (var caller, refusal) = await access.JudgeAsync(http, operation.Id, operation.Required, database);
             RequestOptions? options = null;
-            var keepsLimits = false;
             refusal ??= RequestChecks.Check(http.Request, operation, out options);
-            refusal ??= KeepLimitsHeaderAttribute.Read(http.Request, operation, out keepsLimits);
             if (refusal is null)
             {
-                call = new ApiCall(caller!, options)
-                {
-                    Response = response,
-                    IsAudited = operation.IsAudited,
-                    KeepsLimits = keepsLimits,
-                };
+                call = new ApiCall(caller!, options) { Response = response, IsAudited = operation.IsAudited };
                 http.Features.Set(call);
 
                 // The limits of a database must not block the request that changes them.

@@ -23,4 +23,9 @@ public sealed record PreviewReply : Reply
     /// <summary>Why the times may not be the intended ones, and what to do; otherwise null.</summary>
     [Id(3)]
     public string? Warning { get; init; }
+
+    /// <summary>Whether the dialects differ on the expression, so that a schedule cannot be given it without one.
+    /// </summary>
+    [Id(4)]
+    public bool IsAmbiguous { get; init; }
 }

@@ -9,7 +9,7 @@ internal static class TimingWarnings
     public static string? Of(Timetable timetable, ITimeZones zones, UnixMs now) => Join(
         timetable.ParseCron() is { } cron
             ? Join(
-                timetable.Dialect == CronDialect.None ? OfDialects(timetable.Cron, cron) : null,
+                CronReadings.Of(timetable) is { } readings ? $"This expression has several readings. {readings}" : null,
                 timetable.Dialect == CronDialect.Quartz ? JavaQuartzWarnings.Of(timetable.Cron, cron) : null,
                 OfSkippedMonths(cron),
                 OfUnevenStep(cron))
@@ -25,27 +25,6 @@ internal static class TimingWarnings
         && zones.Find(id) is { } zone
             ? $"{id} is {ZoneAdvice.OffsetOf(zone, now)} all year. For summer time, use the zone of a city."
             : null;
-
-    private static string? OfDialects(string text, CronExpression cron)
-    {
-        if (CronText.Dissenting(text) is not [_, ..] dissenting)
-        {
-            return null;
-        }
-
-        var others = dissenting.GroupBy(dialect => CronDescription.Of(CronText.Parse(text, dialect)!)).Select(same =>
-            $"With the dialect {CronSets.ListOf(same.Select(CronText.NameOf), "or")}, it runs {same.Key}"
-            + $"{FormOf(same.First())}.");
-        var agreeing = Enum.GetValues<CronDialect>().Skip(1).Except(dissenting)
-            .Where(dialect => CronText.Parse(text, dialect) is not null).Select(CronText.NameOf).FirstOrDefault();
-        var own = FormOf(CronDialect.None) ?? (agreeing is null ? "" : $": to confirm it, set the dialect {agreeing}");
-        return Join([$"This expression runs {CronDescription.Of(cron)}{own}.", .. others]);
-
-        string? FormOf(CronDialect dialect) =>
-            CronText.Translate(text, dialect) is { } form && CronText.Dissenting(form) is []
-                ? $": for that, write '{form}'"
-                : null;
-    }
 
     private static string? OfSkippedMonths(CronExpression cron)
     {

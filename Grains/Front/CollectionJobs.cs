@@ -91,7 +91,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         var valid = Enumerable.Range(0, jobs.Length).Where(item => replies[item] is null).ToList();
         BatchOrder.Sort(valid, jobs, NowMs);
         var requests = valid.ConvertAll(item => RequestOf(JobRequestKind.Create, jobs[item], options, item));
-        var answers = await vnodes.AskAllAsync(requests);
+        var answers = await new KeptLimits(vnodes).AskAllAsync(
+            [.. requests.Zip(valid.Select(item => jobs[item].Lane))]);
         foreach (var (turn, item) in valid.Index())
         {
             replies[item] = ReplyOf(requests[turn], answers[turn], jobs[item]);
@@ -101,15 +102,23 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     }
 
     /// <inheritdoc cref="IJobChanges.ChangeAsync"/>
-    public Task<JobReply> ChangeAsync(JobCall call) => Prepare(call, out var request) is { } refusal
-        ? Task.FromResult(refusal)
-        : FinishAsync(request!, vnodes.AskAsync(request!), call.Job);
+    public Task<JobReply> ChangeAsync(JobCall call)
+    {
+        if (KeptLimits.NeedsRead(call.Job?.Lane))
+        {
+            return BeginEach([call])[0];
+        }
+
+        return Prepare(call, out var request) is { } refusal
+            ? Task.FromResult(refusal)
+            : FinishAsync(request!, vnodes.AskAsync(request!), call.Job);
+    }
 
     /// <inheritdoc cref="IJobChanges.BeginEach"/>
     public Task<JobReply>[] BeginEach(IReadOnlyList<JobCall> calls)
     {
         var replies = new Task<JobReply>[calls.Count];
-        var requests = new List<KeyedCall>(calls.Count);
+        var writes = new List<(JobRequest Request, LaneSpec? Lane)>(calls.Count);
         for (var i = 0; i < calls.Count; i++)
         {
             if (Prepare(calls[i], out var request) is { } refusal)
@@ -118,16 +127,16 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             }
             else
             {
-                requests.Add(request!);
+                writes.Add((request!, calls[i].Job?.Lane));
             }
         }
 
-        var answers = requests.Count == 0 ? [] : vnodes.AskEach(requests);
+        var answers = writes.Count == 0 ? [] : new KeptLimits(vnodes).AskEach(writes);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
             if (replies[i] is null)
             {
-                replies[i] = FinishAsync(requests[next], answers[next], calls[i].Job);
+                replies[i] = FinishAsync(writes[next].Request, answers[next], calls[i].Job);
                 next++;
             }
         }
@@ -291,9 +300,11 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             error = Replies.ErrorOf(ErrorCode.Unavailable);
         }
 
-        if (error is null && job!.Lane is not null && vnodes.Count > 0 && vnodes.Level < FeatureLevel.Lanes)
+        if (error is null && job!.Lane is { } lane && vnodes.Count > 0)
         {
-            error = Replies.NeedsLevel("A job can have a lane", FeatureLevel.Lanes);
+            var setsBoth = lane is { NamesConcurrency: true, NamesGap: true, KeepsLimits: false };
+            var needed = setsBoth ? FeatureLevel.Lanes : FeatureLevel.LaneLimits;
+            error = vnodes.Level < needed ? Replies.NeedsLevel("A job can have a lane", needed) : null;
         }
 
         return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
@@ -327,7 +338,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         ExpireAfterMs = job.ExpireAfterMs ?? 0,
         Tags = SearchMapper.TagsOf(job.Tags),
         Lane = LaneMapper.TermsOf(job.Lane),
-        KeepsLaneLimits = job.Lane is { KeepsLimits: true },
+        KeepsLaneLimits = job.Lane is { KeepsLimits: true } or { NamesConcurrency: false, NamesGap: false },
     };
 
     private JobRequest ActionOf(JobRequestKind kind, string id, RequestOptions? options, JobMove? move)
@@ -368,6 +379,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
                 Explained("The job is not delivered, so it cannot be replayed. A dead or unknown job needs a redrive."),
             (ErrorCode.MetaDeleted, JobRequest { Kind: JobRequestKind.Replay }) => Explained(
                 "The job was delivered without keep_delivered on its route or database, so its meta was deleted."),
+            (ErrorCode.InvalidRequest, _) when KeptLimits.ErrorOf(answer) is { } error => reply with { Error = error },
             (ErrorCode.InvalidRequest, JobRequest { Kind: JobRequestKind.GiveUp }) =>
                 Explained("The job has had no attempt, so it cannot be given up. Cancel it or move it."),
             (ErrorCode.TooLate, JobRequest { Kind: JobRequestKind.Debounce }) =>

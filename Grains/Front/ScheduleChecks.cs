@@ -1,5 +1,10 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Grains.Advice;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
 using TimeMachine.Grains.Routing;
 
@@ -21,6 +26,32 @@ internal static class ScheduleChecks
         };
         var needed = wanted.LevelNeeded;
         return level >= needed ? null : Replies.NeedsLevel($"A schedule can have {fields}", needed);
+    }
+
+    /// <summary>Returns whether <see cref="CheckMeaningAsync"/> can refuse a definition.</summary>
+    public static bool MayBeUnclear(ScheduleDefinition wanted, LaneSpec? lane) =>
+        LacksLimit(lane) || CronReadings.Differ(wanted.Timetable);
+
+    /// <summary>Returns the refusal if a definition may not mean what its writer has meant. A part that is already
+    /// stored stays valid.</summary>
+    /// <param name="key">The schedule, which is also the key of its lane.</param>
+    /// <param name="wanted">The new definition.</param>
+    /// <param name="lane">Its lane, as the request has given it.</param>
+    /// <param name="stored">The present definition, if any.</param>
+    /// <param name="vnodes">Reads the lane.</param>
+    public static async Task<ErrorReply?> CheckMeaningAsync(
+        JobKey key, ScheduleDefinition wanted, LaneSpec? lane, ScheduleDefinition? stored, IVNodes vnodes)
+    {
+        var timetable = wanted.Timetable;
+        if ((stored?.Timetable.Cron, stored?.Timetable.Dialect) != (timetable.Cron, timetable.Dialect)
+            && CronReadings.Of(timetable) is { } readings)
+        {
+            return InvalidField.Because("cron", $"has several readings, so choose one. {readings.TrimEnd('.')}");
+        }
+
+        return LacksLimit(lane) && stored?.Content.Lane != wanted.Content.Lane
+            ? CheckLane(lane!, await vnodes.AskAsync(new GetLane { Key = key }), stored)
+            : null;
     }
 
     /// <summary>Returns the refusal if the route of an alert does not exist.</summary>
@@ -50,4 +81,18 @@ internal static class ScheduleChecks
             Details = error.Details.Add("field", "alert.route"),
         };
     }
+
+    private static bool LacksLimit(LaneSpec? lane) => lane is { NamesConcurrency: false } or { NamesGap: false };
+
+    /// <summary>Each job of a schedule sets both limits. The schedule may drop only those that it has set itself.
+    /// </summary>
+    private static ErrorReply? CheckLane(LaneSpec given, JobAnswer read, ScheduleDefinition? stored) => read.Body switch
+    {
+        LaneView { IsFixed: false, Terms: var terms }
+            when terms != stored?.Content.Lane && KeptLimits.WouldDrop(given, terms) => InvalidField.Because(
+                terms.GapMs > 0 ? "lane.gap_ms" : "lane.concurrency",
+                $"is required, because the lane has the value {(terms.GapMs > 0 ? terms.GapMs : terms.Concurrency)}, "
+                    + "and each job of a schedule sets both limits"),
+        _ => Replies.ErrorOf(read),
+    };
 }

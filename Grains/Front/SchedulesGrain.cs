@@ -148,6 +148,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             TimeZoneData = zones.Version,
             Description = TimingDescription.Of(timetable),
             Warning = TimingWarnings.Of(timetable, zones, after),
+            IsAmbiguous = CronReadings.Differ(timetable),
         });
     }
 
@@ -192,6 +193,16 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private static ScheduleReply WithWarning(ScheduleReply reply, string? warning) => reply.Schedule is { } schedule
         ? reply with { Schedule = schedule with { Warning = TimingWarnings.Join(warning, schedule.Warning) } }
         : reply;
+
+    /// <summary>An error about <c>cron</c> quotes the expression. The caller may not be allowed to read a stored one.
+    /// </summary>
+    private static ScheduleReply RefusalOfPatch(ErrorReply error, ScheduleFields fields)
+    {
+        var isOfStored = error.Details.GetValueOrDefault("field") == "cron" && !fields.HasFlag(ScheduleFields.Cron)
+            && fields.HasFlag(ScheduleFields.Dialect);
+        var unfit = InvalidField.Because("dialect", "does not fit the stored expression. Change cron with it");
+        return new ScheduleReply { Error = isOfStored ? unfit : error };
+    }
 
     private static ErrorReply TooLong(UnixMs last) => TimingMapper.Suggesting(
         InvalidField.Because("to", "must be earlier: one backfill covers at most 1,000 times", "1000"),
@@ -304,9 +315,29 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             return refused;
         }
 
+        if (await CheckMeaningAsync(spec, definition) is { } unclear)
+        {
+            return new ScheduleReply { Error = unclear };
+        }
+
         var isBlind = !onlyCreates && DroppedSettings.IsBlind(options);
         var dropped = isBlind ? await FindDroppedAsync(spec.Id, command) : null;
         return WithWarning(await ShowAsync(await ChangeAsync(command, spec.Id, options), spec.Route), dropped);
+    }
+
+    private async Task<ErrorReply?> CheckMeaningAsync(ScheduleSpec spec, ScheduleDefinition wanted)
+    {
+        if (!ScheduleChecks.MayBeUnclear(wanted, spec.Lane))
+        {
+            return null;
+        }
+
+        var get = new GetSchedule { Key = KeyOf(spec.Id) };
+        var found = await vnodes.AskAsync(get);
+        var stored = found.BodyOf(get)?.Row.Definition;
+        return found.IsOk || found.Code == ErrorCode.ScheduleNotFound
+            ? await ScheduleChecks.CheckMeaningAsync(get.Key, wanted, spec.Lane, stored, vnodes)
+            : ErrorOf(found);
     }
 
     /// <summary>Compares a PUT with the stored schedule. If that cannot be read, the PUT goes on without a warning.
@@ -339,16 +370,18 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         var spec = patch.ApplyTo(old);
         if ((ScheduleRules.Check(spec) ?? TimingMapper.Check(spec.Timing, zones, Now)) is { } error)
         {
-            // Such an error quotes the stored expression, which the caller may not be allowed to read.
-            var isOfStored = error.Details.ContainsKey("position") && !fields.HasFlag(ScheduleFields.Cron);
-            var unfit = InvalidField.Because("dialect", "does not fit the stored expression. Change cron with it");
-            return new ScheduleReply { Error = isOfStored ? unfit : error };
+            return RefusalOfPatch(error, fields);
         }
 
         var definition = ScheduleMapper.DefinitionOf(Name.Database, spec, zones);
         if (await CheckAsync(definition, fields.HasFlag(ScheduleFields.Alert) ? definition.Alert : null) is { } refused)
         {
             return refused;
+        }
+
+        if (await ScheduleChecks.CheckMeaningAsync(key, definition, spec.Lane, row.Definition, vnodes) is { } unclear)
+        {
+            return RefusalOfPatch(unclear, fields);
         }
 
         // A stale request is still sent, because it may be a repeat. No schedule has the version None.

@@ -1,5 +1,4 @@
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Mapping;
@@ -10,12 +9,6 @@ internal static class JobWarnings
 {
     public const string SkippedLane = "It has skipped scheduled jobs of lanes, which would have lost their order. "
         + "Use a bulk move, or run these jobs one by one.";
-
-    private const string LimitsWereReset = "The job names no limits, so its lane now has one place and no gap. "
-        + "To keep a lane's limits, set them with PUT /lane, or send the header Time-Machine-Keep-Limits: true.";
-
-    private const string LimitsWereNotKept = "The job names no limits, so its lane now has one place and no gap. "
-        + "The cluster can keep a lane's limits only from feature level 5 on.";
 
     private const string TimeWasRaised = "The cluster's clock has stepped back, so the job got the later trigger time "
         + "of the job before it in its lane. To send the lane's jobs earlier, move them with a bulk operation.";
@@ -32,12 +25,9 @@ internal static class JobWarnings
     /// <summary>Returns the warning about a job that was written; null if there is none.</summary>
     public static string? OfWrite(JobSpec job, JobWarning warning)
     {
-        var namesLimits = job.Lane is { } lane && (lane.NamesLimits || LaneMapper.TermsOf(lane) != LaneTerms.Default);
         var text = warning switch
         {
-            JobWarning.LimitsWereReset when job.Lane is { KeepsLimits: true } => LimitsWereNotKept,
-            JobWarning.LimitsWereReset when !namesLimits => LimitsWereReset,
-            JobWarning.LimitsAreFixed when namesLimits => LimitsAreFixed,
+            JobWarning.LimitsAreFixed => LimitsAreFixed,
             JobWarning.LeftLane => LeftLane,
             JobWarning.TimeWasRaised => TimeWasRaised,
             _ => null,

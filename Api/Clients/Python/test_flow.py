@@ -11,14 +11,13 @@ SOON = timedelta(milliseconds=5)
 
 class FlowTests(unittest.TestCase):
     def setUp(self):
-        self.lines, self.bodies, self.headers = [], [], []
+        self.lines, self.bodies = [], []
         for module in ("retries", "gatherer"):
             self.enterContext(mock.patch(f"time_machine_client.{module}.try_once", self.accept))
         self.client = TimeMachine("http://127.0.0.1:9")
 
     def accept(self, _url, request, _connections):
         self.lines.append(f"{request.method} {unquote(request.target)}")
-        self.headers.append(request.headers)
         body = json.loads(request.body or "[]")
         self.bodies += body if isinstance(body, list) else [body]
         return {"created": True, "outcome": "won", "results": [], "lanes": [], "schedules": [], "cursor": None}
@@ -44,7 +43,6 @@ class FlowTests(unittest.TestCase):
             getattr(self.client, name)("c", 1, route="hook", id="a", lane="k", after=SOON)
 
         self.assertEqual([(body["id"], body["lane"]) for body in self.bodies], [("{k}a", {"key": "k"})] * 6)
-        self.assertEqual([headers["Time-Machine-Keep-Limits"] for headers in self.headers], ["true"] * 6)
         self.assertEqual(self.lines[2:], [
             "PUT /job/default/c/{k}a",
             "PUT /job/default/c/{k}a",

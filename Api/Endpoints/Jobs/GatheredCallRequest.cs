@@ -59,7 +59,7 @@ internal sealed class GatheredCallRequest
 
     /// <summary>Converts the call, and returns why it is invalid, or null.</summary>
     /// <remarks>The trace of the request is no default, because it may be that of another caller.</remarks>
-    public ErrorReply? Check(string? requestKey, int index, long nowMs, bool keepsLimits, out JobCall call)
+    public ErrorReply? Check(string? requestKey, int index, long nowMs, out JobCall call)
     {
         var options = new RequestOptions
         {
@@ -72,10 +72,10 @@ internal sealed class GatheredCallRequest
             ?? (Id is null ? null : NameRules.Check("id", Id))
             ?? (WaitMaxMs is < 0 or > Limits.HorizonMs ? WaitOutOfRange : null)
             ?? Refusal
-            ?? CheckContent(options, nowMs, keepsLimits, out call);
+            ?? CheckContent(options, nowMs, out call);
     }
 
-    private ErrorReply? CheckContent(RequestOptions options, long nowMs, bool keepsLimits, out JobCall call)
+    private ErrorReply? CheckContent(RequestOptions options, long nowMs, out JobCall call)
     {
         if (Content is null)
         {
@@ -88,7 +88,7 @@ internal sealed class GatheredCallRequest
             return move.Check(Id!, options, nowMs, out call);
         }
 
-        var refusal = ((JobSpecRequest)Content).Check(Id, nowMs, out var job, keepsLimits);
+        var refusal = ((JobSpecRequest)Content).Check(Id, nowMs, out var job);
         if (Operation.Kind == JobCallKind.Create)
         {
             call = JobCall.Of(JobCallKind.Create, job, options);

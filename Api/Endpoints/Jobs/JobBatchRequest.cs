@@ -32,14 +32,14 @@ internal sealed class JobBatchRequest(int count) : IJsonBody<JobBatchRequest>
     }
 
     /// <summary>Converts the jobs, once. At each position, either the job or the refusal is null.</summary>
-    public (ImmutableArray<JobSpec?> Jobs, ErrorReply?[] Refusals) Check(long nowMs, bool keepsLimits)
+    public (ImmutableArray<JobSpec?> Jobs, ErrorReply?[] Refusals) Check(long nowMs)
     {
         var jobs = new JobSpec?[_jobs.Length];
         for (var i = 0; i < jobs.Length; i++)
         {
             if (_jobs[i] is { } request)
             {
-                _refusals[i] = request.Check(pathId: null, nowMs, out var job, keepsLimits);
+                _refusals[i] = request.Check(pathId: null, nowMs, out var job);
                 (jobs[i], _jobs[i]) = (_refusals[i] is null ? job : null, null);
             }
         }

@@ -2,7 +2,6 @@ using System.Collections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
-using TimeMachine.Api.Endpoints.Lanes;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -57,10 +56,9 @@ internal sealed class JobEndpoints(
     [Body("""{"delay_ms":5000,"route":"hook","meta":{"order":43}}""")]
     [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
-    [KeepLimitsHeader]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
         string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http) =>
-        body.Check(pathId: null, NowMs, out var job, call.KeepsLimits)
+        body.Check(pathId: null, NowMs, out var job)
         ?? Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Create, job, call.Options)));
 
     /// <summary>List jobs</summary>
@@ -114,12 +112,11 @@ internal sealed class JobEndpoints(
         """,
         BytesMax = Limits.BatchBytesMax,
         DocumentedAs = typeof(JobSpecRequest))]
-    [KeepLimitsHeader]
     private async Task<ApiResult<BatchResultsResponse>> CreateManyAsync(
         string db, string collection, JobBatchRequest body, ApiCall call)
     {
         // A refused job keeps its place as null: the position of a job is part of its request id.
-        var (jobs, refusals) = body.Check(NowMs, call.KeepsLimits);
+        var (jobs, refusals) = body.Check(NowMs);
         var reply = refusals.Contains(null)
             ? await calls.CreateManyAsync(new(db, collection), jobs!, call.Options)
             : new BatchReply();
@@ -142,7 +139,6 @@ internal sealed class JobEndpoints(
     [Body(
         """[{"create":{"delay_ms":5000,"route":"hook","meta":{"order":48}}}]""",
         DocumentedAs = typeof(GatheredCallRequest))]
-    [KeepLimitsHeader]
     private GatheringResult Gather(string db, string collection, GatheringRequest body, ApiCall call, HttpContext http)
     {
         ReportLeads(http);
@@ -150,7 +146,7 @@ internal sealed class JobEndpoints(
         var valid = new List<JobCall>(replies.Length);
         for (var i = 0; i < replies.Length; i++)
         {
-            var refusal = body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, call.KeepsLimits, out var one);
+            var refusal = body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, out var one);
             if (refusal is not null)
             {
                 replies[i] = Task.FromResult(new JobReply { Error = refusal });
@@ -198,7 +194,6 @@ internal sealed class JobEndpoints(
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.TooLate, ErrorCodes.TooManyRequests, ErrorCodes.RouteNotFound)]
     [Errors(ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull)]
     [Errors(ErrorCodes.DatabaseBytesFull, ErrorCodes.JobNotFound, ErrorCodes.Finished)]
-    [KeepLimitsHeader]
     private async Task<ApiResult<JobChangeResponse>> PutAsync(
         string db,
         string collection,
@@ -208,7 +203,7 @@ internal sealed class JobEndpoints(
         ApiCall call,
         HttpContext http)
     {
-        if ((body.Check(id, NowMs, out var job, call.KeepsLimits) ?? query.Check()) is { } invalid)
+        if ((body.Check(id, NowMs, out var job) ?? query.Check()) is { } invalid)
         {
             return invalid;
         }

@@ -60,7 +60,7 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
     public bool? Stopped { get; set; }
 
     /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
-    public ErrorReply? Check(string? pathId, long nowMs, out JobSpec job, bool keepsLimits = false)
+    public ErrorReply? Check(string? pathId, long nowMs, out JobSpec job)
     {
         job = new JobSpec
         {
@@ -74,7 +74,7 @@ internal sealed record JobSpecRequest : IJsonBody<JobSpecRequest>, IHasMeta
             Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
             ExpireAfterMs = ExpireAfterMs,
             Tags = Tags,
-            Lane = Lane?.ToSpec(keepsLimits),
+            Lane = Lane?.ToSpec(),
         };
 
         // A list that is sent back must not deliver its finished jobs again. A PUT names one job on purpose.

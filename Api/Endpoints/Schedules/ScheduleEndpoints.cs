@@ -58,7 +58,8 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
 
         var reply = await grains.Schedules(db, collection).PreviewAsync(timing, limit, body.After);
         var times = reply.Times.Select(ScheduleTimeResponse.Of);
-        return new(new(times, reply.TimeZoneData, reply.Description, reply.Warning), reply.Error);
+        bool? isAmbiguous = reply.IsAmbiguous ? true : null;
+        return new(new(times, reply.TimeZoneData, reply.Description, reply.Warning, isAmbiguous), reply.Error);
     }
 
     /// <summary>Create a schedule</summary>

@@ -17,8 +17,8 @@ internal abstract record ScheduleRequest : TimingRequest
     [JsonConverter(typeof(TagsConverter))]
     public IReadOnlyDictionary<string, string>? Tags { get; set => field = Note(value, ScheduleFields.Tags); }
 
-    /// <summary>Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane,
-    /// unless they are fixed. Default: no lane.</summary>
+    /// <summary>Puts its jobs into the lane whose key is the schedule's id. Each job sets both limits of that lane,
+    /// unless they are fixed. So it must name each limit that the lane has from other jobs. Default: no lane.</summary>
     public LaneSpecRequest? Lane { get; set => field = Note(value, ScheduleFields.Lane); }
 
     /// <summary>How often each job may be sent. Default: the <c>mode</c> of the route.</summary>
@@ -85,7 +85,7 @@ internal abstract record ScheduleRequest : TimingRequest
         Route = route!,
         Meta = meta.Bytes,
         Tags = Tags,
-        Lane = Lane?.ToSpec(keepsLimits: false),
+        Lane = Lane?.ToSpec(),
         Mode = ModesAttribute.Parse(Mode) ?? Delivery.RouteDefault,
         ExpireAfterMs = ExpireAfterMs,
         Missed = Missed is null ? default : Enum.Parse<ScheduleMissed>(Missed, ignoreCase: true),

@@ -78,5 +78,11 @@ internal sealed record BackfillResultResponse(string Status, int CreatedCount, i
 /// <param name="TimeZoneData" example="2026a">The version of the time-zone data that the node used.</param>
 /// <param name="Description">The timing in plain English. The wording may change.</param>
 /// <param name="Warning">Why the times may not be the intended ones, and what to do. Usually absent.</param>
+/// <param name="Ambiguous">True if the dialects differ on the expression, so that a schedule cannot be given it without
+/// one. <c>warning</c> then has the exact forms. Otherwise absent.</param>
 internal sealed record ScheduleTimesResponse(
-    IEnumerable<ScheduleTimeResponse> Times, string TimeZoneData, string? Description, string? Warning);
+    IEnumerable<ScheduleTimeResponse> Times,
+    string TimeZoneData,
+    string? Description,
+    string? Warning,
+    bool? Ambiguous);

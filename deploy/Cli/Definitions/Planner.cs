@@ -134,6 +134,13 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
         {
             var preview = await session.SendAsync(new(HttpMethod.Post, wanted.Scope.Path + "/preview", timing));
             change.TimingWarning = Cells.Find(preview, "warning")?.GetString();
+            var isNewExpression = change.Current is null || change.Affects("cron") || change.Affects("dialect");
+            if (isNewExpression && preview.TryGetProperty("ambiguous", out _))
+            {
+                problems.Add(wanted.Refuse(change.TimingWarning!).Message);
+                return false;
+            }
+
             session.Note(change.TimingWarning is { } warning ? $"{wanted.Name}: {warning}" : null);
             if (change.Current is not null || preview.GetProperty("times").GetArrayLength() > 0)
             {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using TimeMachine.Api.Tests.Hosting;
+using static System.StringComparison;
 
 namespace TimeMachine.Api.Tests.Operations;
 
@@ -9,7 +10,6 @@ public sealed class LaneTests : IAsyncLifetime
     private const string Route = "/route/shop/tasks";
     private const string Jobs = ApiHost.Collection;
     private const string Lane = "/lane/shop/timeouts/k";
-    private static readonly (string, string) KeepLimits = ("Time-Machine-Keep-Limits", "true");
     private ApiHost _host = null!;
 
     public async ValueTask InitializeAsync()
@@ -50,36 +50,86 @@ public sealed class LaneTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("{}", false, 0, true)]
-    [InlineData("{}", true, 3_000, false)]
-    [InlineData("""{"gap_ms":0}""", true, 0, false)]
-    public async Task A_job_that_names_no_limits_resets_them_with_a_warning_unless_it_keeps_them(
-        string lane, bool keepsLimits, int gapMs, bool warns)
+    [InlineData("""{"gap_ms":3000}""", "{}", 1, 3_000)]
+    [InlineData("""{"gap_ms":3000}""", """{"concurrency":1}""", 1, 3_000)]
+    [InlineData("""{"gap_ms":3000}""", """{"gap_ms":0}""", 1, 0)]
+    [InlineData("""{"gap_ms":3000}""", """{"concurrency":4,"gap_ms":0}""", 4, 0)]
+    [InlineData("""{"concurrency":4}""", "{}", 4, 0)]
+    [InlineData("""{"concurrency":4}""", """{"gap_ms":0}""", 4, 0)]
+    [InlineData("""{"concurrency":4}""", """{"concurrency":1}""", 1, 0)]
+    [InlineData("""{"concurrency":4}""", """{"gap_ms":5}""", 1, 5)]
+    public async Task A_job_changes_only_the_limits_that_it_names(string first, string next, int slots, int gapMs)
     {
-        await PutAsync("{k}a", """{"gap_ms":3000}""");
+        await PutAsync("{k}a", first);
 
-        var answer = await PutAsync("{k}b", lane, keepsLimits ? [KeepLimits] : []);
+        var answer = await PutAsync("{k}b", next);
 
-        Assert.Equal(gapMs, (int?)(await SendAsync("GET", Lane))["gap_ms"]);
-        Assert.Equal(warns, answer["warning"] is not null);
+        Assert.Equal((slots, gapMs), await LimitsAsync());
+        Assert.Null(answer["warning"]);
     }
 
     [Theory]
-    [InlineData("", "JOB")]
-    [InlineData("/batch", "[JOB]")]
-    [InlineData("/gather", """[{"create":JOB}]""")]
-    public async Task Each_way_of_creating_a_job_takes_the_header_and_returns_the_warning(string path, string form)
+    [InlineData("POST", "", "JOB")]
+    [InlineData("PUT", "/{k}b", "JOB")]
+    [InlineData("PUT", "/{k}b?debounce=true", "JOB")]
+    [InlineData("POST", "/batch", "[JOB]")]
+    [InlineData("POST", "/gather", """[{"create":JOB}]""")]
+    public async Task Each_way_of_writing_a_job_keeps_the_gap(string method, string path, string form)
     {
         await PutAsync("{k}a", """{"gap_ms":3000}""");
-        var body = form.Replace("JOB", """{"route":"tasks","delay_ms":0,"lane":{"key":"k"}}""");
 
-        var kept = await SendAsync("POST", Jobs + path, body, KeepLimits);
-        var reset = await SendAsync("POST", Jobs + path, body);
-        var refused = await _host.SendAsync("POST", Jobs + path, body, ("Time-Machine-Keep-Limits", "yes"));
+        var refused = await _host.SendAsync(method, Jobs + path, form.Replace("JOB", JobWith("concurrency", 4)));
+        await SendAsync(method, Jobs + path, form.Replace("JOB", JobWith("concurrency", 1)));
 
-        Assert.DoesNotContain("warning", kept.ToJsonString(), StringComparison.Ordinal);
-        Assert.Contains("names no limits", reset.ToJsonString(), StringComparison.Ordinal);
-        Assert.Equal((400, "Time-Machine-Keep-Limits"), (refused.Status, refused.Field));
+        Assert.Contains("lane.concurrency must be 1 while the lane has a gap of 3000 ms", refused.Text, Ordinal);
+        Assert.Equal((1, 3_000), await LimitsAsync());
+        Assert.Equal(1, (int?)(await SendAsync("GET", Lane))["waiting_count"]);
+    }
+
+    [Theory]
+    [InlineData("/batch", "JOB")]
+    [InlineData("/gather", """{"create":JOB}""")]
+    public async Task A_job_keeps_the_gap_that_an_earlier_job_of_its_request_has_set(string path, string form)
+    {
+        string[] jobs = [JobWith("gap_ms", 3_000), JobWith("concurrency", 1), JobWith("concurrency", 2)];
+        var calls = jobs.Select(job => form.Replace("JOB", job));
+
+        await _host.SendAsync("POST", Jobs + path, $"[{string.Join(',', calls)}]");
+
+        Assert.Equal((1, 3_000), await LimitsAsync());
+        Assert.Equal(1, (int?)(await SendAsync("GET", Lane))["waiting_count"]);
+    }
+
+    [Theory]
+    [InlineData("POST", "", 1)]
+    [InlineData("POST", "", 4)]
+    [InlineData("PUT", "/{k}a", 1)]
+    [InlineData("PUT", "/{k}a", 4)]
+    public async Task A_repeat_succeeds_after_the_lane_has_got_a_gap(string method, string path, int slots)
+    {
+        var first = await SendAsync(method, Jobs + path, JobWith("concurrency", slots), ("Idempotency-Key", "once"));
+        await PutAsync("{k}b", """{"gap_ms":3000}""");
+
+        var again = await SendAsync(method, Jobs + path, JobWith("concurrency", slots), ("Idempotency-Key", "once"));
+
+        Assert.Equal((long?)first["version"], (long?)again["version"]);
+        Assert.Equal((1, 3_000), await LimitsAsync());
+    }
+
+    [Fact]
+    public async Task A_schedule_must_name_the_limit_that_its_jobs_would_drop()
+    {
+        const string Path = "/schedule/shop/timeouts/k";
+        await PutAsync("{k}a", """{"gap_ms":3000}""");
+
+        var refused = await _host.SendAsync("PUT", Path, """{"route":"tasks","meta":1,"cron":"@yearly","lane":{}}""");
+        await SendAsync("PUT", Path, """{"route":"tasks","meta":1,"cron":"@yearly","lane":{"gap_ms":5000}}""");
+        var refusedPatch = await _host.SendAsync("PATCH", Path, """{"lane":{"concurrency":1}}""");
+        await SendAsync("POST", Path + "/run");
+
+        Assert.Equal(("lane.gap_ms", "lane.gap_ms"), (refused.Field, refusedPatch.Field));
+        Assert.Equal((1, 5_000), await LimitsAsync());
+        await SendAsync("PATCH", Path, """{"lane":{}}""");
     }
 
     [Theory]
@@ -93,7 +143,7 @@ public sealed class LaneTests : IAsyncLifetime
 
         var answer = await PutAsync(id, lane);
 
-        Assert.Contains(warning, (string?)answer["warning"], StringComparison.Ordinal);
+        Assert.Contains(warning, (string?)answer["warning"], Ordinal);
     }
 
     [Fact]
@@ -119,7 +169,7 @@ public sealed class LaneTests : IAsyncLifetime
         await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
 
         var ended = await SendAsync("GET", $"/operation/shop/{started["id"]}");
-        Assert.Contains("jobs of lanes", (string?)ended["warning"], StringComparison.Ordinal);
+        Assert.Contains("jobs of lanes", (string?)ended["warning"], Ordinal);
     }
 
     [Fact]
@@ -132,7 +182,7 @@ public sealed class LaneTests : IAsyncLifetime
         var results = (await SendAsync("POST", Jobs + "/batch", $"[{string.Join(',', lines)}]"))["results"]!.AsArray();
 
         Assert.Equal([201, 201, 201, 409, 201], results.Select(static result => (int)result!["status"]!));
-        var written = results.Where(static result => $"{result!["id"]}".StartsWith("{k}", StringComparison.Ordinal))
+        var written = results.Where(static result => $"{result!["id"]}".StartsWith("{k}", Ordinal))
             .OrderBy(static result => (long)result!["version"]!);
         Assert.Equal(["{k}a", "{k}b", "{k}c"], written.Select(static result => (string)result!["id"]!));
     }
@@ -197,8 +247,17 @@ public sealed class LaneTests : IAsyncLifetime
         await SendAsync("PATCH", Route, $$"""{"hours":{{hours}} }""");
     }
 
-    private Task<JsonNode> PutAsync(string id, string lane = "{}", params (string, string)[] headers) =>
-        SendAsync("PUT", $"{Jobs}/{id}", $$"""{"route":"tasks","delay_ms":0,"lane":{{lane}} }""", headers);
+    private static string JobWith(string limit, int value) =>
+        $$"""{"route":"tasks","delay_ms":0,"lane":{"key":"k","{{limit}}":{{value}} } }""";
+
+    private async Task<(int?, int?)> LimitsAsync()
+    {
+        var lane = await SendAsync("GET", Lane);
+        return ((int?)lane["concurrency"], (int?)lane["gap_ms"]);
+    }
+
+    private Task<JsonNode> PutAsync(string id, string lane = "{}") =>
+        SendAsync("PUT", $"{Jobs}/{id}", $$"""{"route":"tasks","delay_ms":0,"lane":{{lane}} }""");
 
     private async Task<List<string>> PullAsync()
     {

@@ -70,7 +70,6 @@ public sealed class WarningTests : IDisposable
 
         await client.Jobs("c").PutAsync(Job);
 
-        Assert.Equal("true", nodes.Seen[0].Headers["Time-Machine-Keep-Limits"]);
         Assert.Contains("""lane":{"key":"k"}""", nodes.Seen[0].Body, StringComparison.Ordinal);
     }
 

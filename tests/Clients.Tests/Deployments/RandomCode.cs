@@ -12,7 +12,8 @@ internal sealed class RandomCode(Random random)
     private static readonly Recurrence[] Timings =
     [
         new() { Cron = "0 0 9 ? * 2", Dialect = CronDialect.Quartz },
-        new() { Cron = "0 0 9 ? * 2" },
+        new() { Cron = "0 0 9 ? * MON", Dialect = CronDialect.Quartz },
+        new() { Cron = "0 0 9 ? * MON" },
         new() { Cron = "0 * * * *" },
         new() { Every = 50 * Minute },
         new() { Every = 50 * Minute, AnchorAt = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero) },

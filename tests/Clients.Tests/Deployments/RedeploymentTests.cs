@@ -11,9 +11,9 @@ public sealed class RedeploymentTests : DeploymentTestBase
 
     [Theory]
     [InlineData("0 9 * * MON", true)]
-    [InlineData("0 0 9 ? * 1", true)]
+    [InlineData("0 9 * * 1", true)]
     [InlineData("0 9 * * MON", false)]
-    [InlineData("0 0 9 ? * 1", false)]
+    [InlineData("0 9 * * 1", false)]
     public async Task A_new_expression_is_not_read_in_the_dialect_of_the_old_one(string cron, bool hasRecord)
     {
         await (hasRecord ? DeployAsync(Code(Quartz)) : DeployReleaseAsync(Hook, Quartz));
@@ -22,6 +22,17 @@ public sealed class RedeploymentTests : DeploymentTestBase
 
         Assert.Equal(DayOfWeek.Monday, (await ScheduleAsync())!.Next[0].At.DayOfWeek);
         Assert.Equal(hasRecord ? 0 : 1, warnings.Count);
+    }
+
+    [Fact]
+    public async Task An_ambiguous_expression_without_a_dialect_leaves_the_schedule_as_it_is()
+    {
+        await DeployAsync(Code(Quartz));
+
+        var failure = await Record.ExceptionAsync(() => DeployAsync(Code(new() { Cron = "0 0 9 ? * 3" })));
+
+        Assert.Contains("write '0 0 9 * * TUE'", $"{failure}", StringComparison.Ordinal);
+        Assert.Equal(DayOfWeek.Monday, (await ScheduleAsync())!.Next[0].At.DayOfWeek);
     }
 
     [Fact]

@@ -60,7 +60,8 @@ public sealed class ScheduleChangeTests : IAsyncLifetime
 
         Assert.Matches("interval 14 with the unit days", (await Schedules.ExplainAsync(drifting)).Warning);
         Assert.Null((await Schedules.ExplainAsync(drifting with { TimeZone = "Asia/Tokyo" })).Warning);
-        Assert.Matches("MON-FRI", (await Schedules.PutAsync(Full with { Dialect = null })).Warning);
+        Assert.True((await Schedules.ExplainAsync(Full with { Dialect = null })).IsAmbiguous);
+        Assert.Matches("February", (await Schedules.PutAsync(Blank with { Cron = "0 9 30 * *" })).Warning);
         Assert.Null((await Schedules.PutAsync(Full)).Warning);
     }
 

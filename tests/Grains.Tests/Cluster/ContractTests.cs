@@ -49,6 +49,19 @@ public sealed class ContractTests
     }
 
     [Fact]
+    public void A_lane_arrives_with_the_limits_that_its_caller_has_named()
+    {
+        var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
+        var serializer = services.GetRequiredService<Serializer>();
+        LaneSpec[] lanes = [new(), new() { Concurrency = 1 }, new() { GapMs = 0 }, new() { NamesLimits = true }];
+
+        var arrived = lanes.Select(lane => serializer.Deserialize<LaneSpec>(serializer.SerializeToArray(lane)));
+
+        Assert.Equal([false, true, true, false], arrived.Select(Grains.Front.KeptLimits.NeedsRead));
+        Assert.Equal(lanes[0], lanes[1]);
+    }
+
+    [Fact]
     public void A_client_waits_for_the_test_of_a_route_as_long_as_the_settings_let_it_take()
     {
         var connecting = typeof(WebhookOptions).GetProperty(nameof(WebhookOptions.ConnectTimeoutMs))!

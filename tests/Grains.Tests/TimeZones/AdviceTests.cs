@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using TimeMachine.Core.Timetables;
 using TimeMachine.Grains.Advice;
 using TimeMachine.Grains.Interfaces;
@@ -88,6 +89,27 @@ public sealed class AdviceTests
     }
 
     [Fact]
+    public void The_default_reading_of_a_generated_expression_has_an_exact_form()
+    {
+        var draws = new CronDraws();
+        var texts = Enumerable.Range(0, 600).Select(i => draws.Next((CronDialect)(i % 5)))
+            .Where(text => CronReadings.Differ(new() { Cron = text })).ToList();
+
+        Assert.InRange(texts.Count, 30, 550);
+        Assert.All(texts.Where(static text => !text.Contains("31W", StringComparison.Ordinal)), text =>
+        {
+            var readings = CronReadings.Of(new() { Cron = text })!;
+            var own = Regex.Match(
+                readings, @"^[^.]*for that, (write '(?<form>[^']+)')?( and )?(set the dialect (?<dialect>\w+))?");
+            var form = own.Groups["form"] is { Success: true, Value: var written } ? written : text;
+            var name = own.Groups["dialect"].Value;
+            var dialect = name is "" ? CronDialect.None : Enum.Parse<CronDialect>(name, ignoreCase: true);
+            Assert.False(CronReadings.Differ(new() { Cron = form, Dialect = dialect }), readings);
+            Assert.True(CronText.AreSame(CronText.Parse(form, dialect)!, CronText.Parse(text, default)!), readings);
+        });
+    }
+
+    [Fact]
     public void Any_text_is_explained_or_described_in_every_dialect()
     {
         var draws = new CronDraws();
@@ -122,6 +144,7 @@ public sealed class AdviceTests
     [InlineData("0 0 12 ? * 2-6", "on Tuesday to Saturday: for that, write '0 0 12 * * TUE-SAT'")]
     [InlineData("0 9 1-7 * MON", "if that is Monday: for that, write '0 9 * * MON#1'")]
     [InlineData("0 9 1-7 * MON", "set the dialect crontab")]
+    [InlineData("30 0 0 31W * SAT", "one schedule for each of the two day fields")]
     [InlineData("*/45 * * * *", "the minute is 0,45. For equal distances, use every_ms 2700000")]
     [InlineData("0 9 */2 * *", "interval 2 with the unit days")]
     [InlineData("0 9 30 * *", "skips February. L is")]

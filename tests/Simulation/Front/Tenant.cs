@@ -60,7 +60,7 @@ internal sealed class Tenant(FrontCluster cluster, string database)
             TriggerTimeMs = DrawTimeMs(),
             Meta = Encoding.UTF8.GetBytes($"{Draws.Below(1_000_000)}"),
             Tags = Draws.Chance(3, 4) ? new Dictionary<string, string> { [TagName] = Draws.Pick(Tags) } : null,
-            Lane = id.StartsWith('{') && HasLanes ? new LaneSpec() : null,
+            Lane = id.StartsWith('{') && HasLanes ? new LaneSpec { NamesLimits = true } : null,
         };
     }
 

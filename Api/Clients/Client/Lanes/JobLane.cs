@@ -3,13 +3,14 @@ using System.Diagnostics.CodeAnalysis;
 namespace TimeMachine.Client;
 
 /// <summary>The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A
-/// text converts to a lane: <c>Lane = "customer-7"</c>. A job that names a limit sets both limits for the
-/// whole lane, unless <see cref="JobsClient.SetLaneLimitsAsync"/> has fixed them. A job that names none leaves them as
-/// they are.</summary>
+/// text converts to a lane: <c>Lane = "customer-7"</c>. A limit that a job names applies to the
+/// whole lane, unless <see cref="JobsClient.SetLaneLimitsAsync"/> has fixed the limits. The lane keeps a limit that the
+/// job does not name.</summary>
 /// <param name="Key">Not empty, and without <c>}</c>. It becomes a part of each id: see <see cref="IdOf"/>.</param>
 public sealed record JobLane(string Key)
 {
-    /// <summary>How many jobs may run at once: 1 to 64. With more than one, there is no order. Default: 1.</summary>
+    /// <summary>How many jobs may run at once: 1 to 64. With more than one, there is no order. In a lane that has a
+    /// gap, more than one also needs a <see cref="Gap"/> of zero. A new lane has 1.</summary>
     public int? Concurrency { get; init; }
 
     /// <summary>The least time from the end of an attempt to the start of the next, at most 30 days. It needs a

@@ -61,10 +61,6 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
 
     internal bool IsChange => Method != HttpMethod.Get;
 
-    /// <summary>Whether the body may have jobs. A lane that names no limits must then keep those that it has.
-    /// </summary>
-    internal bool WritesJobs => Json is not null && Path.StartsWith("/job/", StringComparison.Ordinal);
-
     /// <summary>The job, if the request changes a single one. Only these requests are gathered.</summary>
     internal JobTarget? Target { get; init; }
 

@@ -146,6 +146,11 @@ public sealed record ScheduleTimes(
 {
     /// <summary>The version of the time-zone data that the node used.</summary>
     public string? TimeZoneData { get; init; }
+
+    /// <summary>Whether the dialects differ on the expression, so that a schedule cannot be given it without one.
+    /// <see cref="Warning"/> then has the exact forms.</summary>
+    [JsonPropertyName("ambiguous")]
+    public bool IsAmbiguous { get; init; }
 }
 
 internal sealed record ScheduleDeletion(string Id);

@@ -1017,16 +1017,17 @@ class LaneLimits(TypedDict):
 
 class LaneSpec(TypedDict):
     """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
-    times. A job keeps its slot until it is finished, also between attempts. A job sets the limits of the whole
-    lane, unless `PUT /lane` has fixed them."""
+    times. A job keeps its slot until it is finished, also between attempts. A limit that a job names applies to the
+    whole lane, unless `PUT /lane` has fixed the limits. The lane keeps a limit that the job does not name."""
     key: NotRequired['str | None']
     """The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no
     id. The chosen id then begins with the key in braces."""
     concurrency: NotRequired['int | None']
-    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
+    """How many jobs of the lane may run at once. With more than one, there is no order. In a lane that has a gap,
+    more than one also needs a `gap_ms` of 0. Default: as in the lane, and 1 for a new lane."""
     gap_ms: NotRequired['int | None']
-    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It
-    needs a concurrency of 1. Default: 0."""
+    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. A gap
+    sets the concurrency to 1. Default: as in the lane, and 0 for a new lane."""
 
 
 class LaneSummary(TypedDict):
@@ -2075,8 +2076,8 @@ class SchedulePatch(TypedDict):
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags that each job gets, such as `{'customer':'7'}`."""
     lane: NotRequired['LaneSpec | None']
-    """Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless
-    they are fixed. Default: no lane."""
+    """Puts its jobs into the lane whose key is the schedule's id. Each job sets both limits of that lane, unless
+    they are fixed. So it must name each limit that the lane has from other jobs. Default: no lane."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often each job may be sent. Default: the `mode` of the route."""
     expire_after_ms: NotRequired['int | None']
@@ -2202,8 +2203,8 @@ class ScheduleSpec(TypedDict):
     tags: NotRequired['dict[str, Any] | None']
     """Up to 8 tags that each job gets, such as `{'customer':'7'}`."""
     lane: NotRequired['LaneSpec | None']
-    """Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless
-    they are fixed. Default: no lane."""
+    """Puts its jobs into the lane whose key is the schedule's id. Each job sets both limits of that lane, unless
+    they are fixed. So it must name each limit that the lane has from other jobs. Default: no lane."""
     mode: NotRequired['Literal["at_least_once", "at_most_once"] | None']
     """How often each job may be sent. Default: the `mode` of the route."""
     expire_after_ms: NotRequired['int | None']
@@ -2257,6 +2258,9 @@ class ScheduleTimes(TypedDict):
     """The timing in plain English. The wording may change."""
     warning: NotRequired['str | None']
     """Why the times may not be the intended ones, and what to do. Usually absent."""
+    ambiguous: NotRequired['bool | None']
+    """True if the dialects differ on the expression, so that a schedule cannot be given it without one. `warning`
+    then has the exact forms. Otherwise absent."""
 
 
 class Servers(TypedDict):
@@ -2556,14 +2560,13 @@ class Api:
         body: JobSpec,
         *,
         idempotency_key: str | None = None,
-        time_machine_keep_limits: str | None = None,
     ) -> JobChange:
         """Create a job"""
         return cast("JobChange", self._send(
             "POST", "/job/{db}/{collection}",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
+            {"Idempotency-Key": idempotency_key},
             body))
 
     def list_jobs(
@@ -2593,14 +2596,13 @@ class Api:
         body: JobBatch,
         *,
         idempotency_key: str | None = None,
-        time_machine_keep_limits: str | None = None,
     ) -> BatchResults:
         """Create up to 10,000 jobs"""
         return cast("BatchResults", self._send(
             "POST", "/job/{db}/{collection}/batch",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
+            {"Idempotency-Key": idempotency_key},
             body))
 
     def gather_calls(
@@ -2610,14 +2612,13 @@ class Api:
         body: Gathering,
         *,
         idempotency_key: str | None = None,
-        time_machine_keep_limits: str | None = None,
     ) -> GatheredResults:
         """Send up to 256 changes of jobs together"""
         return cast("GatheredResults", self._send(
             "POST", "/job/{db}/{collection}/gather",
             {"db": db, "collection": collection},
             {},
-            {"Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
+            {"Idempotency-Key": idempotency_key},
             body))
 
     def get_job(
@@ -2647,14 +2648,13 @@ class Api:
         if_match: str | None = None,
         if_none_match: str | None = None,
         idempotency_key: str | None = None,
-        time_machine_keep_limits: str | None = None,
     ) -> JobChange:
         """Create or replace a job"""
         return cast("JobChange", self._send(
             "PUT", "/job/{db}/{collection}/{id}",
             {"db": db, "collection": collection, "id": id},
             {"if_waiting": if_waiting, "debounce": debounce, "wait_max_ms": wait_max_ms},
-            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key, "Time-Machine-Keep-Limits": time_machine_keep_limits},
+            {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             body))
 
     def delete_job(
@@ -3885,7 +3885,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /operation/{db}": ["operations"],
     "GET /operation/{db}/{id}": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
     "POST /operation/{db}/{id}/stop": ["action", "by_ms", "changed", "created_at", "db", "expected", "filter", "finished_at", "limit", "skipped", "started_by", "state", "warning"],
-    "POST /schedule/{db}/{collection}/preview": ["description", "time_zone_data", "times", "warning"],
+    "POST /schedule/{db}/{collection}/preview": ["ambiguous", "description", "time_zone_data", "times", "warning"],
     "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
     "GET /schedule/{db}": ["cursor", "schedules"],

@@ -131,9 +131,6 @@ class Retries:
         is_change = method != "GET"
         defaults = {"Idempotency-Key": uuid.uuid4().hex if is_change else None, "Accept": "application/json",
                     "Content-Type": None if body is None else "application/json", **self.headers()}
-        if is_change and template.startswith("/job/"):
-            # Without it, a job whose lane names no limits would reset those of the whole lane.
-            defaults["Time-Machine-Keep-Limits"] = "true"
         if any(escape in path for escape in ("%2F", "%5C", "%25")):
             # With this header, a node refuses the request if a proxy has decoded the path into that of another job.
             defaults["Time-Machine-Path"] = path

@@ -29,7 +29,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /operation/{db}": ["operations"],
   "GET /operation/{db}/{id}": ["action","by_ms","changed","created_at","db","expected","filter","finished_at","limit","skipped","started_by","state","warning"],
   "POST /operation/{db}/{id}/stop": ["action","by_ms","changed","created_at","db","expected","filter","finished_at","limit","skipped","started_by","state","warning"],
-  "POST /schedule/{db}/{collection}/preview": ["description","time_zone_data","times","warning"],
+  "POST /schedule/{db}/{collection}/preview": ["ambiguous","description","time_zone_data","times","warning"],
   "POST /schedule/{db}/{collection}": ["alert","anchor_at","anchor_local","collection","count","created_at","created_count","cron","dates","db","delay_ms","description","dialect","end_at","every_ms","exclude_dates","expire_after_ms","filled","finished_jobs","interval","jitter_ms","keep_last","lane","last_success_at","meta","missed","missed_window_ms","mode","next","open_jobs","overdue","overdue_since","overlap","pause_with_route","replace_retries","route","skipped","skipped_count","start_at","state","tags","time_zone","unit","version","waiting_for","warning"],
   "GET /schedule/{db}/{collection}": ["cursor","schedules"],
   "GET /schedule/{db}": ["cursor","schedules"],

@@ -75,7 +75,7 @@ export class Retries {
 
   /** Sends a request. `template` is its path in the OpenAPI document. Returns only successful responses. */
   async send(request: Request, template: string): Promise<Response> {
-    const init = await this.#initOf(request, template);
+    const init = await this.#initOf(request);
     // A caller who has chosen the key relies on it for repeats that this client does not see.
     const mayDropKey = template.startsWith('/job/{db}/{collection}/{id}') && !request.headers.has('idempotency-key');
     const isRepeatable = !unrepeatablePaths.includes(template);
@@ -174,15 +174,13 @@ export class Retries {
     return new TimeMachineError(`${this.#urls[node]} did not respond in time to ${String(repeatsMax)} other repeated requests.`);
   }
 
-  async #initOf(request: Request, template: string): Promise<RequestInit> {
+  async #initOf(request: Request): Promise<RequestInit> {
     const isChange = request.method !== 'GET';
     const headers = new Headers(request.headers);
     const { pathname } = new URL(request.url);
     const defaults = {
       ...defaultHeadersOf(this.options, pathname),
       'idempotency-key': isChange && crypto.randomUUID(),
-      // Without it, a job whose lane names no limits would reset those of the whole lane.
-      'time-machine-keep-limits': isChange && template.startsWith('/job/') && 'true',
       traceparent: this.options.traceparent?.(),
       tracestate: this.options.tracestate?.(),
     };

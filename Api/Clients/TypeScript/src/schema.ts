@@ -3077,7 +3077,7 @@ export interface components {
              */
             gap_ms?: number | null;
         };
-        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its slot until it is finished, also between attempts. A job sets the limits of the whole lane, unless `PUT /lane` has fixed them. */
+        /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its slot until it is finished, also between attempts. A limit that a job names applies to the whole lane, unless `PUT /lane` has fixed the limits. The lane keeps a limit that the job does not name. */
         LaneSpec: {
             /**
              * @description The text between the braces of the job's id, as in `{customer-7}invoice-3`. Required only if the job has no id. The chosen id then begins with the key in braces.
@@ -3086,12 +3086,12 @@ export interface components {
             key?: string | null;
             /**
              * Format: int64
-             * @description How many jobs of the lane may run at once. With more than one, there is no order. Default: 1.
+             * @description How many jobs of the lane may run at once. With more than one, there is no order. In a lane that has a gap, more than one also needs a `gap_ms` of 0. Default: as in the lane, and 1 for a new lane.
              */
             concurrency?: number | null;
             /**
              * Format: int64
-             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. A gap sets the concurrency to 1. Default: as in the lane, and 0 for a new lane.
              */
             gap_ms?: number | null;
         };
@@ -4803,7 +4803,7 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
-            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless they are fixed. Default: no lane. */
+            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets both limits of that lane, unless they are fixed. So it must name each limit that the lane has from other jobs. Default: no lane. */
             lane?: components["schemas"]["LaneSpec"] | null;
             /**
              * @description How often each job may be sent. Default: the `mode` of the route.
@@ -5005,7 +5005,7 @@ export interface components {
             tags?: {
                 [key: string]: string;
             } | null;
-            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets the limits of that lane, unless they are fixed. Default: no lane. */
+            /** @description Puts its jobs into the lane whose key is the schedule's id. Each job sets both limits of that lane, unless they are fixed. So it must name each limit that the lane has from other jobs. Default: no lane. */
             lane?: components["schemas"]["LaneSpec"] | null;
             /**
              * @description How often each job may be sent. Default: the `mode` of the route.
@@ -5090,6 +5090,8 @@ export interface components {
             description?: string | null;
             /** @description Why the times may not be the intended ones, and what to do. Usually absent. */
             warning?: string | null;
+            /** @description True if the dialects differ on the expression, so that a schedule cannot be given it without one. `warning` then has the exact forms. Otherwise absent. */
+            ambiguous?: boolean | null;
         };
         /** @description The nodes. */
         Servers: {
@@ -5600,8 +5602,6 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
-                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5698,8 +5698,6 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
-                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5783,8 +5781,6 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
-                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**
@@ -5932,8 +5928,6 @@ export interface operations {
                 "If-None-Match"?: string;
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `lane` without `concurrency` and `gap_ms` leaves the limits of the lane as they are. Otherwise it sets them to one slot and no gap. */
-                "Time-Machine-Keep-Limits"?: string;
             };
             path: {
                 /**

@@ -65,7 +65,7 @@ test('each write keeps the limits of its lane, also if it is gathered', async ()
   for (const method of ['set', 'replace', 'debounce', 'throttle']) await client[method]('c', given);
 
   assert.ok(seen.some(({ line }) => line.endsWith('/gather')));
-  assert.deepEqual(new Set(seen.map(({ headers }) => headers.get('time-machine-keep-limits'))), new Set(['true']));
+  assert.doesNotMatch(JSON.stringify(seen.map(({ body }) => body)), /concurrency|gap_ms/);
 });
 
 test('gathered calls keep their lanes', async () => {

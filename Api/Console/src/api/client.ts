@@ -94,8 +94,6 @@ async function sendWith(key: string, request: Request): Promise<Response> {
   // With this header, a node refuses the request if a proxy has decoded the path into that of another job.
   const path = request.url.slice(baseUrl.length).replace(/\?.*/, "");
   if (/%(2F|5C|25)/.test(path)) request.headers.set("Time-Machine-Path", path);
-  // Without this header, a job whose lane names no limits would reset those of the whole lane.
-  if (request.method !== "GET" && path.startsWith("/job/")) request.headers.set("Time-Machine-Keep-Limits", "true");
   return sendPatiently(request);
 }
 

@@ -14,7 +14,7 @@ internal sealed class LaneOptions(Session session)
     private readonly Field _concurrency = Field.Number(
         "--lane-concurrency",
         "lane.concurrency",
-        "How many jobs of the lane may run at once. Without it and --lane-gap, the lane keeps its limits");
+        "How many jobs of the lane may run at once. The lane keeps a limit that you do not give");
 
     private readonly Field _gap =
         Field.Duration("--lane-gap", "lane.gap_ms", "The least time between two attempts in the job's lane");

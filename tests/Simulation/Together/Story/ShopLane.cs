@@ -22,7 +22,7 @@ internal sealed class ShopLane(string key, Draws draws)
     /// <summary>Whether an operator has set its limits.</summary>
     public bool IsFixed => Changes.FindLast(static change => change.Kind == LimitChangeKind.Fixed)?.Limits is not null;
 
-    public LaneSpec DrawLimits() => draws.Pick(_usual);
+    public LaneSpec DrawLimits() => draws.Pick(_usual) with { NamesLimits = true };
 
     public LaneSpec DrawFixedLimits() => draws.Pick(Limits) with { Key = key };
 
