@@ -11,20 +11,23 @@ internal static class OutboxTags
             return null;
         }
 
-        return JobSpecTags.AreValid(tags)
-            ? string.Join(',', tags.Select(static tag => $"{tag.Key}={tag.Value}"))
+        return JobSpecTags.AreValid(TagsConverter.Encode(tags))
+            ? TagsConverter.TextOf(tags)
             : throw new ArgumentException(JobSpecTags.Rules);
     }
 
     /// <summary>Returns the text of an entry's tags with one more, unless it has that name or all eight.</summary>
     public static string? AddIfRoom(OutboxEntry entry, string name, string value)
     {
-        var tags = Parse(OutboxLanes.Split(entry).Tags) ?? [];
+        var tags = Split(OutboxLanes.Split(entry).Tags) ?? [];
         return tags.TryAdd(name, value) && JobSpecTags.AreValid(tags)
             ? $"{name}={value}{(entry.Tags is null ? "" : ",")}{entry.Tags}"
             : entry.Tags;
     }
 
-    public static Dictionary<string, string>? Parse(string? text) => text?.Split(',')
+    public static Dictionary<string, string>? Parse(string? text) =>
+        Split(text) is { } stored ? TagValues.Decode(stored) : null;
+
+    private static Dictionary<string, string>? Split(string? text) => text?.Split(',')
         .Select(static tag => tag.Split('=', 2)).ToDictionary(static tag => tag[0], static tag => tag[1]);
 }

@@ -144,6 +144,16 @@ class ClientTests(unittest.TestCase):
         self.connect(CREATED).schedule("c", 1, route="hook", after=timedelta(), tags={"customer": "7"})
         self.assertEqual(json.loads(self.seen[0]["body"])["tags"], {"customer": "7"})
 
+    def test_a_tag_that_looks_encoded_is_refused_because_it_would_be_another_one(self):
+        client = self.connect(CREATED)
+        for value in ("a%2Cb", "%0A", "%7F", "%C2%85"):
+            self.assertRaises(ValueError, client.schedule, "c", 1, route="hook", after=timedelta(), tags={"t": value})
+            self.assertRaises(ValueError, client.cancel_all, "t", value)
+
+        client.schedule("c", 1, route="hook", after=timedelta(), tags={"t": "5%,%20%2c"})
+
+        self.assertEqual([json.loads(one["body"])["tags"] for one in self.seen], [{"t": "5%%2C%20%2c"}])
+
     def test_the_responses_of_counts_and_operations_are_results(self):
         client = self.connect((200, {"action": "cancel"}), (200, {"exact": True}))
         self.assertEqual(client.api.stop_operation("shop", "a"), {"action": "cancel"})

@@ -99,7 +99,7 @@ scenario("A tag with a comma is found elsewhere with the same filter, and a repl
   await createJobs("addressed", 1, () => ({ customer: "Doe%2C Jane" }));
   await cluster.send("POST", "/job/addressed/orders/order-0/run");
   await waitForState("addressed", "delivered", 1);
-  await show(page, "jobs", { db: "absent", tags: "customer=Doe, Jane", finished_from: "-2d" });
+  await show(page, "jobs", { db: "absent", tags: "customer=Doe%2C Jane", finished_from: "-2d" });
   await page.reload();
 
   await link(page, "Found in the database addressed").click();

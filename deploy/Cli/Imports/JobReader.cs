@@ -45,6 +45,11 @@ internal sealed partial class JobReader(Entry entry, WrittenTimes times, string?
             Tags = PartsOf("tags") ?? entry.Get("tags", TagsOf),
             Mode = entry.Get("mode", ModeOf),
         };
+        if (job.Tags?.Values.All(TagValues.IsStoredForm) is false)
+        {
+            throw entry.Refuse("tags", "must have values without commas or control characters. Write %2C for a comma.");
+        }
+
         return job.TriggerTime.HasValue != job.Delay.HasValue
             ? job
             : throw new FormatException($"{entry.Place}: A job needs either trigger_time or delay_ms.");

@@ -26,7 +26,7 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
 
     public async Task SendAsync(IEnumerable<(string Place, JobSpec Job)> jobs, Action<long> report)
     {
-        foreach (var step in StepsOf(jobs))
+        foreach (var step in StepsOf(jobs.Select(static line => (line.Place, WithDecodedTags(line.Job)))))
         {
             // If the command is interrupted now, the outcome of these jobs is unknown.
             _sentCount += step.Count;
@@ -89,6 +89,10 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
             yield return step;
         }
     }
+
+    /// <summary>A file has the stored form of tags, as a list does. The client encodes them again.</summary>
+    private static JobSpec WithDecodedTags(JobSpec job) =>
+        job.Tags is { } tags ? job with { Tags = TagValues.Decode(tags) } : job;
 
     private static bool IsDueSoon(JobSpec job) =>
         (job.Delay ?? job.TriggerTime - TimeProvider.System.GetUtcNow()) < DueSoon;

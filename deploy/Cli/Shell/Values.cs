@@ -76,7 +76,8 @@ internal static partial class Values
         {
             if (tag.Split('=', 2) is not [var name, var value] || !tags.TryAdd(name, Quoted(value)))
             {
-                throw new FormatException($"'{tag}' is not valid. Write tags like customer=7, with each name once.");
+                throw new FormatException(
+                    $"'{tag}' is not valid. Write tags like customer=7, with each name once, and %2C for a comma.");
             }
         }
 

@@ -25,12 +25,42 @@ public sealed class SearchTests
     }
 
     [Fact]
-    public void A_job_type_gives_an_outbox_tags_that_the_cluster_accepts()
+    public void A_job_type_gives_an_outbox_tags_that_a_client_can_send_later()
     {
         using var services = new ServiceCollection().AddTimeMachine(_ => { })
             .AddJob<string>("names", "shop", tags: name => new() { ["name"] = name }).Services.BuildServiceProvider();
 
-        Assert.Equal("a%2Cb%0A", services.GetRequiredService<JobTypes>().Of<string>().SpecOf("a,b\n").Tags!["name"]);
+        Assert.Equal("a,b\n", services.GetRequiredService<JobTypes>().Of<string>().SpecOf("a,b\n").Tags!["name"]);
+    }
+
+    [Theory]
+    [InlineData("a,b", "a%2Cb")]
+    [InlineData("a\n", "a%0A")]
+    [InlineData("a\u0085", "a%C2%85")]
+    public async Task A_tag_that_looks_encoded_is_refused_because_it_would_be_another_one(string tag, string encoded)
+    {
+        await using var app = await StartAsync();
+        var (jobs, tomorrow) = (app.Jobs, app.Cluster.Time.GetUtcNow().AddDays(1));
+        await jobs.ScheduleAsync(new Reminder(tag), tomorrow);
+
+        await Assert.ThrowsAsync<ArgumentException>(() => jobs.ScheduleAsync(new Reminder(encoded), tomorrow));
+        await Assert.ThrowsAsync<ArgumentException>(() => jobs.CancelAllAsync("customer", encoded));
+        await Assert.ThrowsAsync<ArgumentException>(() => jobs.CancelAllAsync("customer", "a\uD800"));
+
+        Assert.Equal(1, (await jobs.CancelAllAsync("customer", tag)).Changed);
+    }
+
+    [Fact]
+    public async Task The_tags_of_a_job_that_was_read_can_be_given_to_another_job_and_to_a_search()
+    {
+        await using var app = await StartAsync();
+        var (jobs, tomorrow) = (app.Jobs, app.Cluster.Time.GetUtcNow().AddDays(1));
+        await jobs.ScheduleAsync(new Reminder("Doe, Jane 5%20"), tomorrow);
+        var tags = (await app.Cluster.Client.SearchAsync(new()).SingleAsync()).Tags;
+
+        await jobs.ScheduleAsync(new PaymentTimeout(1), new NewJobOptions { At = tomorrow, Tags = tags });
+
+        Assert.Equal(2, await app.Cluster.Client.SearchAsync(new() { Tags = tags }).CountAsync());
     }
 
     [Fact]

@@ -108,7 +108,9 @@ public sealed class ReminderContractTests
         Assert.Equal(
             ["bell:a_b~c14cddc033f64b9dea80ea67:x_y~968e772cf168b7f17f3fbd00", "bell:order-42:payment due"],
             all.Select(one => one.Id));
-        Assert.Equal(new Dictionary<string, string> { ["grain"] = "bell/a/b", ["reminder"] = "x_y" }, all[0].Tags);
+        Assert.Equal(
+            new Dictionary<string, string> { ["grain"] = "bell/a/b", ["reminder"] = "x_y~968e772cf168b7f17f3fbd00" },
+            all[0].Tags);
 
         // A silo of 0.2.0 must fail on such a tick, because it would otherwise drop it.
         Assert.Null(OlderReminders.Parse(all[0].Meta).Grain);

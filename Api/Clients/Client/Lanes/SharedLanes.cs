@@ -36,7 +36,7 @@ internal sealed record SharedLanes(Type DataType, string Name, string Collection
 
     public JobSearch Select(JobSearch filter)
     {
-        var tags = filter.Tags?.ToDictionary() ?? [];
+        var tags = TagsConverter.Copy(filter.Tags);
         tags[Tag] = Name;
         return filter with { Collection = Collection, Tags = tags };
     }

@@ -22,7 +22,7 @@ internal sealed class TagCancel(TimeMachineClient client, string tag, string val
 
     private async Task<string?> FindWarningAsync(string? collection, CancellationToken token)
     {
-        var stored = TagsConverter.Encode(value);
+        var stored = TagValues.Encode(tag, value);
         var schedules = collection is null
             ? client.ListSchedulesAsync(database, token)
             : client.Schedules(collection, database).ListAsync(token);

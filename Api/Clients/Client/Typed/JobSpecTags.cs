@@ -24,8 +24,6 @@ public static partial class JobSpecTags
         return job.WithTags(new Dictionary<string, string> { [name] = value });
     }
 
-    /// <summary>An outbox checks and stores the tags before a client sends them, so they are already encoded here.
-    /// </summary>
     internal static JobSpec WithTags(this JobSpec job, IReadOnlyDictionary<string, string>? added)
     {
         if (added is null)
@@ -33,10 +31,10 @@ public static partial class JobSpecTags
             return job;
         }
 
-        var tags = job.Tags?.ToDictionary() ?? [];
-        foreach (var (name, value) in added)
+        var tags = TagsConverter.Copy(job.Tags);
+        foreach (var (name, value) in TagsConverter.Copy(added))
         {
-            tags[name] = TagsConverter.Encode(value)!;
+            tags[name] = value;
         }
 
         return job with { Tags = tags };

@@ -50,8 +50,9 @@ internal static class ReminderNames
     private static bool IsPlain(char character) =>
         char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.' or '@' or ' ';
 
-    private static string TagOf(string text) => string.Concat(text.EnumerateRunes().Take(TagCharsMax)
-        .Select(static rune => rune.Value == ',' || Rune.IsControl(rune) ? new Rune('_') : rune));
+    /// <summary>Keeps a text that is a valid tag as it is. Any other becomes a text with a hash, as in an id.</summary>
+    private static string TagOf(string text) =>
+        text.EnumerateRunes().Count() <= TagCharsMax && TagValues.IsPlain(text) ? text : PartOf(text, TagCharsMax);
 
     private static string HashOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -96,12 +96,18 @@ def _value_of(name: str, value: object) -> object:
     if name == "meta":
         require_whole(value)
     if name == "tags" and isinstance(value, Mapping):
-        return {tag: _encode_tag(text) for tag, text in value.items()}
+        return {tag: _encode_tag(tag, text) for tag, text in value.items()}
     if name == "secrets" and isinstance(value, list):
         return [normalize_secret(secret) or secret for secret in value]
     return value
 
 
-def _encode_tag(value: object) -> object:
+def _encode_tag(name: str, value: object) -> object:
     """The cluster refuses commas and control characters. Jobs and filters are encoded alike, so they match."""
-    return re.sub(r"[,\x00-\x1f\x7f-\x9f]", lambda match: quote(match[0]), value) if isinstance(value, str) else value
+    if not isinstance(value, str):
+        return value
+    if escape := re.search(r"%(2C|[01][0-9A-F]|7F|C2%[89][0-9A-F])", value):
+        raise ValueError(
+            f"The tag '{name}' must not contain {escape[0]}, which is how a comma or a control character is stored. "
+            "If you have read the value from a job, decode it. Otherwise use another value, such as an id.")
+    return re.sub(r"[,\x00-\x1f\x7f-\x9f]", lambda match: quote(match[0]), value)

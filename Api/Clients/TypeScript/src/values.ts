@@ -54,7 +54,7 @@ function valueOf(name: string, value: unknown): unknown {
     return value.toISOString();
   }
   if (name === 'tags' && typeof value === 'object' && !Array.isArray(value)) {
-    return Object.fromEntries(entriesOf(name, value as Record<string, unknown>).map(([tag, text]) => [tag, encodeTag(text)]));
+    return Object.fromEntries(entriesOf(name, value as Record<string, unknown>).map(([tag, text]) => [tag, encodeTag(tag, text)]));
   }
   if (name === 'alert' && typeof value === 'object') return toRest<object>(value);
   if (name === 'secrets' && Array.isArray(value)) return value.map((secret) => normalizeSecret(secret) ?? secret);
@@ -62,6 +62,12 @@ function valueOf(name: string, value: unknown): unknown {
 }
 
 /** The cluster refuses commas and control characters. Jobs and filters are encoded alike, so they match. */
-function encodeTag(value: unknown): unknown {
-  return typeof value === 'string' ? value.replace(/[,\p{Cc}]/gu, encodeURIComponent) : value;
+function encodeTag(name: string, value: unknown): unknown {
+  if (typeof value !== 'string') return value;
+  const escape = /%(2C|[01][0-9A-F]|7F|C2%[89][0-9A-F])/.exec(value)?.[0];
+  if (escape) {
+    throw new TypeError(`The tag '${name}' must not contain ${escape}, which is how a comma or a control character is stored. `
+      + 'If you have read the value from a job, decode it. Otherwise use another value, such as an id.');
+  }
+  return value.replace(/[,\p{Cc}]/gu, encodeURIComponent);
 }

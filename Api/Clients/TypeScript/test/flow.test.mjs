@@ -57,6 +57,18 @@ test('a lane that the id contradicts is refused before any request', async () =>
   assert.deepEqual(seen, []);
 });
 
+test('a tag that looks encoded is refused, because it would be another one', async () => {
+  const [client, seen] = connect();
+  for (const value of ['a%2Cb', '%0A', '%7F', '%C2%85']) {
+    await assert.rejects(client.schedule('c', { ...job, tags: { t: value } }), /must not contain/);
+    await assert.rejects(client.cancelAll('t', value), /must not contain/);
+  }
+
+  await client.schedule('c', { ...job, tags: { t: '5%,%20%2c' } });
+
+  assert.deepEqual(seen.map(({ body }) => body.tags), [{ t: '5%%2C%20%2c' }]);
+});
+
 test('each write keeps the limits of its lane, also if it is gathered', async () => {
   const [client, seen] = connect({ gather: true });
   const given = { ...job, id: 'a', lane: 'k' };

@@ -3,7 +3,9 @@ import { address, jobLink, link, scheduleLink } from "../state/address";
 import { cached } from "../state/cache";
 import { useLive } from "../state/live";
 import { queryOf } from "../text/filter";
-import { jobNaming, type Naming, scheduleNaming, splitId, type Stored, typeOf, typeTag } from "../text/names";
+import {
+  jobNaming, type Naming, scheduleNaming, splitId, type Stored, tagValueOf, typeOf, typeTag,
+} from "../text/names";
 
 /** A link with the type in its first line. Its tooltip has the stored id. */
 export const TypedLink = ({ type, label, id, href }: Naming & { id: string; href: string }) => (
@@ -33,12 +35,12 @@ export function MentionedJob({ job }: { job: Stored }) {
 function JobOfType({ job, type, laneKey }: { job: Stored; type: string; laneKey: string }) {
   const db = address.value.params.db!;
   const { value: isType } = useLive(() => hasType(db, job.collection, type), [db, job.collection, type], Infinity);
-  return <JobName job={isType ? { ...job, tags: { [typeTag]: type }, lane: { key: laneKey } } : job} />;
+  return <JobName job={isType ? { ...job, tags: { [typeTag]: tagValueOf(type) }, lane: { key: laneKey } } : job} />;
 }
 
 /** All rows with the same type share this read, so none of them may abort it. */
 const hasType = (db: string, collection: string, type: string) => cached(["type", db, collection, type], async () => {
-  const query = { ...queryOf({ collection, tags: `${typeTag}=${type}` }), limit: 1 };
+  const query = { ...queryOf({ collection, tags: `${typeTag}=${tagValueOf(type)}` }), limit: 1 };
   const { jobs } = await ok(rest.GET("/job/{db}", { params: { path: { db }, query } }));
   return jobs.length > 0;
 });

@@ -21,12 +21,8 @@ export const statesOf = (filter: Filter) => (filter.state?.split(",") ?? []) as 
 const timesOf = (filter: Filter) =>
   timeNames.filter((name) => filter[name]).map((name) => [name, parseTime(filter[name]!)] as const);
 
-/** A comma that no `name=` follows is part of a value. It is encoded as the clients encode it. */
-const encodeCommas = (tags: string) => tags.replace(/,(?![^,=]+=)/g, "%2C");
-
 export const queryOf = (filter: Filter): JobQuery => ({
   ...filter,
-  ...(filter.tags && { tags: encodeCommas(filter.tags) }),
   ...Object.fromEntries(timesOf(filter).map(([name, at]) => [name, String(at)])),
 });
 
@@ -45,9 +41,10 @@ export const tagsText = (tags: Record<string, string> | null | undefined) =>
 
 /** Refuses what it cannot read, because a dropped condition would widen an operation. */
 export function parseTags(text: string): Record<string, string> {
-  const pairs = encodeCommas(text).split(",").map((pair) => /^([^=]+)=(.*)$/.exec(pair)?.slice(1));
+  const pairs = text.split(",").map((pair) => /^([^=]+)=(.*)$/.exec(pair)?.slice(1));
   if (pairs.includes(undefined) || new Set(pairs.map((pair) => pair![0])).size < pairs.length) {
-    throw new Error(`'${text}' is not a list of different tags. Example: customer=7,region=eu.`);
+    throw new Error(`'${text}' is not a list of different tags. Example: customer=7,region=eu. `
+      + "Write a comma within a value as %2C.");
   }
   return Object.fromEntries(pairs as string[][]);
 }

@@ -22,6 +22,8 @@ export interface Naming {
 /** The clients encode the commas of a tag. */
 export const taggedTypeOf = ({ tags }: Stored) => tags?.[typeTag]?.replaceAll("%2C", ",");
 
+export const tagValueOf = (type: string) => type.replaceAll(",", "%2C");
+
 export const typeOf = (stored: Stored) => taggedTypeOf(stored) ?? stored.collection;
 
 /** Splits an id of the form {key}rest. The key is undefined if the id has another form. */

@@ -10,6 +10,18 @@ public sealed class JobImportTests(TutorialNode node) : FileTests(node)
     private const string Stored = """007 3786912000000 {"n":"Zoë"}""";
 
     [Fact]
+    public async Task A_tag_has_its_stored_form_as_in_a_list()
+    {
+        const string Line = """{"id":"a","route":"hook","delay_ms":9000000,"tags":{"t":"VALUE"}}""";
+        await CreateRouteAsync();
+
+        AssertRefused("%2C for a comma", await RunAsync($"job import {Db} c", Line.Replace("VALUE", "x,y")));
+        AssertDone(await RunAsync($"job import {Db} c", Line.Replace("VALUE", "x%2Cy%20%0A")));
+
+        Assert.Equal(["a"], await ListAsync($"job search {Db} --tag t=x%2Cy%20%0A", "id"));
+    }
+
+    [Fact]
     public async Task A_repeated_id_does_not_replace_its_first_job() => AssertRefused(
         "An earlier job of the file also has the id", await RunAsync($"job import {Db} c --replace", $"{Job}\n{Job}"));
 

@@ -7,7 +7,7 @@ import { type Column, Table } from "../../parts/Table";
 import { linkHere } from "../../state/address";
 import type { Live } from "../../state/live";
 import { type Filter, queryOf } from "../../text/filter";
-import { splitId, typeTag } from "../../text/names";
+import { splitId, tagValueOf, typeTag } from "../../text/names";
 import { RunTime } from "../jobs/RunTime";
 import { keyOfId } from "./lanes";
 import { readSharedTypes, type SharedType } from "./sharedTypes";
@@ -43,7 +43,7 @@ export async function findInLanes(
 /** The user may take the type for the collection. Its tag has an index, so it makes the search faster. */
 function sharedFilterOf({ collection, type }: SharedType, id: string, others: Filter): Filter[] {
   if (others.collection && others.collection !== collection && others.collection !== type) return [];
-  return [{ tags: `${typeTag}=${type}`, ...others, collection, lane_id: `${type}:${id}` }];
+  return [{ tags: `${typeTag}=${tagValueOf(type)}`, ...others, collection, lane_id: `${type}:${id}` }];
 }
 
 /** Finds nothing if the node refuses the filter, as it does below feature level 5, or for an id that is too long. */
