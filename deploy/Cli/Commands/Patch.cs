@@ -10,10 +10,6 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
 {
     public Option<string[]> Reset { get; } = Symbols.Reset(optional, ParentsOf(fields));
 
-    /// <summary>Parts of a nested object that a key without the scope <c>read</c> may leave out, because earlier
-    /// releases lack them. They are then reset.</summary>
-    public string[] KeptIfReadable { get; init; } = [];
-
     /// <summary>Options that add items to the list in their field, instead of replacing it.</summary>
     public Field[] Additions { get; init; } = [];
 
@@ -35,11 +31,7 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
         // A PATCH replaces a nested object as a whole, so the parts that stay must be sent again.
         foreach (var parent in ParentsOf(fields).Except(resets).Where(parent => IsPartlyGiven(parent, body, added)))
         {
-            if (await ReadAsync(path, parent, body) is not { } current)
-            {
-                continue;
-            }
-
+            var current = await ReadAsync(path, parent, body);
             options = options with { IfVersion = options.IfVersion ?? current.GetProperty("version").GetInt64() };
             foreach (var (name, json) in JsonText.FieldsOf(Cells.Find(current, parent)?.GetRawText() ?? "{}"))
             {
@@ -74,19 +66,18 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
             && !parts.TrueForAll(body.ContainsKey);
     }
 
-    /// <returns>Null if the key lacks the scope <c>read</c>, and the missing parts are optional.</returns>
-    private async Task<JsonElement?> ReadAsync(string path, string parent, Dictionary<string, string> body)
+    private async Task<JsonElement> ReadAsync(string path, string parent, Dictionary<string, string> body)
     {
-        var missing = PartsOf(parent).Except(body.Keys).ToList();
         try
         {
             return await session.SendAsync(new(HttpMethod.Get, path));
         }
-        catch (TimeMachineException failure)
-            when (failure.Error.Code == "E025" && missing.TrueForAll(KeptIfReadable.Contains))
+        catch (TimeMachineException failure) when (failure.Error.Code == "E025")
         {
-            session.Note($"Warning: the key may not read, so {string.Join(" and ", missing)} gets its default.");
-            return null;
+            var missing = PartsOf(parent).Except(body.Keys).Select(session.OptionFor);
+            throw new InvalidDataException(
+                $"{failure.Message} Without reading, tm cannot keep the other parts of {parent}. "
+                + $"Use a key with the scope read, or also give {string.Join(" and ", missing)}.");
         }
     }
 }

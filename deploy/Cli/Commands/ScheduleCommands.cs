@@ -106,7 +106,7 @@ internal sealed class ScheduleCommands(Session session)
     {
         Field[] optional = [.. _timing, .. _content];
         Field[] fields = [.. optional, .. _alert, Route()];
-        var patch = new Patch(session, fields, optional) { KeptIfReadable = [AlertOptions.RecoveryField] };
+        var patch = new Patch(session, fields, optional);
         return session.Command(
             "update",
             """

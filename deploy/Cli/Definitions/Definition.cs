@@ -12,6 +12,9 @@ internal sealed record Definition(Scope Scope, string Id, Dictionary<string, str
 {
     public const string KeepDelivered = "keep_delivered";
 
+    /// <summary>The settings of a database that a file has beside its routes and schedules.</summary>
+    public static readonly string[] Keeping = [KeepDelivered, "finished_retention_ms"];
+
     public static readonly string[] Credentials = ["secrets", "headers", "authorities", "client_certificate"];
 
     /// <summary>Whether absent fields stay as they are, instead of getting their defaults.</summary>

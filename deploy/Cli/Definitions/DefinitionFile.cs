@@ -18,7 +18,7 @@ internal sealed class DefinitionFile(TextFile file, Problems problems)
             : isJson || HasTree() ? null
             : CsvTable.Find(file, FieldOf);
         using var reader = file.Read(TextFile.DocumentMebiCharsMax);
-        var entries = isJson ? new JsonEntries(reader, problems.Warn).ReadAll()
+        var entries = isJson ? new JsonEntries(reader).ReadAll()
             : table is null ? ReadYaml(reader.ReadToEnd())
             : table.Read(reader, table.ColumnsOf(FieldOf, "Is this a list of routes, schedules or databases?"));
         foreach (var entry in entries)
@@ -77,10 +77,9 @@ internal sealed class DefinitionFile(TextFile file, Problems problems)
         foreach (var (database, json) in MapOf("databases", root["databases"]))
         {
             var parts = MapOf($"database {database}", json);
-            CheckKeys($"database {database}", parts.Keys, "routes", "schedules", Definition.KeepDelivered);
-            if (parts.TryGetValue(Definition.KeepDelivered, out var keeps))
+            CheckKeys($"database {database}", parts.Keys, ["routes", "schedules", .. Definition.Keeping]);
+            if (parts.IntersectBy(Definition.Keeping, static part => part.Key).ToDictionary() is { Count: > 0 } fields)
             {
-                Dictionary<string, string> fields = new() { [Definition.KeepDelivered] = keeps };
                 _set.Add(new Definition(new Scope(Kind.Database, database), database, fields) { IsPartial = true });
             }
 

@@ -65,13 +65,8 @@ internal sealed class ExportCommand(Session session)
 
         session.Note(routes.Count + collections.Count == 0 ? $"{database} has no routes and no schedules." : null);
         var settings = (await new Scope(Kind.Database, database).ReadAsync(session)).Single().Fields;
-        if (settings.TryGetValue("finished_retention_ms", out var ms))
-        {
-            session.Note($"{database} is exported without its retention, which kept jobs need. Set it with 'tm "
-                + $"database set DB --finished-retention {Values.TextOfDuration(Values.NumberOf(ms))}'.");
-        }
-
-        var parts = settings.Where(static field => field is (Definition.KeepDelivered, "true")).ToDictionary();
+        var parts = settings.Where(static field => Definition.Keeping.Contains(field.Key) && field.Value != "false")
+            .ToDictionary();
         (parts["routes"], parts["schedules"]) = (JsonOf(routes, depth: 3), Join(collections, depth: 3));
         return Join(parts, depth: 2);
     }

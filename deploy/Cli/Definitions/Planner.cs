@@ -78,9 +78,11 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
             throw wanted.Refuse($"This would resume the {wanted.Scope.Word}, which has changed since it was listed.");
         }
 
-        foreach (var name in Definition.Credentials.Where(name => wanted.Shows(name) && !change.Affects(name)))
+        var hidden = Definition.Credentials.Where(name => wanted.Shows(name) && !change.Affects(name)).ToList();
+        if (current is null && hidden is not [])
         {
-            session.Note(current is null ? $"{wanted.Name} gets no {name}: a list has no credentials." : null);
+            throw wanted.Refuse($"The route would send without its {string.Join(" and ", hidden)}, because a list has "
+                + "no credentials. Add them to the file, or first create the route with them.");
         }
 
         if (change.Affects("hours") && wanted.TextOf("hours", "time_zone") is { } zone && Zones.IdOf(zone) is null)

@@ -3,13 +3,16 @@ using System.Text;
 namespace TimeMachine.Cli.Files;
 
 /// <summary>Reads the objects of JSON Lines, of arrays, or of pages of the REST interface, one at a time.</summary>
-/// <param name="reader">The file.</param>
-/// <param name="warn">Gets a warning at the end of the file, if its last page is not the last one of the list.</param>
-internal sealed class JsonEntries(StrictReader reader, Action<string> warn)
+internal sealed class JsonEntries(StrictReader reader)
 {
     private readonly StringBuilder _text = new();
     private int _line = 1;
     private bool _hasFurtherPages;
+
+    private static Entry MissingPages => Entry.Unreadable(
+        "the last page",
+        "It has a cursor to further pages, whose items are missing. The list commands of tm write all pages with "
+            + "--output json. To use only these pages, set the cursor to null.");
 
     /// <summary>Returns whether a file starts like JSON. A bracket alone may also begin the title of a CSV file.
     /// </summary>
@@ -37,7 +40,10 @@ internal sealed class JsonEntries(StrictReader reader, Action<string> warn)
             yield return entry;
         }
 
-        WarnOfFurtherPages();
+        if (_hasFurtherPages)
+        {
+            yield return MissingPages;
+        }
     }
 
     /// <summary>Reads objects that may span lines, inside arrays or one after another.</summary>
@@ -71,15 +77,9 @@ internal sealed class JsonEntries(StrictReader reader, Action<string> warn)
             throw new InvalidDataException($"line {_line}: The array has no closing bracket. Is the file complete?");
         }
 
-        WarnOfFurtherPages();
-    }
-
-    private void WarnOfFurtherPages()
-    {
         if (_hasFurtherPages)
         {
-            warn("The last page in the file has a cursor to further pages, whose items are missing. "
-                + "The list commands of tm write all pages with --output json.");
+            yield return MissingPages;
         }
     }
 

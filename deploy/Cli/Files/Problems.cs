@@ -22,9 +22,6 @@ internal sealed class Problems(Session session)
     public void Add(string message) =>
         session.Note(++Count <= ShownMax ? message : Count == ShownMax + 1 ? "Further errors are not shown." : null);
 
-    /// <summary>Prints a message that does not count as an error.</summary>
-    public void Warn(string message) => session.Note(message);
-
     /// <summary>Runs a step, and records its <see cref="FormatException"/>. The result is then null.</summary>
     public T? Try<T>(Func<T?> step)
         where T : class

@@ -16,17 +16,16 @@ internal sealed class JobFile(TextFile file, Func<StrictReader, IEnumerable<Entr
     public static JobFile Of(TextFile file, JobFileOptions options, Session session)
     {
         var start = file.ReadStart();
-        HashSet<string> warnings = [];
         if (start.Length == 0 || JsonEntries.HasLines(file))
         {
             options.NoteUnusedColumns([]);
-            return new(file, reader => new JsonEntries(reader, WarnOnce).ReadLines()) { IsJsonLines = true };
+            return new(file, reader => new JsonEntries(reader).ReadLines()) { IsJsonLines = true };
         }
 
         if (JsonEntries.IsJson(start))
         {
             options.NoteUnusedColumns([]);
-            return new(file, reader => new JsonEntries(reader, WarnOnce).ReadAll());
+            return new(file, reader => new JsonEntries(reader).ReadAll());
         }
 
         var table = CsvTable.Find(file, options.FieldOf) ?? throw new InvalidDataException(Explain(file));
@@ -45,9 +44,6 @@ internal sealed class JobFile(TextFile file, Func<StrictReader, IEnumerable<Entr
         }
 
         return new(file, reader => table.Read(reader, columns));
-
-        // An import reads its file once to check it, and once to send it.
-        void WarnOnce(string warning) => session.Note(warnings.Add(warning) ? warning : null);
     }
 
     /// <summary>Reads the file from its start, one entry at a time.</summary>

@@ -160,7 +160,7 @@ public sealed class ApplyTests(TutorialNode node) : FileTests(node)
     [InlineData("", "The file is empty.")]
     [InlineData(Routes + "        <<: [{paused: true}, 1]", "line 6, column 9: << must be followed by a mapping")]
     [InlineData(Root + "    routes:", "or {} for none")]
-    [InlineData(Routes + "    schedule: {}", "keep_delivered, but has 'schedule'")]
+    [InlineData(Routes + "    schedule: {}", "finished_retention_ms, but has 'schedule'")]
     [InlineData(Routes + "      hook: {}", "line 6, column 7: hook is given twice.")]
     [InlineData("databases:\n\tshop:\n    routes: {}", "line 2, column 1: Indent with spaces")]
     [InlineData("db,id,type\n$DB,,", "line 2: id is missing.")]

@@ -10,23 +10,22 @@ public sealed class PageTests(TutorialNode node) : FileTests(node)
     [InlineData(Page, 1)]
     [InlineData($"[{Page}]", 1)]
     [InlineData(Page + "\n" + """{"jobs":[],"cursor":null}""", 0)]
-    public async Task An_import_warns_once_if_further_pages_are_missing(string file, int warningCount)
+    public async Task An_import_is_refused_if_further_pages_are_missing(string file, int errorCount)
     {
         await CreateRouteAsync();
 
         var result = await RunAsync($"job import {Db} c", file);
 
-        AssertDone(result);
-        Assert.Equal(warningCount, result.Errors.AsSpan().Count("cursor to further pages"));
-        Assert.Equal("a\n", await Tm.OutputAsync($"job list {Db} c --ids"));
+        Assert.Equal((errorCount, errorCount), (result.Status, result.Errors.AsSpan().Count("to further pages")));
+        Assert.Equal(errorCount == 0 ? "a\n" : "", await Tm.OutputAsync($"job list {Db} c --ids"));
     }
 
     [Fact]
-    public async Task Apply_warns_if_further_pages_are_missing()
+    public async Task Apply_is_refused_if_further_pages_are_missing()
     {
         var result = await RunAsync("apply", """{"routes":[{"db":"$DB","id":"a","type":"pull"}],"cursor":"next"}""");
 
-        AssertDone(result);
-        Assert.Matches(@"(?s)cursor to further pages.*Made 1 of 1 change\.", result.Errors);
+        AssertRefused("cursor to further pages", result);
+        Assert.Empty(await ListAsync($"route list {Db}", "id"));
     }
 }
