@@ -22,9 +22,6 @@ public readonly struct JobTags : IEquatable<JobTags>
 
     public int Count => Bytes.Count((byte)0);
 
-    /// <summary>The first tag without its zero byte; empty if there is none.</summary>
-    public ReadOnlySpan<byte> First => IsEmpty ? [] : Bytes[..Bytes.IndexOf((byte)0)];
-
     /// <summary>Encodes validated tags.</summary>
     /// <exception cref="InvariantViolationException">There are too many, or one is malformed.</exception>
     public static JobTags Of(IEnumerable<KeyValuePair<string, string>> tags)

@@ -21,9 +21,13 @@ public sealed class MemoryRowStore : IRowStore
 
     public int Count { get; private set; }
 
+    /// <summary>The number of lookups, plus the rows that scans have returned.</summary>
+    public long ReadCount { get; private set; }
+
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {
         value = default;
+        ReadCount++;
         if (!TryFind(key, out var block, out var row))
         {
             return false;
@@ -82,6 +86,7 @@ public sealed class MemoryRowStore : IRowStore
             }
 
             var count = Math.Min(end, rowsMax);
+            ReadCount += count;
             into.EnsureCapacity(into.Count + count);
             foreach (var found in rest[..count])
             {

@@ -18,11 +18,6 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
     /// <summary>The most index rows to read, including tombstones.</summary>
     private const int RowsMax = 16_384;
 
-    /// <summary>The index of waits has the lanes of all databases, so it is read further, in larger pages.</summary>
-    private const int WaitRowsMax = 131_072;
-
-    private const int WaitRowsPerTurn = 256;
-
     public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
 
     internal override string Owner => Database;
@@ -43,9 +38,15 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
             yield return null;
         }
 
-        foreach (var step in FindOldest(vnode, keys))
+        if (from is not null)
         {
-            yield return step;
+            var search = new OldestLanes(vnode.VNode, Database, Limit, from);
+            while (search.TryStep())
+            {
+                yield return null;
+            }
+
+            keys.AddRange(search.Found.FindAll(key => !keys.Contains(key)));
         }
 
         var lanes = new List<LaneView>();
@@ -84,34 +85,6 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
     {
         writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Database));
         writer.VarInt(Limit);
-    }
-
-    /// <summary>Adds the lanes with the oldest waits to a list. Each item stands for one page.</summary>
-    private IEnumerable<JobAnswer?> FindOldest(JobStateMachine vnode, List<JobKey> keys)
-    {
-        var prefix = RowKeys.Part(Database);
-        var entries = new List<(long Rank, JobKey Lane)>();
-        byte[]? from = null;
-        for (var rowCount = 0; entries.Count < Limit && rowCount < WaitRowsMax;)
-        {
-            var next = vnode.VNode.Jobs.Lanes.Waits.ReadPage(from, WaitRowsPerTurn, entries);
-            entries.RemoveAll(entry => !entry.Lane.Bytes.StartsWith(prefix));
-            if (!vnode.Probe.HasMissed)
-            {
-                from = next;
-                rowCount = next is null ? WaitRowsMax : rowCount + WaitRowsPerTurn;
-            }
-
-            yield return null;
-        }
-
-        foreach (var (_, lane) in entries[..Math.Min(Limit, entries.Count)])
-        {
-            if (!keys.Contains(lane))
-            {
-                keys.Add(lane);
-            }
-        }
     }
 
     /// <returns>False if the probe has missed.</returns>

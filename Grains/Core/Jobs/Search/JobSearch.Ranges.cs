@@ -7,6 +7,9 @@ internal sealed partial class JobSearch
 {
     private const int RankBytes = 8;
 
+    /// <summary>The counters that a step reads to find the next hour with jobs. Some may be tombstones.</summary>
+    private const int HourRows = 16;
+
     /// <summary>The wanted states, without those whose counters are zero; null before the first step.</summary>
     private StateSet? _statesPresent;
 
@@ -85,7 +88,7 @@ internal sealed partial class JobSearch
     private JobPosition? ReadDue(Range range)
     {
         range = range with { After = JobPosition.Max(range.After, new JobPosition(vnode.DueFloor.Value, default)) };
-        var isCut = ScanRange([RowSpace.Due], range, skippedKeyBytes: 0);
+        var isCut = ScanRange([RowSpace.Due], FromFirstHourWithJobs(range), skippedKeyBytes: 0, _rowsPerRange);
         foreach (var stored in _rows)
         {
             if (!stored.IsDeleted && _matcher.MatchesKey(stored.Key.Span[(1 + RankBytes)..]))
@@ -97,6 +100,29 @@ internal sealed partial class JobSearch
         }
 
         return isCut ? WithoutForeignKey(PositionOf(_rows[^1], 1, [])) : null;
+    }
+
+    /// <summary>The due index has the jobs of all databases. So a search skips the hours in which its database has
+    /// none. The range is empty if the probe misses.</summary>
+    private Range FromFirstHourWithJobs(Range range)
+    {
+        const long HourMs = JobCounters.HourMs;
+        byte[] prefix = [RowSpace.Counters, JobCounters.ByHour, .. _matcher.Database];
+        byte[] from = [.. prefix, .. RowKeys.Ordered(new UnixMs(range.After.Rank / HourMs * HourMs))];
+        if (!Jobs.Index.Counters.TryFlush())
+        {
+            return range with { After = JobPosition.End };
+        }
+
+        var isCut = Scan(from, RowKeys.After(prefix), HourRows);
+        var first = _rows.FindIndex(static row => JobCounters.CountOf(row) != 0);
+        if (first < 0 && !isCut)
+        {
+            return range with { After = JobPosition.End };
+        }
+
+        var hour = RowKeys.ReadDue(_rows[first < 0 ? ^1 : first].Key.Span, prefix.Length);
+        return range with { After = JobPosition.Max(range.After, new JobPosition(hour.Value, default)) };
     }
 
     /// <summary>Clients get positions as cursors, so a position must not name another database's job. The same jobs
@@ -111,10 +137,44 @@ internal sealed partial class JobSearch
             : position with { Key = JobKey.Of(filter.Database, First, First) };
     }
 
+    /// <summary>Each tag's entries include all matching jobs. So a step reads a page of each, and keeps the page that
+    /// reaches furthest. That tag is the rarest in this part of the order.</summary>
     private JobPosition? ReadIndex(JobState state, Range range)
     {
-        var prefix = JobIndex.PrefixOf(_matcher.Database, filter.Tags.First, state);
-        var isCut = ScanRange(prefix, range, _matcher.Database.Length);
+        if (filter.Tags.IsEmpty)
+        {
+            return ReadEntries(state, tag: [], range);
+        }
+
+        var first = _candidates.Count;
+        var furthest = default(JobPosition);
+        foreach (var tag in filter.Tags)
+        {
+            var own = _candidates.Count;
+            var reached = ReadEntries(state, tag, range);
+            if (reached <= furthest)
+            {
+                _candidates.RemoveRange(own, _candidates.Count - own);
+                continue;
+            }
+
+            _candidates.RemoveRange(first, own - first);
+            if (reached is null)
+            {
+                return null;
+            }
+
+            furthest = reached.Value;
+        }
+
+        return furthest;
+    }
+
+    private JobPosition? ReadEntries(JobState state, ReadOnlySpan<byte> tag, Range range)
+    {
+        var prefix = JobIndex.PrefixOf(_matcher.Database, tag, state);
+        var rowsMax = Math.Max(1, _rowsPerRange / Math.Max(1, filter.Tags.Count));
+        var isCut = ScanRange(prefix, range, _matcher.Database.Length, rowsMax);
         foreach (var stored in _rows)
         {
             var isWanted = !stored.IsDeleted
@@ -133,7 +193,7 @@ internal sealed partial class JobSearch
 
     /// <summary>Scans rows whose keys are a prefix, a rank, and a job's key without its first bytes.</summary>
     /// <returns>Whether the range may have further rows.</returns>
-    private bool ScanRange(byte[] prefix, Range range, int skippedKeyBytes)
+    private bool ScanRange(byte[] prefix, Range range, int skippedKeyBytes, int rowsMax)
     {
         _rows.Clear();
         if (range.After.Rank >= range.EndRank)
@@ -151,7 +211,7 @@ internal sealed partial class JobSearch
             from = [.. from, .. key.Bytes[skippedKeyBytes..], 0];
         }
 
-        return Scan(from, [.. prefix, .. RowKeys.Ordered(new UnixMs(range.EndRank))], _rowsPerRange);
+        return Scan(from, [.. prefix, .. RowKeys.Ordered(new UnixMs(range.EndRank))], rowsMax);
     }
 
     private static JobPosition PositionOf(in StoredRow row, int prefixBytes, ReadOnlySpan<byte> database)

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Jobs.Search;
 /// limited amount of work and sees one state of the vnode. Entries may be applied between steps.</summary>
 /// <remarks>
 /// If few ids can match, a step reads them all and sorts them. Otherwise it merges one ordered range for each wanted
-/// state: the entries of the first tag, or else the due index and the index by state. Claimed jobs come from memory.
+/// state: the entries of the rarest tag, or else the due index and the index by state. Claimed jobs come from memory.
 /// </remarks>
 internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, JobPosition after, bool needsRows)
 {
