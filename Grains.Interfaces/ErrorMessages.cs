@@ -33,7 +33,7 @@ public static class ErrorMessages
         [ErrorCodes.RouteNotFound] = (404, "There is no such route."),
         [ErrorCodes.RouteDeleted] = (409, "The route was deleted."),
         [ErrorCodes.RouteInUse] = (409, "The route has unfinished jobs or schedules."),
-        [ErrorCodes.VNodeFull] = (507, "A limit of the store is reached."),
+        [ErrorCodes.VNodeFull] = (507, "A limit of the store is reached. Dead and unknown jobs count towards it."),
         [ErrorCodes.NotLeader] = (503, "The job's vnode has no leader at the moment. Nothing was done."),
         [ErrorCodes.Overloaded] = (429, "A queue or its memory is at its limit. Nothing was done."),
         [ErrorCodes.ProposalLost] = (503, "A change of leader interrupted the request. Nothing was done."),
@@ -68,11 +68,12 @@ public static class ErrorMessages
         [ErrorCodes.DatabaseJobsFull] =
             (507, "The database has as many unfinished jobs as its jobs_max allows. Raise it" + InItsRecord),
         [ErrorCodes.DatabaseBytesFull] =
-            (507, "The jobs of the database take as many bytes as its job_bytes_max allows. Raise it" + InItsRecord),
+            (507, "The jobs of the database take as many bytes as its job_bytes_max allows. Its dead and unknown jobs "
+                + "count too: redrive or delete them. Or raise the limit" + InItsRecord),
         [ErrorCodes.TooManyTests] =
             (429, "The route was tested less than a second ago, or too many tests are being sent. Nothing was sent."),
         [ErrorCodes.DatabaseInUse] =
-            (409, "The database has routes, schedules or unfinished jobs. Delete them first."),
+            (409, "The database has routes, schedules, or unfinished, dead or unknown jobs. Delete them first."),
         [ErrorCodes.ApiKeyNotFound] = (404, "There is no such key."),
         [ErrorCodes.ApiKeyExists] =
             (409, "There is a key of this name. Choose another name, or delete that key first."),

@@ -41,7 +41,8 @@ public sealed record DatabaseSpec
     [Id(7)]
     public long? FinishedRetentionMs { get; init; }
 
-    /// <summary>How long dead and unknown jobs stay readable, in ms: a minute to 10 years.</summary>
+    /// <summary>How long dead and unknown jobs stay readable, in ms: a minute to 10 years. By default, they stay until
+    /// they are redriven or deleted.</summary>
     [Id(8)]
     public long? DeadRetentionMs { get; init; }
 

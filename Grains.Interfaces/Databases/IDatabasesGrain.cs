@@ -23,7 +23,7 @@ public interface IDatabasesGrain : IGrainWithIntegerKey
     public Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null);
 
     /// <summary>Deletes the limits of a database, so that it is no longer listed. Refused while it has routes,
-    /// schedules or unfinished jobs. Finished jobs stay until their retention ends.</summary>
+    /// schedules, or unfinished, dead or unknown jobs. Other jobs stay until their retention ends.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("delete")]
     public Task<DatabaseReply> DeleteAsync(string name, RequestOptions? options = null);

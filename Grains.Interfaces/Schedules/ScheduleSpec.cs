@@ -47,8 +47,7 @@ public sealed record ScheduleSpec
     [Id(9)]
     public long JitterMs { get; init; }
 
-    /// <summary>How many finished jobs are kept: 1 to 1,000. Dead and unknown jobs stay for their usual
-    /// retention.</summary>
+    /// <summary>How many finished jobs are kept: 1 to 1,000. It removes no dead or unknown job.</summary>
     [Id(10)]
     public int KeepLast { get; init; } = Limits.KeepLastDefault;
 

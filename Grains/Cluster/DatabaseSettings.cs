@@ -20,7 +20,6 @@ public sealed class DatabaseSettings
         JobsMax = int.MaxValue,
         JobMibMax = int.MaxValue,
         FinishedRetentionMinutes = MinutesMax,
-        DeadRetentionMinutes = MinutesMax,
     };
 
     /// <summary>The maximum number of routes of a database: 1 to 100,000, the limit of a cluster.</summary>
@@ -40,9 +39,10 @@ public sealed class DatabaseSettings
     [Range(1, MinutesMax)]
     public int FinishedRetentionMinutes { get; set; } = 24 * 60;
 
-    /// <summary>How long dead and unknown jobs stay readable, in minutes: up to 10 years.</summary>
+    /// <summary>How long dead and unknown jobs stay readable, in minutes: up to 10 years. If it is not set, they stay
+    /// until they are redriven or deleted.</summary>
     [Range(1, MinutesMax)]
-    public int DeadRetentionMinutes { get; set; } = 7 * 24 * 60;
+    public int? DeadRetentionMinutes { get; set; }
 
     /// <summary>Converts the limits for the core, capped at the upper bounds.</summary>
     public DatabaseDefaults ToDefaults(DatabaseSettings maxima)
@@ -54,7 +54,7 @@ public sealed class DatabaseSettings
             JobsMax = Math.Min(JobsMax, maxima.JobsMax),
             JobMibMax = Math.Min(JobMibMax, maxima.JobMibMax),
             FinishedRetentionMinutes = Math.Min(FinishedRetentionMinutes, maxima.FinishedRetentionMinutes),
-            DeadRetentionMinutes = Math.Min(DeadRetentionMinutes, maxima.DeadRetentionMinutes),
+            DeadRetentionMinutes = new[] { DeadRetentionMinutes, maxima.DeadRetentionMinutes }.Min(),
         }.ToDefaults();
     }
 

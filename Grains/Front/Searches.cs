@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Forecasts;
 using TimeMachine.Grains.Interfaces;
@@ -95,14 +96,15 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
         });
     }
 
-    /// <summary>Returns null if each vnode has confirmed that a database has no unfinished job; otherwise the error.
-    /// </summary>
+    /// <summary>Returns null if each vnode has confirmed that a database has no unfinished, dead or unknown job;
+    /// otherwise the error.</summary>
     public async Task<ErrorReply?> CheckNoJobsAsync(string database)
     {
-        var unfinished = new JobFilter { Database = database, States = StateSet.Unfinished };
+        var states = StateSet.Unfinished.With(JobState.Dead).With(JobState.Unknown);
+        var open = new JobFilter { Database = database, States = states };
         var reply = await RunAsync(database, invalid: null, async search =>
         {
-            var parts = await search.CountAsync(new VNodeQuery(QueryKind.Count, unfinished), CheckTime, enough: 1);
+            var parts = await search.CountAsync(new VNodeQuery(QueryKind.Count, open), CheckTime, enough: 1);
             if (parts.Any(static part => part.Counts.Sum() > 0))
             {
                 throw new QueryRefusedException(ErrorCode.DatabaseInUse);

@@ -51,6 +51,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
             loop => loop.Core.Trigger.Counters.SendsReleased),
         new("jobs_created_total", "Jobs created.", loop => loop.Core.Tally.CreatedCount),
         new("jobs_expired_total", "Jobs that expired.", loop => loop.Core.Trigger.Counters.JobsExpired),
+        new("undecided_jobs", "Stored dead and unknown jobs, in the vnodes that the node leads.",
+            loop => LedVNodes(loop).Sum(vnode => vnode.DeadCount + vnode.InDoubtCount)),
         new("retention_lag_seconds", "How far retention is from the clock, in the vnodes that the node leads.",
             loop => LedVNodes(loop).Max(vnode => RetentionLagMs(vnode, loop)) / 1_000.0 ?? 0),
         new("lane_waiting_jobs", "Jobs that wait for a place in a lane, in the vnodes that the node leads.",
@@ -73,10 +75,8 @@ internal sealed record NodeInstrument(string Name, string Description, Func<Node
 
     public bool IsCounter => Name.EndsWith("_total", StringComparison.Ordinal);
 
-    private static long? RetentionLagMs(JobStateMachine vnode, NodeLoop loop) => vnode.RetentionLagMs(
-        loop.Core.Clock.Own(loop.Now),
-        DatabaseDefaults.UsualFinishedRetentionMs,
-        DatabaseDefaults.UsualDeadRetentionMs);
+    private static long? RetentionLagMs(JobStateMachine vnode, NodeLoop loop) =>
+        vnode.RetentionLagMs(loop.Core.Clock.Own(loop.Now), DatabaseDefaults.UsualFinishedRetentionMs);
 
     private static IEnumerable<JobStateMachine> LedVNodes(NodeLoop loop) => loop.Core.Replicas
         .Where(static replica => replica.ArmedTerm != default)

@@ -90,6 +90,13 @@ groups:
         annotations:
           summary: "Jobs of route {{ $labels.db }}/{{ $labels.route }} became dead or unknown"
           description: "Repair the recipient, then send the jobs again with redrive."
+      - alert: TimeMachineJobsUndecided
+        expr: sum by (job) (timemachine_undecided_jobs) > 0
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} dead or unknown jobs wait for a decision"
+          description: "Redrive or delete them: see docs/failures.md."
       - alert: TimeMachineJobsExpire
         expr: sum by (job) (increase(timemachine_jobs_expired_total[10m])) > 0
         labels: { severity: warning }

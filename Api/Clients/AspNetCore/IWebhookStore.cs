@@ -2,8 +2,8 @@ namespace TimeMachine.AspNetCore;
 
 /// <summary>Remembers handled webhooks by their <c>webhook-id</c>, so that duplicates are dropped.</summary>
 /// <remarks>Without a registered store, each process remembers ids in memory. A scoped store shares its scope with the
-/// handler, so both can use one database transaction. Keep ids for at least ten days: a job is retried for three days,
-/// and can be redriven for another week.</remarks>
+/// handler, so both can use one database transaction. Keep ids for as long as their jobs can come again: a job is
+/// retried for three days, and a dead one can be redriven until it is deleted.</remarks>
 public interface IWebhookStore
 {
     /// <summary>Called before the handler. Must be atomic: of several overlapping calls for one id, only one may return

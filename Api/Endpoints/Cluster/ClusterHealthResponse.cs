@@ -4,7 +4,7 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 internal readonly struct ClusterHealthResponse(HealthReply health)
 {
     /// <summary><c>red</c>: a vnode or the system group has no leader. <c>yellow</c>: all have one, but there are
-    /// other problems.</summary>
+    /// other problems. Dead jobs are listed as a problem, but leave the status <c>green</c>.</summary>
     /// <example>green</example>
     [AllowedValues("green", "yellow", "red")]
     public string Status => NameOf(health.Status);
@@ -32,9 +32,9 @@ internal readonly struct ClusterHealthResponse(HealthReply health)
     };
 }
 
-/// <summary>One reason why the cluster is not green.</summary>
+/// <summary>Something in the cluster that needs attention.</summary>
 /// <param name="Code" example="nodes_down">A stable name. Later versions may add names.</param>
 /// <param name="Status" example="yellow">The best status that the cluster can have with this problem.</param>
 /// <param name="Message" example="These nodes do not respond: node3.">The problem, for people.</param>
 internal sealed record ClusterProblemResponse(
-    string Code, [property: AllowedValues("yellow", "red")] string Status, string Message);
+    string Code, [property: AllowedValues("green", "yellow", "red")] string Status, string Message);

@@ -60,9 +60,9 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
     }
 
     /// <summary>Delete an empty database</summary>
-    /// <remarks>Deletes the limits of a database that has no routes, schedules or unfinished jobs, so that it is no
-    /// longer listed. Finished jobs stay until their retention ends. The key needs the scope <c>cluster:admin</c>.
-    /// </remarks>
+    /// <remarks>Deletes the limits of a database that has no routes, no schedules, and no unfinished, dead or unknown
+    /// jobs, so that it is no longer listed. Other jobs stay until their retention ends. The key needs the scope
+    /// <c>cluster:admin</c>.</remarks>
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.DatabaseInUse)]
     private async Task<ApiResult<DatabaseDeletionResponse>> DeleteAsync(string db, ApiCall call)

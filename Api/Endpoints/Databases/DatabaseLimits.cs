@@ -46,7 +46,8 @@ internal class DatabaseLimits
     [Range(Limits.RetentionMsMin, Limits.RetentionMsMax)]
     public long? FinishedRetentionMs { get; set; }
 
-    /// <summary>How long dead and unknown jobs stay readable, in milliseconds.</summary>
+    /// <summary>How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are
+    /// redriven or deleted.</summary>
     [Range(Limits.RetentionMsMin, Limits.RetentionMsMax)]
     public long? DeadRetentionMs { get; set; }
 

@@ -56,8 +56,7 @@ internal abstract record ScheduleRequest : TimingRequest
     [Range(0, Limits.JitterMsMax)]
     public long? JitterMs { get; set => field = Note(value, ScheduleFields.JitterMs); }
 
-    /// <summary>How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default:
-    /// 10.</summary>
+    /// <summary>How many finished jobs are kept. It removes no dead or unknown job. Default: 10.</summary>
     [Range(1, Limits.KeepLastMax)]
     public long? KeepLast { get; set => field = Note(value, ScheduleFields.KeepLast); }
 

@@ -7,13 +7,9 @@ public sealed record DatabaseDefaults
     /// <summary>The retention that vnodes apply to delivered, cancelled and expired jobs, in ms: a day.</summary>
     public const long UsualFinishedRetentionMs = 24 * 3_600_000L;
 
-    /// <summary>The retention that vnodes apply to dead and unknown jobs, in ms: 7 days.</summary>
-    public const long UsualDeadRetentionMs = 7 * 24 * 3_600_000L;
-
     /// <summary>Whether a default retention differs from the usual one.</summary>
     public bool HasRetention =>
-        FinishedRetentionMs is not (null or UsualFinishedRetentionMs)
-        || DeadRetentionMs is not (null or UsualDeadRetentionMs);
+        FinishedRetentionMs is not (null or UsualFinishedRetentionMs) || DeadRetentionMs is not null;
 
     public int RoutesMax { get; init; } = 10_000;
 
@@ -26,6 +22,6 @@ public sealed record DatabaseDefaults
     /// <summary>The retention of delivered, cancelled and expired jobs, in ms; null for the usual one.</summary>
     public long? FinishedRetentionMs { get; init; }
 
-    /// <summary>The retention of dead and unknown jobs, in ms; null for the usual one.</summary>
+    /// <summary>The retention of dead and unknown jobs, in ms; null to keep them until someone decides.</summary>
     public long? DeadRetentionMs { get; init; }
 }

@@ -34,13 +34,16 @@ public sealed class DatabaseTable
     /// <summary>Whether any database may keep its delivered jobs. If not, a delivery needs no lookup.</summary>
     private bool MayKeepDelivered { get; set; }
 
-    /// <summary>Returns a database's retention of finished and of dead jobs, in ms; null for the usual one.</summary>
+    /// <summary>Returns a database's retention of finished and of dead jobs, in ms; null if it is not set.</summary>
     public (long? FinishedMs, long? DeadMs) RetentionOf(string name)
     {
         var record = _entries.GetValueOrDefault(name).Record;
         return (record?.FinishedRetentionMs ?? Defaults.FinishedRetentionMs,
             record?.DeadRetentionMs ?? Defaults.DeadRetentionMs);
     }
+
+    /// <summary>Returns whether a database keeps its dead and unknown jobs until someone decides.</summary>
+    public bool KeepsDead(string name) => RetentionOf(name).DeadMs is null;
 
     /// <summary>Returns a database's record, or a record with no limits set if none is stored.</summary>
     public Database Of(string name) => _entries.GetValueOrDefault(name).Record ?? new Database { Name = name };

@@ -74,6 +74,9 @@ public sealed record NodeReport
     /// <summary>The number of jobs in doubt in the vnodes that the node leads.</summary>
     public long InDoubtCount { get; init; }
 
+    /// <summary>The number of other dead and unknown jobs in those vnodes. Version 0.5.0 does not report it.</summary>
+    public long DeadJobCount { get; init; }
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -134,6 +137,7 @@ public sealed record NodeReport
         if (Level >= FeatureLevel.DiskWaits)
         {
             writer.U8((byte)SlowDisks);
+            writer.VarI64(DeadJobCount);
         }
 
         return writer.Written.ToArray();
@@ -215,6 +219,11 @@ public sealed record NodeReport
         if (report.Level >= FeatureLevel.DiskWaits && reader.Remaining > 0)
         {
             report = report with { SlowDisks = (DiskKinds)reader.U8() };
+        }
+
+        if (report.Level >= FeatureLevel.DiskWaits && reader.Remaining > 0)
+        {
+            report = report with { DeadJobCount = reader.VarI64() };
         }
 
         return report;

@@ -41,14 +41,25 @@ public sealed partial class JobStateMachine
     /// <summary>The timestamp of the last move of the floors of finished jobs; 0 if none is recorded.</summary>
     public UnixMs FloorsMovedAt => Jobs.Finished.Clock.MovedAt;
 
-    /// <summary>Returns how far the floors are from where a clock puts them, in either direction, in ms. It is 0 until
-    /// they have moved once.</summary>
-    public long RetentionLagMs(UnixMs time, long finishedRetentionMs, long deadRetentionMs)
+    /// <summary>The number of dead and unknown jobs, without those in doubt.</summary>
+    public long DeadCount => Jobs.Finished.Kept.Total.Count - InDoubtCount;
+
+    /// <summary>Returns how far the floor of finished jobs is from where a clock puts it, in either direction, in ms.
+    /// It is 0 until the floors have moved once.</summary>
+    public long RetentionLagMs(UnixMs time, long finishedRetentionMs) => Jobs.Floors == default
+        ? 0
+        : Math.Abs(Jobs.Finished.Clock.At(time) - finishedRetentionMs - Jobs.Floors.FinishedFloor);
+
+    /// <summary>Returns whether the floor of dead and unknown jobs may rise to a time.</summary>
+    /// <remarks>Up to version 0.5.0, a job without a retention got a finish time that the floor reaches after a week.
+    /// No command changes that time, so the floor waits for such jobs. But the databases of a vnode share the floor, so
+    /// it cannot wait once a retention that someone has set ends.</remarks>
+    /// <param name="floor">The wanted floor.</param>
+    /// <param name="keepsDead">Returns whether a database has no retention for these jobs.</param>
+    public bool MayRaiseDeadFloor(UnixMs floor, Predicate<string> keepsDead)
     {
-        var now = Jobs.Finished.Clock.At(time);
-        var finishedLagMs = now - finishedRetentionMs - Jobs.Floors.FinishedFloor;
-        var deadLagMs = now - deadRetentionMs - Jobs.Floors.DeadFloor;
-        return Jobs.Floors == default ? 0 : Math.Max(Math.Abs(finishedLagMs), Math.Abs(deadLagMs));
+        var reached = Jobs.Databases.WithKeptBytesUpTo(floor);
+        return DeadCount == 0 || reached.Count == 0 || !reached.TrueForAll(keepsDead);
     }
 
     /// <summary>Adds the jobs and bytes of each database to the sums, and returns the number of databases.</summary>

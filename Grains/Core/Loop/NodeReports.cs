@@ -13,6 +13,8 @@ public static class NodeReports
     public static NodeReport Of(NodeLoop loop, bool isStopping)
     {
         var (core, engine, now) = (loop.Core, loop.Core.Engine, loop.Now);
+        var led = engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)
+            .Select(raft => core.Find(raft.Group)?.Machine).OfType<JobStateMachine>().ToList();
         return new NodeReport
         {
             Node = core.Self,
@@ -33,8 +35,8 @@ public static class NodeReports
             CutFrom = core.Fitness.CutFrom,
             IsDiskSlow = core.Fitness.IsDiskSlow,
             SlowDisks = core.Fitness.SlowDisks,
-            InDoubtCount = engine.Groups.Where(static raft => raft.Role == RaftRole.Leader)
-                .Sum(raft => (core.Find(raft.Group)?.Machine as JobStateMachine)?.InDoubtCount ?? 0),
+            InDoubtCount = led.Sum(static vnode => vnode.InDoubtCount),
+            DeadJobCount = led.Sum(static vnode => vnode.DeadCount),
             Disputed = core.ListDisputed(),
             Damaged = [.. loop.Stopped.Keys, .. engine.Groups.Where(raft => raft.LacksRows).Select(raft => raft.Group)],
         };

@@ -23,6 +23,10 @@ public sealed record LeadingState(
     /// <inheritdoc cref="JobStateMachine.FloorsMovedAt"/>
     public UnixMs FloorsMovedAt { get; init; }
 
+    /// <summary>Decides whether the floor of dead jobs may rise to a time. It reads the state when it is called.
+    /// </summary>
+    public Predicate<UnixMs> MayRaiseDeadFloor { get; init; } = static _ => true;
+
     /// <summary>Copies the values from the applied state.</summary>
     public static LeadingState Of(JobStateMachine reader) => new(
         reader.Applied, reader.DueFloor, [.. reader.OpenClaims], [.. reader.RoutesWithBacklog])

@@ -74,6 +74,9 @@ internal sealed class LedGroup(GroupId id, Term term, ClockView clock, UnixMs du
     /// frequent changes of the leader would stop the retention.</summary>
     public UnixMs InheritedMoveAt { get; set; }
 
+    /// <inheritdoc cref="LeadingState.MayRaiseDeadFloor"/>
+    public Predicate<UnixMs> MayRaiseDeadFloor { get; set; } = static _ => true;
+
     /// <summary>The due floor that was last proposed; initially the applied one.</summary>
     public UnixMs FloorProposed { get; set; } = dueFloor;
 

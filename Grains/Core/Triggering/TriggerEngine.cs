@@ -396,8 +396,8 @@ public sealed class TriggerEngine
     /// <inheritdoc cref="TurnBuffer.WithRetention"/>
     public JobCommand WithRetention(JobCommand command) => _buffer.WithRetention(command);
 
-    /// <inheritdoc cref="TurnBuffer.RetentionOf"/>
-    public DatabaseTerms RetentionOf(string database) => _buffer.RetentionOf(database);
+    /// <inheritdoc cref="TurnBuffer.RetentionOf(string, UnixMs)"/>
+    public DatabaseTerms RetentionOf(string database, UnixMs time) => _buffer.RetentionOf(database, time);
 
     private ClaimRecord? FindOpen(GroupId groupId, CommandNumber claim) =>
         _claims.Deposed.Find(groupId, claim) ?? _groups.Find(groupId)?.FindClaim(claim);

@@ -195,8 +195,9 @@ public sealed record TriggerOptions
     /// <summary>How long delivered, cancelled and expired jobs stay readable, in ms.</summary>
     public long FinishedRetentionMs { get; init; } = DatabaseDefaults.UsualFinishedRetentionMs;
 
-    /// <summary>How long dead and unknown jobs stay readable, in ms.</summary>
-    public long DeadRetentionMs { get; init; } = DatabaseDefaults.UsualDeadRetentionMs;
+    /// <summary>How far the floor of dead and unknown jobs is behind the time, in ms. The stored jobs of all releases
+    /// count their retention from this distance.</summary>
+    public long DeadFloorLagMs { get; init; } = 7 * 24 * 3_600_000L;
 
     /// <summary>The longest Retry-After that is obeyed, in ms.</summary>
     public int RetryAfterMaxMs { get; init; } = 86_400_000;

@@ -92,23 +92,28 @@ internal sealed class TurnBuffer(TriggerContext context)
     /// therefore shifts the job's finish time.</remarks>
     public JobCommand WithRetention(JobCommand command)
     {
-        var databases = context.Routes.Databases;
-        if (!databases.HasRetention || command is not KeyedCommand { NeedsRetention: true, Key: var key })
+        if (command is not KeyedCommand { NeedsRetention: true } keyed)
         {
             return command;
         }
 
-        var terms = RetentionOf(key.Database);
-        return terms == default ? command : command with { Terms = terms };
+        var terms = RetentionOf(keyed.Key, command.Time);
+        terms = terms with { DeadExtraMs = keyed.MayEndDead ? terms.DeadExtraMs : 0, Refusal = command.Terms.Refusal };
+        return terms == command.Terms ? command : command with { Terms = terms };
     }
 
-    /// <summary>Returns how the retention of a database differs from the usual one.</summary>
-    public DatabaseTerms RetentionOf(string database)
+    /// <summary>Returns the terms for a command about a job. It decodes the database's name only if necessary.
+    /// </summary>
+    public DatabaseTerms RetentionOf(JobKey job, UnixMs time) =>
+        RetentionOf(context.Routes.Databases.HasRetention ? job.Database : "", time);
+
+    /// <summary>Returns how a database's retention shifts the finish time of a job that ends at a time.</summary>
+    public DatabaseTerms RetentionOf(string database, UnixMs time)
     {
         var (finishedMs, deadMs) = context.Routes.Databases.RetentionOf(database);
         return new DatabaseTerms(
             finishedMs is { } finished ? finished - Options.FinishedRetentionMs : 0,
-            deadMs is { } dead ? dead - Options.DeadRetentionMs : 0);
+            deadMs is { } dead ? dead - Options.DeadFloorLagMs : DatabaseTerms.Endless - time);
     }
 
     /// <summary>Returns the next claim step. Outcomes that wait for it share messages and syncs with claims.</summary>

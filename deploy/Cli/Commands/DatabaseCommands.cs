@@ -12,7 +12,7 @@ internal sealed class DatabaseCommands(Session session)
         Field.Number("--request-bytes-max", "request_bytes_max", "The most memory for request bodies on each node"),
         Field.List("--allow-network", "allow_networks", "network", "A private network or name that webhooks may reach"),
         Field.Duration("--finished-retention", "finished_retention_ms", "How long finished jobs stay readable"),
-        Field.Duration("--dead-retention", "dead_retention_ms", "How long dead and unknown jobs stay readable"),
+        Field.Duration("--dead-retention", "dead_retention_ms", "How long dead and unknown jobs stay. Default: no end"),
         Field.Switch("--keep-succeeded", "keep_delivered", "Whether all succeeded jobs are kept for 'tm job replay'"),
     ];
 

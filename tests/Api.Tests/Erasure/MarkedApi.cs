@@ -68,6 +68,15 @@ internal sealed class MarkedApi : IAsyncDisposable
         return answer.Body.Length == 0 ? new JsonObject() : answer.Json;
     }
 
+    /// <summary>Sends a request that must be refused, and returns the text of the response.</summary>
+    public async Task<string> RefusalAsync(string line, string? body = null)
+    {
+        var answer = await SendAsync(line.Split(' ')[0], Marked(line.Split(' ')[1]), body, []);
+
+        Assert.True(answer.Status >= 400, $"{line}: {answer.Text}");
+        return answer.Text;
+    }
+
     /// <summary>Lets time pass until the finished jobs of a database are gone. Their retention must be short.
     /// </summary>
     public async Task AwaitRetentionAsync(string database)

@@ -50,8 +50,8 @@ internal sealed class MarkedTour(MarkedApi api)
 
         await api.OkAsync("DELETE /key/" + (await api.OkAsync("GET /key"))["keys"]![0]!["id"]);
         Wait();
-        await api.OkAsync("DELETE /database/~db");
         await api.AwaitRetentionAsync("~db");
+        await api.OkAsync("DELETE /database/~db");
     }
 
     /// <summary>Returns the fields of TLS. The text in front of a PEM block is stored with it.</summary>

@@ -12,7 +12,7 @@ public sealed class RetentionClockTests
     private const long YearMs = 365 * DayMs;
     private readonly AVnode _vnode = new();
 
-    private long LagMs => _vnode.Machine.RetentionLagMs(_vnode.Now, DayMs, 7 * DayMs);
+    private long LagMs => _vnode.Machine.RetentionLagMs(_vnode.Now, DayMs);
 
     [Theory]
     [InlineData(30 * DayMs)]

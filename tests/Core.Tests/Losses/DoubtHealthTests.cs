@@ -20,4 +20,17 @@ public sealed class DoubtHealthTests
         var problems = ClusterHealth.Of(cluster.Plan, received).Problems;
         Assert.Equal(text, string.Concat(problems.Select(static problem => problem.Message.Split(" after")[0])));
     }
+
+    [Fact]
+    public void Dead_jobs_are_listed_but_leave_the_cluster_green()
+    {
+        var cluster = new ReportedCluster(3);
+        var sent = cluster.Reports.All.Select(report => report with { Level = FeatureLevel.Newest, DeadJobCount = 2 });
+
+        var received = new ClusterReports([.. sent.Select(report => NodeReport.Decode(report.Encode())!)]);
+
+        var health = ClusterHealth.Of(cluster.Plan, received);
+        Assert.StartsWith("6 jobs are dead", Assert.Single(health.Problems).Message, StringComparison.Ordinal);
+        Assert.Equal(HealthStatus.Green, health.Status);
+    }
 }

@@ -74,10 +74,14 @@ public sealed class DatabaseFlowTests
         const long hourMs = 3_600_000;
         Set(new Database { Name = "shop", FinishedRetentionMs = hourMs, DeadRetentionMs = 10 * 24 * hourMs });
         var trigger = _world.Nodes[0].Core.Trigger;
-        var command = new CancelJob { Key = JobKey.Of("shop", "carts", "a") };
+        var command = new GiveUpJob { Key = JobKey.Of("shop", "carts", "a"), Time = new UnixMs(hourMs) };
+        var other = JobKey.Of("other", "c", "a");
 
         Assert.Equal(new DatabaseTerms(-23 * hourMs, 3 * 24 * hourMs), trigger.WithRetention(command).Terms);
-        Assert.Equal(default, trigger.WithRetention(command with { Key = JobKey.Of("other", "c", "a") }).Terms);
+        Assert.Equal(
+            new DatabaseTerms(0, DatabaseTerms.Endless - command.Time),
+            trigger.WithRetention(command with { Key = other }).Terms);
+        Assert.Equal(default, trigger.WithRetention(new CancelJob { Key = other }).Terms);
     }
 
     private void Set(Database database)

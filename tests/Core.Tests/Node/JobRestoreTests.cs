@@ -65,6 +65,23 @@ public sealed partial class JobRestoreTests
         Assert.Equal(expected, _new.Ask(JobCommandKind.Replay, "a").Code);
     }
 
+    [Theory]
+    [InlineData(null, JobState.Dead)]
+    [InlineData(Hour, null)]
+    public void An_old_dead_job_is_restored_unless_its_database_has_a_retention(long? retentionMs, JobState? expected)
+    {
+        _old.Create("a");
+        _old.Resolve("a", _old.Claim("a"), OutcomeKind.Dead);
+        _routes.Databases.Put(new Database { Name = "shop", DeadRetentionMs = retentionMs });
+        _new.Now += 1_000 * Hour;
+        _new.AdvanceFinishedFloor(_new.Now - Hour, _new.Now - Hour);
+
+        Restore();
+
+        Assert.Equal(expected, _new.StateOf("a"));
+        Assert.Equal(expected is null ? null : _old.Now, _new.Get("a")?.EndedAt);
+    }
+
     [Fact]
     public void A_repeat_changes_nothing()
     {

@@ -59,7 +59,11 @@ public sealed class NodeSetup(
         ArgumentNullException.ThrowIfNull(run);
         var world = run.World;
         world.ReplayOptions = ReplayOptions;
-        var checks = new JobCheckOptions { CommonClock = world.CommonClock };
+        var checks = new JobCheckOptions
+        {
+            CommonClock = world.CommonClock,
+            KeepsDead = SimNode.KeepsDead(world.Seed),
+        };
         var observer = new SimObserver(
             world.Draws.Recipients.Next(), checks, () => EpochUs + world.NowUs, world.Violate);
         var (plan, nodes) = (new ClusterPlan(run), new List<SimNode>());

@@ -29,6 +29,9 @@ public sealed partial class SimNode
     /// <summary>In one run of this many, the retention of finished jobs ends during the run.</summary>
     private const int ShortRetentionEvery = 3;
 
+    /// <summary>Half of the runs with a short retention give one to dead jobs too.</summary>
+    public static bool KeepsDead(ulong seed) => seed % (2 * ShortRetentionEvery) != 0;
+
     private NodeLoopOptions LoopOptionsOf()
     {
         var log = new LogOptions
@@ -40,6 +43,7 @@ public sealed partial class SimNode
             ReserveBytes = 2L * Host.LogDisk.SegmentBytes,
             BatchBytesMax = Host.LogDisk.SegmentBytes,
         };
+        var trigger = TriggerOptionsOf();
         var options = new NodeLoopOptions
         {
             Self = Id,
@@ -60,7 +64,8 @@ public sealed partial class SimNode
                     AgeMsMax = 80_000,
                     FreshBytesMax = _run.World.Seed % SmallMemoryEvery == 0 ? SmallMemoryBytes : LargeMemoryBytes,
                 },
-                Trigger = TriggerOptionsOf(),
+                Trigger = trigger,
+                Databases = new() { DeadRetentionMs = KeepsDead(_run.World.Seed) ? null : trigger.DeadFloorLagMs },
                 Jobs = new JobOptions
                 {
                     DrawnAgeMs = JobCheckOptions.DrawnAgeMs,
@@ -116,7 +121,7 @@ public sealed partial class SimNode
         }
 
         return _run.World.Seed % ShortRetentionEvery == 0 && !_run.Swarm.KeepsFinishedJobs
-            ? options with { FinishedRetentionMs = 90_000, DeadRetentionMs = 180_000, FinishedFloorEveryMs = 60_000 }
+            ? options with { FinishedRetentionMs = 90_000, DeadFloorLagMs = 180_000, FinishedFloorEveryMs = 60_000 }
             : options;
     }
 

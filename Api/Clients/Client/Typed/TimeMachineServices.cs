@@ -75,6 +75,7 @@ public static class TimeMachineServices
         services.AddSingleton<ApplicationStart>().AddSingleton<RunningJobs>().AddSingleton<StrandedJobs>();
         services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
         services.AddHostedService(static provider => provider.GetRequiredService<StrandedJobs>());
+        services.AddHostedService<DeadJobs>();
         services.AddSingleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>();
         JobsFirstHost.AddTo(services);
     }

@@ -205,7 +205,8 @@ class ClusterConfiguration(TypedDict):
 class ClusterHealth(TypedDict):
     """The health of the cluster, as the responding node sees it."""
     status: 'Literal["green", "yellow", "red"]'
-    """`red`: a vnode or the system group has no leader. `yellow`: all have one, but there are other problems."""
+    """`red`: a vnode or the system group has no leader. `yellow`: all have one, but there are other problems. Dead
+    jobs are listed as a problem, but leave the status `green`."""
     problems: 'list[ClusterProblem]'
     """Everything that needs attention, the worst first."""
     leaderless_vnodes: 'list[int]'
@@ -217,10 +218,10 @@ class ClusterHealth(TypedDict):
 
 
 class ClusterProblem(TypedDict):
-    """One reason why the cluster is not green."""
+    """Something in the cluster that needs attention."""
     code: 'str'
     """A stable name. Later versions may add names."""
-    status: 'Literal["yellow", "red"]'
+    status: 'Literal["green", "yellow", "red"]'
     """The best status that the cluster can have with this problem."""
     message: 'str'
     """The problem, for people."""
@@ -273,7 +274,8 @@ class Database(TypedDict):
     finished_retention_ms: NotRequired['int | None']
     """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
     dead_retention_ms: NotRequired['int | None']
-    """How long dead and unknown jobs stay readable, in milliseconds."""
+    """How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven
+    or deleted."""
     keep_delivered: NotRequired['bool | None']
     """True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that
     they can be replayed."""
@@ -325,7 +327,8 @@ class DatabaseLimits(TypedDict):
     finished_retention_ms: NotRequired['int | None']
     """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
     dead_retention_ms: NotRequired['int | None']
-    """How long dead and unknown jobs stay readable, in milliseconds."""
+    """How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven
+    or deleted."""
     keep_delivered: NotRequired['bool | None']
     """True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that
     they can be replayed."""
@@ -357,7 +360,8 @@ class DatabaseSpec(TypedDict):
     finished_retention_ms: NotRequired['int | None']
     """How long delivered, cancelled and expired jobs stay readable, in milliseconds."""
     dead_retention_ms: NotRequired['int | None']
-    """How long dead and unknown jobs stay readable, in milliseconds."""
+    """How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven
+    or deleted."""
     keep_delivered: NotRequired['bool | None']
     """True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that
     they can be replayed."""
@@ -2099,7 +2103,7 @@ class SchedulePatch(TypedDict):
     """Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so
     that their jobs do not arrive together. Default: 0."""
     keep_last: NotRequired['int | None']
-    """How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10."""
+    """How many finished jobs are kept. It removes no dead or unknown job. Default: 10."""
     alert: NotRequired['AlertSpec | None']
     """Sends a job to a route if the schedule has not succeeded in time. Default: no alerts."""
     route: NotRequired['str']
@@ -2226,7 +2230,7 @@ class ScheduleSpec(TypedDict):
     """Delays all jobs by one fixed amount of up to this many milliseconds. The amount differs between schedules, so
     that their jobs do not arrive together. Default: 0."""
     keep_last: NotRequired['int | None']
-    """How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10."""
+    """How many finished jobs are kept. It removes no dead or unknown job. Default: 10."""
     alert: NotRequired['AlertSpec | None']
     """Sends a job to a route if the schedule has not succeeded in time. Default: no alerts."""
     route: 'str'

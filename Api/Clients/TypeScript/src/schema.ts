@@ -982,7 +982,7 @@ export interface paths {
         post?: never;
         /**
          * Delete an empty database
-         * @description Deletes the limits of a database that has no routes, schedules or unfinished jobs, so that it is no longer listed. Finished jobs stay until their retention ends. The key needs the scope `cluster:admin`.
+         * @description Deletes the limits of a database that has no routes, no schedules, and no unfinished, dead or unknown jobs, so that it is no longer listed. Other jobs stay until their retention ends. The key needs the scope `cluster:admin`.
          */
         delete: operations["deleteDatabase"];
         options?: never;
@@ -1771,7 +1771,7 @@ export interface components {
         /** @description The health of the cluster, as the responding node sees it. */
         ClusterHealth: {
             /**
-             * @description `red`: a vnode or the system group has no leader. `yellow`: all have one, but there are other problems.
+             * @description `red`: a vnode or the system group has no leader. `yellow`: all have one, but there are other problems. Dead jobs are listed as a problem, but leave the status `green`.
              * @example green
              * @enum {string}
              */
@@ -1790,7 +1790,7 @@ export interface components {
              */
             down_nodes: string[];
         };
-        /** @description One reason why the cluster is not green. */
+        /** @description Something in the cluster that needs attention. */
         ClusterProblem: {
             /**
              * @description A stable name. Later versions may add names.
@@ -1802,7 +1802,7 @@ export interface components {
              * @example yellow
              * @enum {string}
              */
-            status: "yellow" | "red";
+            status: "green" | "yellow" | "red";
             /**
              * @description The problem, for people.
              * @example These nodes do not respond: node3.
@@ -1901,7 +1901,7 @@ export interface components {
             finished_retention_ms?: number | null;
             /**
              * Format: int64
-             * @description How long dead and unknown jobs stay readable, in milliseconds.
+             * @description How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven or deleted.
              */
             dead_retention_ms?: number | null;
             /** @description True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that they can be replayed. */
@@ -1996,7 +1996,7 @@ export interface components {
             finished_retention_ms?: number | null;
             /**
              * Format: int64
-             * @description How long dead and unknown jobs stay readable, in milliseconds.
+             * @description How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven or deleted.
              */
             dead_retention_ms?: number | null;
             /** @description True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that they can be replayed. */
@@ -2050,7 +2050,7 @@ export interface components {
             finished_retention_ms?: number | null;
             /**
              * Format: int64
-             * @description How long dead and unknown jobs stay readable, in milliseconds.
+             * @description How long dead and unknown jobs stay readable, in milliseconds. By default, they stay until they are redriven or deleted.
              */
             dead_retention_ms?: number | null;
             /** @description True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that they can be replayed. */
@@ -4841,7 +4841,7 @@ export interface components {
             jitter_ms?: number | null;
             /**
              * Format: int64
-             * @description How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10.
+             * @description How many finished jobs are kept. It removes no dead or unknown job. Default: 10.
              */
             keep_last?: number | null;
             /** @description Sends a job to a route if the schedule has not succeeded in time. Default: no alerts. */
@@ -5043,7 +5043,7 @@ export interface components {
             jitter_ms?: number | null;
             /**
              * Format: int64
-             * @description How many finished jobs are kept. Dead and unknown jobs stay for their usual retention. Default: 10.
+             * @description How many finished jobs are kept. It removes no dead or unknown job. Default: 10.
              */
             keep_last?: number | null;
             /** @description Sends a job to a route if the schedule has not succeeded in time. Default: no alerts. */

@@ -54,7 +54,7 @@ public sealed record ClusterHealth
             .Concat(DelayProblems.Find(nodes, reports))
             .Concat(CertificateProblems.Find(nodes, reports))
             .Concat(BackupProblems.Find(nodes, reports))
-            .Concat(DoubtProblems.Find(reports))
+            .Concat(UndecidedJobs.Find(reports))
             .Concat(FindZoneProblem(plan, leaders))
             .Concat(TimeZoneProblems.Find(nodes, reports)));
 

@@ -3,7 +3,7 @@ namespace TimeMachine.Core.Cluster;
 /// <summary>The state of a cluster as a whole. A higher value is worse.</summary>
 public enum HealthStatus : byte
 {
-    /// <summary>Every group has a leader and all its copies, and nothing else needs attention.</summary>
+    /// <summary>Every group has a leader and all its copies, and the nodes need no attention.</summary>
     Green = 0,
 
     /// <summary>Every group has a leader, but something needs attention.</summary>
@@ -13,7 +13,7 @@ public enum HealthStatus : byte
     Red = 2,
 }
 
-/// <summary>One reason why a cluster is not green.</summary>
+/// <summary>Something in a cluster that needs attention.</summary>
 /// <param name="Code">A stable name in snake case. It is the label of a metric.</param>
 /// <param name="Message">Whole sentences. Clients without a key can read it, so it has no secret or address.</param>
 /// <param name="Status">The best status that the cluster can have with this problem.</param>

@@ -19,6 +19,8 @@ public sealed record CancelJob : ClientCommand
         writer.Optional(IfMatch);
     }
 
+    internal override bool MayEndDead => false;
+
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         if (!TryFind(vnode, out var row, out var answer))

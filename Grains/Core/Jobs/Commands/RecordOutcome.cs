@@ -152,6 +152,8 @@ public record RecordOutcome : VersionCommand
         }
     }
 
+    internal override bool MayEndDead => Outcome is not (OutcomeKind.Complete or OutcomeKind.Release);
+
     internal override JobAnswer Apply(ApplyContext vnode) => ApplyTo(vnode, vnode.Jobs.Find(Key));
 
     private protected JobAnswer ApplyTo(ApplyContext vnode, JobRow? row)

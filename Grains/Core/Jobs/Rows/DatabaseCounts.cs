@@ -38,10 +38,27 @@ internal sealed class DatabaseCounts
             ref var counts = ref _databases.ValueAt(index);
             var bytes = counts.Done.DropBelow(doneFloor) + counts.Kept.DropBelow(keptFloor);
             counts.Use += new DatabaseUse(0, -bytes);
-            _hoursBytes += counts.Done.MemoryBytes + counts.Kept.MemoryBytes;
+            _hoursBytes += counts.Use == default ? 0 : counts.Done.MemoryBytes + counts.Kept.MemoryBytes;
         }
 
-        _databases.RemoveAll(static counts => counts.Use == default && counts.Done.IsEmpty && counts.Kept.IsEmpty);
+        // Hours without bytes may remain that no floor reaches. They must not keep the name from an erasure.
+        _databases.RemoveAll(static counts => counts.Use == default);
+    }
+
+    /// <summary>Lists the databases with dead or unknown jobs whose retention counts from the hour of a time, or from
+    /// an earlier one.</summary>
+    public List<string> WithKeptBytesUpTo(UnixMs time)
+    {
+        var names = new List<string>();
+        for (var index = 0; index < _databases.Count; index++)
+        {
+            if (_databases.ValueAt(index).Kept.HasBytesUpTo(time))
+            {
+                names.Add(System.Text.Encoding.UTF8.GetString(_databases.NameAt(index)));
+            }
+        }
+
+        return names;
     }
 
     public DatabaseUse Of(ReadOnlySpan<byte> name) => _databases.Of(name).Use;

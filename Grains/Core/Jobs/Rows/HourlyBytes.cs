@@ -20,6 +20,10 @@ internal struct HourlyBytes
 
     private readonly Span<Entry> Entries => _entries;
 
+    /// <summary>Returns whether the hour of a time or an earlier one has bytes.</summary>
+    public readonly bool HasBytesUpTo(UnixMs time) =>
+        Array.Exists(_entries ?? [], entry => entry.Bytes > 0 && entry.Hour <= time.Value / HourMs);
+
     /// <summary>Adds the bytes of a job. Negative bytes remove it, from the entry that has absorbed its hour.</summary>
     public void Add(UnixMs finishedAt, long bytes)
     {

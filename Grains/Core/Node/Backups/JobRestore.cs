@@ -153,7 +153,18 @@ public sealed record JobRestore
 
     /// <summary>Returns a job's row as this cluster stores it, with the state that it had in the backup.</summary>
     internal JobRow Adapt(in StoredJob job, VNodeId? source) =>
-        job.Row with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
+        Retained(job) with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
+
+    /// <summary>A dead or unknown job stays if its database has no retention here, however old the backup is.
+    /// </summary>
+    private JobRow Retained(in StoredJob job) =>
+        job.Row.KeepsBody && job.Row.FinishedAt < DatabaseTerms.Endless && Routes.Databases.KeepsDead(job.Key.Database)
+            ? job.Row with
+            {
+                FinishedAt = DatabaseTerms.Endless,
+                RetentionShiftMs = DatabaseTerms.Endless - job.Row.EndedAt,
+            }
+            : job.Row;
 
     /// <summary>Jobs without a lane stay in the order of their keys, which is the cheapest to store.</summary>
     private static (long TriggerTimeMs, long Rank) TurnOf(JobRow row) =>

@@ -122,7 +122,7 @@ internal sealed class BulkOperations(NodeContext node) : VNodeDuty<Upkeep>(node)
 
         if (command is AdvanceOperation step)
         {
-            var terms = Node.Trigger.RetentionOf(operation!.Spec.Filter.Database);
+            var terms = Node.Trigger.RetentionOf(operation!.Spec.Filter.Database, step.Time);
             command = step with { Salt = Node.NextSalt(), RouteRevision = Node.Routes.Revision, Terms = terms };
         }
 

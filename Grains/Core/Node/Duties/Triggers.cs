@@ -116,6 +116,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
             {
                 IsHandedOver = core.FollowsTransfer,
                 Predecessor = isOfLastTerm ? (first.Node, first.Claim) : null,
+                MayRaiseDeadFloor = floor => jobs.MayRaiseDeadFloor(floor, node.Routes.Databases.KeepsDead),
             };
             node.Trigger.OnLeading(replica.Group, core.Term, state, node.Clock.VotersOf(core.Configuration), now);
         }

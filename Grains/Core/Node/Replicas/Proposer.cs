@@ -26,7 +26,7 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
     /// <summary>Adds a command to the entry that the group's leader proposes at the next turn.</summary>
     public void Add(GroupReplica replica, JobCommand command, Waiter waiter, MonoMs now, NodeOutput output)
     {
-        command = WithRetention(command);
+        command = trigger.WithRetention(command);
         replica.Batch.Level = engine.Level;
         if (HasManyLargeRows(replica) || !replica.Batch.TryAdd(command))
         {
@@ -130,15 +130,6 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
     private static bool HasManyLargeRows(GroupReplica replica) =>
         replica.Machine is JobStateMachine { VNode.Jobs: var jobs }
         && replica.Batch.Count * Math.Max(jobs.LargestRowBytes, jobs.UsualRowBytes) >= EntryRowBytesMax;
-
-    /// <summary>Adds the database's retention to a command, and keeps its refusal.</summary>
-    private JobCommand WithRetention(JobCommand command)
-    {
-        var retained = trigger.WithRetention(command);
-        return retained.Terms.Refusal == command.Terms.Refusal
-            ? retained
-            : retained with { Terms = retained.Terms with { Refusal = command.Terms.Refusal } };
-    }
 
     private void Propose(GroupReplica replica, MonoMs now, NodeOutput output)
     {

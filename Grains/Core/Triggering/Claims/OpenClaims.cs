@@ -305,6 +305,9 @@ internal sealed class OpenClaims
         LeaseMs = claim.LeaseMs,
         AwaitsReceipt = claim.AwaitsReceipt,
         OnDead = claim.Route.OnDead.IsEmpty ? null : new OnDeadTerms(claim.Route.OnDead, Options.VNodeCount),
+
+        // Each claim needs terms, and adding them later would copy the command.
+        Terms = _buffer.RetentionOf(claim.Key, time),
     };
 
     /// <summary>Passes a committed claim to the sender. A claim for a worker waits in its grant instead.</summary>

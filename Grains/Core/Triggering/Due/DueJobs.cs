@@ -43,6 +43,7 @@ internal sealed class DueJobs
         group.NextFloorAt = now + Options.FloorStepMs;
         group.NextFinishedFloorAt = now + Options.FinishedFloorEveryMs;
         group.InheritedMoveAt = state.FloorsMovedAt;
+        group.MayRaiseDeadFloor = state.MayRaiseDeadFloor;
         _groups.SetTimer(group, now);
     }
 

@@ -87,11 +87,12 @@ internal sealed class DueSweep(
 
         group.InheritedMoveAt = default;
         group.NextFinishedFloorAt = context.Now + Options.FinishedFloorEveryMs;
+        var deadFloor = group.Clock.Now - Options.DeadFloorLagMs;
         buffer.Post(group, new AdvanceFinishedFloor
         {
             Time = group.Clock.Now,
             Floor = group.Clock.Now - Options.FinishedRetentionMs,
-            DeadFloor = group.Clock.Now - Options.DeadRetentionMs,
+            DeadFloor = group.MayRaiseDeadFloor(deadFloor) ? deadFloor : default,
         });
     }
 

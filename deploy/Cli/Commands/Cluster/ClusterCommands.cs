@@ -72,8 +72,26 @@ internal sealed partial class ClusterCommands(Session session)
         }
 
         session.Output.WriteResult(ClusterWait.SummaryOf(cluster), whole);
+        if (session.Output.IsTable)
+        {
+            await NoteUndecidedJobsAsync();
+        }
+
         var isGood = cluster.IsComplete && cluster.Nodes.All(static node => node.IsReady || !node.IsPlanned);
         return isGood ? ExitStatus.Done : ExitStatus.Refused;
+    }
+
+    /// <summary>The table of nodes does not show the jobs that wait for a person.</summary>
+    private async Task NoteUndecidedJobsAsync()
+    {
+        var health = await session.SendAsync(new(HttpMethod.Get, "/cluster/health"));
+        foreach (var problem in health.GetProperty("problems").EnumerateArray())
+        {
+            if (problem.GetProperty("code").GetString() is "jobs_dead" or "jobs_in_doubt")
+            {
+                session.Note($"{problem.GetProperty("message")}");
+            }
+        }
     }
 
     private Command Wait()

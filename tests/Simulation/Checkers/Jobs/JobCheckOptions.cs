@@ -16,6 +16,9 @@ public sealed record JobCheckOptions
     /// <summary>The error that all good clocks share, if the run has one.</summary>
     public CommonClock? CommonClock { get; init; }
 
+    /// <summary>Whether dead and unknown jobs have no retention, and so must stay.</summary>
+    public bool KeepsDead { get; init; }
+
     /// <summary>After faults stopped, a due admissible job may wait this long, in milliseconds.</summary>
     public long LivenessMs { get; init; } = 30_000;
 

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Jobs;
 using TimeMachine.Simulation.Checkers.Linearizability;
 using TimeMachine.Simulation.Checkers.Search;
 
@@ -15,6 +16,17 @@ public sealed partial class JobChecker
 
     /// <summary>The checker of searches and counts.</summary>
     public SearchChecker Searches => field ??= new SearchChecker(_violations, _reach);
+
+    /// <summary>The retention of a job has ended. The rule is <c>dead-lapsed</c>.</summary>
+    public void Lapsed(string job, JobState state, CommandNumber number)
+    {
+        if (_options.KeepsDead && state is JobState.Dead or JobState.Unknown)
+        {
+            _violations.Add("dead-lapsed", $"{job} was {state}, and is gone although it had no retention");
+        }
+
+        Removed(job, number);
+    }
 
     /// <summary>A command removed a job. A finished job gets its final checks now.</summary>
     public void Removed(string job, CommandNumber number)

@@ -76,7 +76,7 @@ public sealed partial class OperationChecker(
         else
         {
             var old = rows.JobsAfter(commands, position).Where(job => VNodeRows.MayBeOver(job, after.PurgeFilter));
-            old.Where(job => after.Get(job.Key) is null).ToList().ForEach(job => Lapsed(operations, job.Key, number));
+            old.Where(job => after.Get(job.Key) is null).ToList().ForEach(job => Lapsed(operations, job, number));
         }
     }
 
@@ -104,10 +104,11 @@ public sealed partial class OperationChecker(
         operation.IsStopped |= isStopped;
     }
 
-    private void Lapsed(List<OperationModel> operations, JobKey key, CommandNumber number)
+    private void Lapsed(List<OperationModel> operations, JobView job, CommandNumber number)
     {
+        var key = job.Key;
         reach.Hit(Reach.RetentionEnded);
-        jobs.Removed(key.ToString(), number);
+        jobs.Lapsed(key.ToString(), job.State, number);
         operations.FindAll(known => known.Owed.ContainsKey(key)).ForEach(known => known.Lapsed.Add(key));
     }
 

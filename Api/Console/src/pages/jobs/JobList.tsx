@@ -92,7 +92,7 @@ function NoJob({ db, mayMissTypes }: { db: string; mayMissTypes: boolean }) {
       {id_prefix && <p>The search matches the start of an id, or a whole id behind the key of a lane.</p>}
       {mayMissTypes && <p>A rare type in a shared lane may have been missed. Search for TYPE:{id_prefix}.</p>}
       {(id_prefix || tags) && <Elsewhere db={db} filter={filterOf(address.value.params)} />}
-      <p>By default, finished jobs are kept for a day, and dead ones for a week.</p>
+      <p>By default, finished jobs are kept for a day, and dead ones until you redrive or delete them.</p>
     </div>
   );
 }

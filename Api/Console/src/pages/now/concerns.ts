@@ -187,8 +187,8 @@ export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
 export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null): Concern[] {
   const planned = cluster?.nodes.filter((node) => node.planned) ?? [];
 
-  // The jobs in doubt are counted for each database.
-  const problems = health.problems.filter(({ code }) => code !== "jobs_in_doubt");
+  // Dead jobs and those in doubt are counted for each database.
+  const problems = health.problems.filter(({ code }) => code !== "jobs_dead" && code !== "jobs_in_doubt");
 
   // Each node has its own concerns, and one node alone is a deliberate choice.
   const hidden = ["nodes_down", "storage_full", ...(planned.length === 1 ? ["too_few_nodes"] : [])];

@@ -1,0 +1,30 @@
+using System.Linq;
+
+namespace TimeMachine.Core.Cluster;
+
+/// <summary>Counts the jobs that wait for a person: those in doubt, and the other dead and unknown ones.</summary>
+internal static class UndecidedJobs
+{
+    public static IEnumerable<HealthProblem> Find(ClusterReports reports)
+    {
+        if (reports.All.Sum(static report => report.InDoubtCount) is > 0 and var inDoubtCount)
+        {
+            yield return new(
+                "jobs_in_doubt",
+                $"{SubjectOf(inDoubtCount)} in doubt after a loss of data. List them with "
+                    + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/in-doubt.md.");
+        }
+
+        // One tenant's failed job must not stop a script that waits for a green cluster, as in a rolling upgrade.
+        if (reports.All.Sum(static report => report.DeadJobCount) is > 0 and var deadCount)
+        {
+            yield return new(
+                "jobs_dead",
+                $"{SubjectOf(deadCount)} dead or unknown. List them with "
+                    + "'tm job search DATABASE --state dead,unknown', and redrive or delete them: see docs/failures.md.",
+                HealthStatus.Green);
+        }
+    }
+
+    private static string SubjectOf(long count) => count == 1 ? "1 job is" : $"{count} jobs are";
+}

@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace TimeMachine.Clients.Tests.Deployments;
+
+public sealed class DeadJobHealthTests : DeploymentTestBase
+{
+    [Fact]
+    public async Task The_workers_are_degraded_until_their_dead_jobs_are_decided()
+    {
+        var deployment = await StartAsync(builder => builder.AddJobType(
+            (Report job) => { throw new InvalidOperationException("broken"); },
+            new() { Retry = RetryPlan.None }));
+        var jobs = Cluster.Client.Jobs("report");
+        await jobs.CreateAsync(new() { Id = "a", Route = "report", Meta = "{}", Delay = TimeSpan.Zero });
+        HealthCheckResult result = default;
+
+        await deployment.RunUntilAsync(NamesDeadJobAsync);
+        Assert.Equal(HealthStatus.Degraded, result.Status);
+        await jobs.CancelAsync("a");
+
+        await deployment.RunUntilAsync(async () => !await NamesDeadJobAsync());
+
+        async Task<bool> NamesDeadJobAsync()
+        {
+            var check = ActivatorUtilities.CreateInstance<WorkerHealthCheck>(deployment.App.Services);
+            result = await check.CheckHealthAsync(new());
+            return result.Description?.Contains("report: Dead or unknown jobs: 1.", StringComparison.Ordinal) == true;
+        }
+    }
+}
