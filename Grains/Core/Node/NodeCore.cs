@@ -80,6 +80,7 @@ public sealed partial class NodeCore
             _memoryWaits,
             new BulkOperations(_node),
             new Leftovers(_node),
+            new MarkRenewals(_node),
             _quotas,
             _tenants,
             _comparisons,

@@ -51,6 +51,30 @@ public sealed class ErasureTests
         Assert.NotEmpty((await api.OkAsync("GET /activity/shop/history?route=mail"))["attempts"]!.AsArray());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task An_id_leaves_a_lane_that_does_not_move(int nodeCount)
+    {
+        await using var api = await MarkedApi.StartAsync(nodeCount, seed: 7);
+        await AddNeighbourAsync(api);
+        for (var job = 0; job < 20; job++)
+        {
+            // The first job holds the place, and the lane's row lists eight more.
+            var id = job == 9 ? "{lane}~id" : $"{{lane}}{job}";
+            await api.OkAsync(
+                "POST /job/shop/mails",
+                $$"""{"id":"{{id}}","route":"mail","lane":{"key":"lane"},"delay_ms":86400000000}""");
+        }
+
+        api.Cluster.Pass(TimeSpan.FromHours(1));
+        await api.OkAsync("POST /operation/shop", """{"action":"delete","filter":{"id_prefix":"{lane}~"}}""");
+        api.Cluster.Run(TimeSpan.FromSeconds(2));
+
+        ShouldBeErased(api);
+        Assert.Equal(18, (int)(await api.OkAsync("GET /count/shop/lanes"))["lanes"]![0]!["waiting_count"]!);
+    }
+
     [Fact]
     public async Task The_metric_exceeds_the_limit_while_old_nodes_keep_a_filter()
     {

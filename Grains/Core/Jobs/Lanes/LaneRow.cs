@@ -26,7 +26,7 @@ internal sealed class LaneRow(JobKey key)
     public const int ListedMax = 8;
 
     /// <summary>The leader refills the list while this many jobs are left, so that the lane need not wait.</summary>
-    private const int ListedMin = 2;
+    public const int ListedMin = 2;
 
     private const byte FirstVersion = 1;
     private const byte Version = 2;

@@ -125,6 +125,20 @@ internal abstract class VNodeDuty<TWork>(NodeContext node, int stepsPerTurn = 1)
         Node.Proposer.Add(work.Replica, command, waiter, now, output);
     }
 
+    /// <summary>Proposes a complete entry at once. <see cref="OnAnswer"/> gets one result for it.</summary>
+    /// <returns>False if the proposal was refused.</returns>
+    protected bool TryProposeEntry(TWork work, ReadOnlySpan<byte> payload, MonoMs now)
+    {
+        var token = _openCommands.Add((work, now));
+        var isProposed = Node.Proposer.TryPropose(work.Group, payload, new Waiter(this, token));
+        if (!isProposed)
+        {
+            _openCommands.Remove(token);
+        }
+
+        return isProposed;
+    }
+
     protected void End(GroupId group)
     {
         if (Led.Remove(group, out var work))

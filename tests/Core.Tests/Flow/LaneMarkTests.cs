@@ -1,0 +1,78 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Tests.Jobs;
+
+namespace TimeMachine.Core.Tests.Flow;
+
+/// <summary>A lane that does not move gives up the ids of removed jobs, and stays as it was.</summary>
+public sealed class LaneMarkTests
+{
+    private const int JobCount = 30;
+    private readonly AVnode _vnode = new();
+
+    [Theory]
+    [InlineData(1, false, 0)]
+    [InlineData(1, true, 0)]
+    [InlineData(1, false, 5)]
+    [InlineData(3, true, 3)]
+    public void A_renewal_changes_only_the_marks(int places, bool isFixed, int cancelledListedCount)
+    {
+        var ids = Enumerable.Range(0, JobCount).Select(static job => $"{{k}}{job:00}").ToList();
+        ids.ForEach(id => _vnode.Enter(id, places: places));
+        if (isFixed)
+        {
+            _vnode.Fix(new LaneTerms(places));
+        }
+
+        var before = _vnode.LaneOf()!;
+        string[] removed = [before.Frontier.Job.Id, .. before.Listed[..cancelledListedCount].Select(one => one.Job.Id)];
+        Remove(removed);
+        ids.RemoveAll(removed.Contains);
+        before = _vnode.LaneOf()!;
+        var jobs = ids.ConvertAll(Summary);
+
+        Assert.All(_vnode.ApplyAll([.. Plan()!]), static answer => Assert.True(answer.IsOk));
+
+        var after = _vnode.LaneOf()!;
+        Assert.Null(Plan());
+        Assert.Equal(("\u0001", null), (after.Frontier.Job.Id, after.Lowest));
+        Assert.Equal((before.Terms, before.FixedTerms), (after.Terms, after.FixedTerms));
+        Assert.Equal(before.Holders, after.Holders);
+        Assert.Equal(before.Listed, after.Listed);
+        Assert.Equal(jobs, ids.ConvertAll(Summary));
+        _vnode.Restart();
+        Assert.Equal(ids, _vnode.RunDue());
+    }
+
+    [Fact]
+    public void A_frontier_whose_job_waits_stays_when_only_the_other_mark_is_removed()
+    {
+        var ids = Enumerable.Range(0, 14).Select(static job => $"{{k}}{job:00}").ToList();
+        ids.ForEach(id => _vnode.Enter(id));
+        var sent = _vnode.RunDue(countMax: 6);
+        ids.AddRange(["{k}50", "{k}51", "{k}52", "{k}53"]);
+        ids[^4..].ForEach(id => _vnode.Enter(id));
+        var before = _vnode.LaneOf()!;
+        Assert.Null(Plan());
+        _vnode.Ask(JobCommandKind.Cancel, before.Listed[0].Job.Id);
+        Assert.Null(Plan());
+
+        Remove([before.Lowest!.Value.Job.Id]);
+        _vnode.ApplyAll([.. Plan()!]);
+
+        Assert.Null(_vnode.LaneOf()!.Lowest);
+        Assert.Equal(ids.Except([.. sent, before.Listed[0].Job.Id, before.Lowest.Value.Job.Id]), _vnode.RunDue());
+    }
+
+    private List<JobCommand>? Plan() => LaneMarks.PlanRenewal(_vnode.Machine, _vnode.LaneOf()!, _vnode.Now);
+
+    private object Summary(string id) =>
+        _vnode.Get(id) is { } job ? (job.Version, job.State, job.Due, job.IsParked) : id;
+
+    private void Remove(string[] ids)
+    {
+        Array.ForEach(ids, id => _vnode.Ask(JobCommandKind.Cancel, id));
+        _vnode.Now += 120_000;
+        _vnode.AdvanceFinishedFloor(_vnode.Now, default);
+    }
+}
