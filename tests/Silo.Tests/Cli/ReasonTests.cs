@@ -38,6 +38,21 @@ public sealed class ReasonTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Fact]
+    public async Task Dead_jobs_show_in_the_status_and_the_health_without_failing_them()
+    {
+        var lease = await StartJobAsync("undecided", "a");
+        await PostAsync("undecided", "settle", new { jobs = new[] { new { lease, outcome = "dead", error = "no" } } });
+        await _probe.WaitForAsync("/cluster/health", static () => false, "jobs_dead");
+
+        var status = await _tm.RunAsync("cluster status");
+        var health = await _tm.OutputAsync("cluster health");
+
+        Assert.True(status.Status == 0, status.ToString());
+        Assert.Contains("dead or unknown", status.ToString(), StringComparison.Ordinal);
+        Assert.Matches(@"green: \d+ jobs? (is|are) dead or unknown", health);
+    }
+
+    [Fact]
     public async Task A_job_shows_its_worker_and_progress_and_then_the_type_and_stack_of_its_error()
     {
         var lease = await StartJobAsync("details", "a");

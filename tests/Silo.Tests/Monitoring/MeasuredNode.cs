@@ -44,6 +44,7 @@ public sealed partial class MeasuredNode : IAsyncLifetime
         await node.Probe.WaitForAsync(
             "/metrics", static () => false, "timemachine_jobs_dead_total{db=\"shop\",route=\"bad\"} 1\n");
         await node.Probe.WaitForAsync("/metrics", static () => false, "route=\"good\",status=\"2xx\"} 1\n");
+        await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_undecided_jobs 1\n");
         await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_jobs_pending{db=\"shop\"}");
         await node.Probe.WaitForAsync("/metrics", static () => false, "timemachine_cluster_health 1\n");
         await node.WaitForNewestLevelAsync();

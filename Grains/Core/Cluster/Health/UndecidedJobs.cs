@@ -21,7 +21,8 @@ internal static class UndecidedJobs
             yield return new(
                 "jobs_dead",
                 $"{SubjectOf(deadCount)} dead or unknown. List them with "
-                    + "'tm job search DATABASE --state dead,unknown', and redrive or delete them: see docs/failures.md.",
+                    + "'tm job search DATABASE --state dead,unknown', and redrive or delete them: "
+                    + "see docs/failures.md.",
                 HealthStatus.Green);
         }
     }
