@@ -32,6 +32,11 @@ public sealed record BackupReply : Reply
     [Id(6)]
     public ImmutableArray<RouteName> ActiveRoutes { get; init; } = [];
 
+    /// <summary>When a repair or a recovery may have lost data, in ms since 1970. The last page of a vnode has those
+    /// of the vnode, and the pages of routes, keys and databases have those of the system group.</summary>
+    [Id(7)]
+    public ImmutableArray<long> LossTimesMs { get => field.IsDefault ? [] : field; init; }
+
     /// <summary>The cursor of the next page; null on the last page.</summary>
     [Id(5)]
     public string? Cursor { get; init; }

@@ -40,4 +40,8 @@ public sealed record ClusterView : Reply
     /// ordered by vnode and then by node, and those of the system group come first.</summary>
     [Id(7)]
     public ImmutableArray<OpenReplica> Replicas { get; init; } = [];
+
+    /// <summary>Eight hex digits that tell this cluster from others; null from a node before version 0.6.</summary>
+    [Id(8)]
+    public string? Fingerprint { get; init; }
 }

@@ -1,38 +1,30 @@
-using System.Security.Cryptography;
-using System.Text;
 using TimeMachine.Grains.Offline;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Backups;
 
-/// <summary>A series of backups in a directory. Other files in the directory are never touched.</summary>
-/// <remarks>Each method may throw <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.</remarks>
-public sealed class BackupDirectory
+/// <summary>The backups of one cluster in a directory, and their rotation. Other files are never touched.</summary>
+/// <remarks>The name of the series has the cluster's fingerprint, so a new and empty cluster never displaces the
+/// backups of a lost one. The files are numbered, so their order does not depend on a clock. Each method may throw
+/// <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.</remarks>
+/// <param name="path">The directory.</param>
+/// <param name="series">The start of the files' names.</param>
+public sealed class BackupDirectory(string path, string series)
 {
     /// <summary>A file whose name is that of a backup with this suffix takes the backup out of the rotation.</summary>
-    internal const string KeepSuffix = ".keep";
+    public const string KeepSuffix = ".keep";
 
     private const int PartialCountMax = 2;
 
-    private readonly string _path;
-    private readonly string _series;
-    private readonly bool _isNumbered;
+    /// <summary>Gets the name of each deleted file.</summary>
+    public Action<string>? OnDeleted { get; init; }
 
-    /// <summary>Opens the series of <c>tm</c>, which is ordered by the times in its names.</summary>
-    /// <param name="path">The directory.</param>
-    /// <param name="database">The only database in the backups; null for the whole cluster.</param>
-    public BackupDirectory(string path, string? database)
-        : this(path, database is null ? "cluster" : "db-" + Uri.EscapeDataString(database), isNumbered: false)
-    {
-    }
+    /// <summary>Gets the path of the last backup from before a loss, when it is taken out of the rotation.</summary>
+    public Action<string>? OnKept { get; init; }
 
-    private BackupDirectory(string path, string series, bool isNumbered)
-    {
-        _path = path;
-        _series = series;
-        _isNumbered = isNumbered;
-    }
-
-    internal string LockFile => Path.Combine(_path, $".{_series}.lock");
+    /// <summary>Makes the names in a directory durable. A share that has no such sync leaves that to its server.
+    /// </summary>
+    internal Func<string, bool> Sync { get; init; } = DiskNames.TrySync;
 
     /// <summary>Opens a backup. The newest one of a directory is no safe default: it may be of the empty cluster.
     /// </summary>
@@ -52,92 +44,100 @@ public sealed class BackupDirectory
         throw new FormatException($"'{file}' is a directory. Name one of its backups:{string.Concat(lines)}");
     }
 
-    /// <summary>Returns the path of a backup that begins at a time.</summary>
-    public string FileFor(DateTimeOffset time)
-    {
-        int? number = _isNumbered ? (List().Find(IsFinished)?.Number ?? 0) + 1 : null;
-        return Path.Combine(_path, BackupName.TextOf(_series, number, time));
-    }
+    /// <summary>Takes the lock that each change of the series needs. Returns null if another process has it.</summary>
+    public SeriesLock? TryLock() => SeriesLock.TryTake(Path.Combine(path, $".{series}.lock"));
 
-    /// <summary>Adds a backup that is verified and durable.</summary>
-    public async Task<BackupResult> AddAsync(BackupMaker maker, string file, CancellationToken token)
+    /// <summary>Adds a backup that is verified and durable, or none.</summary>
+    public async Task<BackupResult> AddAsync(
+        SeriesLock held, BackupMaker maker, DateTimeOffset now, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(maker);
-        var result = await maker.WriteFileAsync(file, token);
-        DiskNames.Sync(_path);
-        return result;
+        var files = List();
+        Delete(files.Where(static name => name.State == BackupState.Draft));
+        var number = (files.Find(static name => name.State != BackupState.Draft)?.Number ?? 0) + 1;
+        var file = Path.Combine(path, BackupName.TextOf(series, number, now));
+        try
+        {
+            var result = await maker.WriteFileAsync(file, verified => KeepLastIfLost(held, verified), token);
+            SyncOrDelete(result.Path);
+            return result;
+        }
+        catch (IOException error) when (error is StorageFullException || RealFileSystem.IsFull(error))
+        {
+            throw new IOException(
+                $"The disk of '{path}' is full. Free some space, or lower Backup:Keep (--keep in tm).", error);
+        }
     }
 
-    /// <summary>Deletes the files of earlier runs that were killed, and returns their names.</summary>
-    public List<string> DeleteDrafts(string next) => Delete(ListBefore(next, BackupState.Draft));
-
-    /// <summary>Deletes the backups that a new one displaces, and returns their names. A partial backup displaces
-    /// only other partial ones.</summary>
-    public List<string> Rotate(string newest, int keptCount)
+    /// <summary>Deletes the complete backups beyond a number, and the partial ones that are no longer needed. Call it
+    /// also before a backup, so that a lower number frees a full disk. The caller must have the lock.</summary>
+    public void Rotate(int keptCount)
     {
-        var partials = ListBefore(newest, BackupState.Partial);
-        if (NameOf(newest).State == BackupState.Partial)
+        var marks = Directory.EnumerateFiles(path, "*" + KeepSuffix).Select(Path.GetFileName).ToHashSet();
+        var files = List().FindAll(name => !marks.Contains(name.Text + KeepSuffix));
+        var completes = files.FindAll(static name => name.State == BackupState.Complete);
+        var oldestKept = completes.ElementAtOrDefault(keptCount - 1)?.Number ?? 0;
+        var partials = files.Where(static name => name.State == BackupState.Partial)
+            .Where((name, newerCount) => newerCount >= PartialCountMax || name.Number < oldestKept);
+        List<BackupName> surplus = [.. completes.Skip(keptCount), .. partials];
+        if (surplus.Count > 0)
         {
-            return Delete(partials.Skip(PartialCountMax - 1));
+            // The writer of the newest file may have been killed before it synced the name.
+            Sync(path);
+            Delete(surplus);
         }
-
-        List<BackupName> completes = [NameOf(newest), .. ListBefore(newest, BackupState.Complete)];
-        if (completes.Count < keptCount)
-        {
-            return [];
-        }
-
-        var oldestKept = completes[keptCount - 1];
-        return Delete(completes.Concat(partials).Where(name => name.Position.CompareTo(oldestKept.Position) < 0));
-    }
-
-    /// <summary>Opens the series of a cluster's nodes. Its name differs between clusters, so a new and empty cluster
-    /// never displaces the backups of a lost one. It is numbered, so its order does not depend on a clock.</summary>
-    internal static BackupDirectory OfNodes(string path, string clusterIdentity)
-    {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(clusterIdentity));
-        return new BackupDirectory(path, "cluster-" + Convert.ToHexStringLower(hash, 0, 4), isNumbered: true);
     }
 
     internal BackupName? FindLastComplete() => List().Find(static name => name.State == BackupState.Complete);
 
-    /// <summary>Takes a backup out of the rotation, and returns its path.</summary>
-    internal string Keep(BackupName name)
+    /// <summary>A backup after a repair or a recovery is complete, but lacks the lost jobs. The earlier one is marked
+    /// before the new one has its name, so that no crash lets a rotation delete it.</summary>
+    private void KeepLastIfLost(SeriesLock held, BackupResult next)
     {
-        var file = Path.Combine(_path, name.Text);
-        BackupDraft.OpenPrivate(file + KeepSuffix, FileMode.OpenOrCreate, FileShare.Read).Dispose();
-        DiskNames.Sync(_path);
-        return file;
+        if (next.Gaps is not null || next.LossSum == 0 || held.HasSeen(next.LossSum))
+        {
+            return;
+        }
+
+        if (FindLastComplete() is { } last)
+        {
+            var file = Path.Combine(path, last.Text);
+            BackupDraft.OpenPrivate(file + KeepSuffix, FileMode.OpenOrCreate, FileShare.Read).Dispose();
+            Sync(path);
+            OnKept?.Invoke(file);
+        }
+
+        held.NoteSeen(next.LossSum);
     }
 
-    private static bool IsFinished(BackupName name) => name.State != BackupState.Draft;
-
-    private BackupName NameOf(string file) => BackupName.Parse(Path.GetFileName(file), _isNumbered)
-        ?? throw new ArgumentException($"'{file}' is not a backup of this series.", nameof(file));
+    /// <summary>A file whose name may not be durable must not count as the last backup.</summary>
+    private void SyncOrDelete(string file)
+    {
+        try
+        {
+            Sync(path);
+        }
+        catch (IOException)
+        {
+            BackupDraft.Disk.DeleteFile(file);
+            throw;
+        }
+    }
 
     /// <summary>Lists the files of the series, newest first.</summary>
     private List<BackupName> List() =>
     [
-        .. Directory.EnumerateFiles(_path).Select(file => BackupName.Parse(Path.GetFileName(file), _isNumbered))
-            .OfType<BackupName>().Where(name => name.Series == _series)
-            .OrderByDescending(static name => name.Position),
+        .. Directory.EnumerateFiles(path).Select(static file => BackupName.Parse(Path.GetFileName(file)))
+            .OfType<BackupName>().Where(name => name.Series == series)
+            .OrderByDescending(static name => (name.Number, name.Time)),
     ];
 
-    /// <summary>Skips the files that have a .keep marker. A file with a later name is left out too, because one of two
-    /// clocks was wrong.</summary>
-    private List<BackupName> ListBefore(string limit, BackupState state)
+    private void Delete(IEnumerable<BackupName> files)
     {
-        var position = NameOf(limit).Position;
-        var marks = Directory.EnumerateFiles(_path, "*" + KeepSuffix).Select(Path.GetFileName).ToHashSet();
-        return List().FindAll(name => name.State == state
-            && name.Position.CompareTo(position) < 0
-            && !marks.Contains(name.Text + KeepSuffix));
-    }
-
-    private List<string> Delete(IEnumerable<BackupName> files)
-    {
-        var names = files.Select(static name => name.Text).ToList();
-        names.ForEach(name => BackupDraft.Disk.DeleteFile(Path.Combine(_path, name)));
-        return names;
+        foreach (var name in files)
+        {
+            BackupDraft.Disk.DeleteFile(Path.Combine(path, name.Text));
+            OnDeleted?.Invoke(name.Text);
+        }
     }
 }

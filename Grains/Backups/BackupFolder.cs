@@ -2,36 +2,57 @@ using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Grains.Backups;
 
-/// <summary>Creates a node's directory for backups, unless its disk may not be mounted.</summary>
-internal static class BackupFolder
+/// <summary>Notices that the disk of a directory for backups is not mounted.</summary>
+/// <remarks>A mount point exists without its disk too. So the writer keeps a note on another disk. A directory that it
+/// has used must still have a lock file, and must not lie on a file system above the noted one. Each method may throw
+/// <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>. Format: docs/formats/backup.md.</remarks>
+/// <param name="folder">The full path of the directory.</param>
+/// <param name="note">The path of the note.</param>
+public sealed class BackupFolder(string folder, string note)
 {
+    /// <summary>With a file of this name, the operator says that the directory was replaced on purpose.</summary>
+    private const string Consent = "new-disk";
+
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Notes the directory in the data directory, so that the node notices if it disappears.</summary>
-    /// <exception cref="IOException">The directory has existed before, or its parent is missing.</exception>
-    public static void Ensure(string folder, string dataDirectory)
+    /// <summary>Creates the directory if it was never used, and otherwise checks that it is the same.</summary>
+    public void Ensure()
     {
-        var note = Path.Combine(dataDirectory, "backup-directory");
-        var hasExisted = File.Exists(note) && File.ReadAllText(note) == folder;
-        if (!Directory.Exists(folder))
+        var noted = ReadNote();
+        if (noted.FirstOrDefault() != folder)
         {
-            if (hasExisted)
-            {
-                throw new IOException($"'{folder}' has disappeared. Mount its disk, or create the directory again.");
-            }
-
-            Create(folder);
+            CreateIfMissing();
+            return;
         }
 
-        if (!hasExisted)
+        var problem = FindProblem(notedMountPoint: noted.ElementAtOrDefault(1) ?? "");
+        if (problem is not null && !File.Exists(Path.Combine(folder, Consent)))
         {
-            File.WriteAllText(note, folder);
+            throw new IOException(
+                $"'{folder}' {problem}. Mount its disk. If you have replaced the directory on purpose, create an "
+                + $"empty file '{Consent}' in it.");
+        }
+    }
+
+    /// <summary>Notes the directory. Call it once the directory has a lock file.</summary>
+    public void Remember()
+    {
+        string[] lines = [folder, FindMountPoint()];
+        if (!ReadNote().SequenceEqual(lines))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(note)!);
+            File.WriteAllLines(note, lines);
+        }
+
+        if (File.Exists(Path.Combine(folder, Consent)))
+        {
+            File.Delete(Path.Combine(folder, Consent));
         }
     }
 
     /// <summary>Resolves the links in a path, so that it stays the same if each deployment has its own link to it.
     /// </summary>
-    public static string WithoutLinks(string path)
+    internal static string WithoutLinks(string path)
     {
         var directory = new DirectoryInfo(path);
         if (directory.Parent is not { } parent)
@@ -45,8 +66,40 @@ internal static class BackupFolder
             : WithoutLinks(resolved.ResolveLinkTarget(returnFinalTarget: true)!.FullName);
     }
 
-    private static void Create(string folder)
+    private string[] ReadNote() => File.Exists(note) ? File.ReadAllLines(note) : [];
+
+    private string? FindProblem(string notedMountPoint)
     {
+        if (!Directory.Exists(folder))
+        {
+            return "has disappeared";
+        }
+
+        var mountPoint = FindMountPoint();
+        var isAbove = mountPoint != notedMountPoint && notedMountPoint.StartsWith(mountPoint, StringComparison.Ordinal);
+        return isAbove || !Directory.EnumerateFiles(folder, ".*.lock").Any()
+            ? "is not the directory that had the earlier backups"
+            : null;
+    }
+
+    /// <summary>Returns a path that ends with a separator; empty for a share that has no drive letter.</summary>
+    private string FindMountPoint()
+    {
+        var path = WithSeparator(WithoutLinks(folder));
+        return Directory.GetLogicalDrives().Select(WithSeparator)
+            .Where(point => path.StartsWith(point, StringComparison.Ordinal)).MaxBy(static point => point.Length) ?? "";
+
+        static string WithSeparator(string path) =>
+            Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+    }
+
+    private void CreateIfMissing()
+    {
+        if (Directory.Exists(folder))
+        {
+            return;
+        }
+
         if (Path.GetDirectoryName(folder) is not { } parent || !Directory.Exists(parent))
         {
             throw new IOException($"'{folder}' and its parent do not exist. Mount the disk, or create the directory.");
@@ -55,6 +108,6 @@ internal static class BackupFolder
         _ = OperatingSystem.IsWindows()
             ? Directory.CreateDirectory(folder)
             : Directory.CreateDirectory(folder, OwnerOnly);
-        DiskNames.Sync(parent);
+        DiskNames.TrySync(parent);
     }
 }

@@ -24,15 +24,8 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
     /// <summary>Writes a private file, which gets its name only after it was read back and verified.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="InvalidDataException">The backup could not be restored.</exception>
-    public async Task<BackupResult> WriteFileAsync(string path, CancellationToken token)
-    {
-        using var draft = new BackupDraft(path);
-        var result = await WriteAsync(draft.Stream, token);
-        await BackupFile.VerifyAsync(draft.Stream, path, token);
-        var name = result.Gaps is null ? path : path + PartialSuffix;
-        draft.Commit(name);
-        return result with { Path = name };
-    }
+    public Task<BackupResult> WriteFileAsync(string path, CancellationToken token) =>
+        WriteFileAsync(path, beforeCommit: null, token);
 
     /// <summary>Writes a backup to a stream.</summary>
     /// <exception cref="InvalidDataException">The backup could not be restored, or would be empty.</exception>
@@ -48,6 +41,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
         var pages = new IntactPages(source, Patience, time);
         var counts = BackupPageLine.Kinds.ToDictionary(static kind => kind, static _ => 0L);
         var offset = 0L;
+        var losses = new HashSet<long>();
         await foreach (var page in pages.ReadAsync(token))
         {
             var kind = (string)page["kind"]!;
@@ -55,6 +49,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
             offset = Math.Max(offset, (long)page["offset"]!);
             CheckRestorable(kind, offset);
             counts[kind] += count;
+            losses.UnionWith(page["losses"]?.AsArray().GetValues<long>() ?? []);
             await file.WriteAsync(page);
             OnProgress?.Invoke(kind == "jobs" ? count : 0);
         }
@@ -66,7 +61,22 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
         }
 
         await file.EndAsync(EndOf(counts, offset));
-        return new BackupResult(counts["jobs"], counts["routes"], counts["schedules"], pages.Gaps);
+        return new BackupResult(counts["jobs"], counts["routes"], counts["schedules"], pages.Gaps)
+        {
+            LossSum = losses.Sum(),
+        };
+    }
+
+    internal async Task<BackupResult> WriteFileAsync(
+        string path, Action<BackupResult>? beforeCommit, CancellationToken token)
+    {
+        using var draft = new BackupDraft(path);
+        var result = await WriteAsync(draft.Stream, token);
+        await BackupFile.VerifyAsync(draft.Stream, path, token);
+        beforeCommit?.Invoke(result);
+        var name = result.Gaps is null ? path : path + PartialSuffix;
+        draft.Commit(name);
+        return result with { Path = name };
     }
 
     /// <summary>A file that no restore accepts must not replace an older backup, or pass for a success.</summary>

@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Backups;
 /// <summary>The parsed name of a file in a series of backups.</summary>
 /// <param name="Text">The name.</param>
 /// <param name="Series">The name of the series.</param>
-/// <param name="Number">The position in a numbered series, from 1; otherwise 0.</param>
+/// <param name="Number">The position in the series, from 1.</param>
 /// <param name="Time">When the backup began, by the clock of its writer.</param>
 /// <param name="State">Whether the backup is a draft, partial or complete.</param>
 internal sealed partial record BackupName(
@@ -14,19 +14,13 @@ internal sealed partial record BackupName(
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    /// <summary>Orders the files of a series from old to new.</summary>
-    public (int Number, DateTimeOffset Time) Position => (Number, Time);
-
-    public static string TextOf(string series, int? number, DateTimeOffset time)
-    {
-        var prefix = number is null ? series : FormattableString.Invariant($"{series}-{number:000000}");
-        return $"{prefix}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.backup";
-    }
+    public static string TextOf(string series, int number, DateTimeOffset time) => FormattableString.Invariant(
+        $"{series}-{number:000000}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.backup");
 
     /// <summary>Returns null for the name of any other file.</summary>
-    public static BackupName? Parse(string text, bool isNumbered)
+    public static BackupName? Parse(string text)
     {
-        var parts = (isNumbered ? Numbered() : Dated()).Match(text).Groups;
+        var parts = Pattern().Match(text).Groups;
         var timeText = parts["time"].Value;
         if (!DateTimeOffset.TryParseExact(
             timeText, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
@@ -34,7 +28,7 @@ internal sealed partial record BackupName(
             return null;
         }
 
-        var number = isNumbered ? int.Parse(parts["number"].Value, CultureInfo.InvariantCulture) : 0;
+        var number = int.Parse(parts["number"].Value, CultureInfo.InvariantCulture);
         var state = parts["suffix"].Value switch
         {
             "" => BackupState.Complete,
@@ -44,15 +38,10 @@ internal sealed partial record BackupName(
         return new BackupName(text, parts["series"].Value, number, time, state);
     }
 
-    /// <summary>The drafts of earlier releases end in <c>.partial</c>.</summary>
-    private const string End =
-        @"-(?<time>[0-9]{8}T[0-9]{6}Z)\.backup(?<suffix>\.partial|\.\w{8}\.\w{3}\.(tmp|partial))?\z";
-
-    [GeneratedRegex("^(?<series>.+)" + End)]
-    private static partial Regex Dated();
-
-    [GeneratedRegex("^(?<series>.+)-(?<number>[0-9]{6,9})" + End)]
-    private static partial Regex Numbered();
+    [GeneratedRegex(
+        "^(?<series>.+)-(?<number>[0-9]{6,9})-(?<time>[0-9]{8}T[0-9]{6}Z)"
+        + @"\.backup(?<suffix>\.partial|\.\w{8}\.\w{3}\.tmp)?\z")]
+    private static partial Regex Pattern();
 }
 
 internal enum BackupState

@@ -9,4 +9,8 @@ public sealed record BackupResult(long JobCount, long RouteCount, long ScheduleC
 {
     /// <summary>The file; empty if the backup was written to a stream.</summary>
     public string Path { get; init; } = "";
+
+    /// <summary>The sum of the distinct times at which the cluster has lost data. It changes with each loss, whatever
+    /// the clocks show.</summary>
+    internal long LossSum { get; init; }
 }

@@ -20,9 +20,22 @@ internal sealed class BackupTimes(TimeSpan interval)
     private int _failureCount;
 
     /// <summary>When the last complete backup began; null if the directory has none.</summary>
-    public DateTimeOffset? Last { get; set; }
+    private DateTimeOffset? _last;
 
-    public bool IsDue(DateTimeOffset now) => Last is not { } last || now - last >= interval || last - now > SkewMax;
+    /// <summary>After a failed attempt, a backup stays due until there is a new one.</summary>
+    public bool IsDue(DateTimeOffset now) =>
+        _failureCount > 0 || _last is not { } last || now - last >= interval || last - now > SkewMax;
+
+    /// <summary>Notes the newest complete backup in the directory, which another node may have made.</summary>
+    public void NoteLast(DateTimeOffset? begunAt)
+    {
+        if (begunAt is not null && begunAt != _last)
+        {
+            _failureCount = 0;
+        }
+
+        _last = begunAt;
+    }
 
     /// <summary>Returns whether the retry delay is still running. A clock that is set back ends it.</summary>
     public bool IsPaused(DateTimeOffset now) => now >= _pausedAt && now - _pausedAt < _pause;
@@ -30,6 +43,7 @@ internal sealed class BackupTimes(TimeSpan interval)
     /// <summary>A pause follows a success too, because another program may move each new file away.</summary>
     public void NoteSuccess(DateTimeOffset begunAt)
     {
+        _last = begunAt;
         _failureCount = 0;
         _pausedAt = begunAt;
         _pause = _retryMax;
@@ -42,19 +56,13 @@ internal sealed class BackupTimes(TimeSpan interval)
         _pause = doubled < _retryMax ? doubled : _retryMax;
     }
 
-    public void EndPause()
-    {
-        _failureCount = 0;
-        _pause = TimeSpan.Zero;
-    }
-
     /// <summary>Returns the time until the directory should be checked again.</summary>
     public TimeSpan UntilNextCheck(DateTimeOffset now)
     {
         var wait = CheckMax;
         if (!IsDue(now))
         {
-            wait = Last!.Value + interval - now;
+            wait = _last!.Value + interval - now;
         }
         else if (IsPaused(now))
         {

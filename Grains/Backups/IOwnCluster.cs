@@ -5,9 +5,6 @@ namespace TimeMachine.Grains.Backups;
 /// <summary>The cluster as the node sees it that backs it up.</summary>
 internal interface IOwnCluster : IBackupSource
 {
-    /// <summary>A number that increases with each recovery of a group.</summary>
-    public int RecoveryCount { get; }
-
     /// <summary>Tells all nodes that a complete backup was stored. Returns null, or why that has failed.</summary>
     public Task<ErrorReply?> RecordBackupAsync();
 }

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Grains.Backups;
 
@@ -12,15 +11,13 @@ internal sealed partial class NodeBackups(
 
     private readonly BackupTimes _times = new(options.Backup.Interval);
 
-    /// <summary>The new backup whose rotation has not succeeded yet.</summary>
-    private string? _unrotated;
-
     private string Folder => field ??= Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Backup.Directory));
 
-    private BackupDirectory Series => field ??= BackupDirectory.OfNodes(Folder, options.ClusterIdentity + Place);
-
-    /// <summary>A copy of a local node has the same identity, and must not displace the original's backups.</summary>
-    private string Place => options.Use == NodeUse.Alone ? BackupFolder.WithoutLinks(options.Node.DataDirectory) : "";
+    private BackupDirectory Series => field ??= new BackupDirectory(Folder, "cluster-" + options.Fingerprint)
+    {
+        OnDeleted = LogDeleted,
+        OnKept = file => LogKept(file, file + BackupDirectory.KeepSuffix),
+    };
 
     /// <summary>Makes a backup if one is due. A failure goes to the log and to the health.</summary>
     /// <returns>The time until the next check.</returns>
@@ -28,12 +25,14 @@ internal sealed partial class NodeBackups(
     {
         try
         {
-            BackupFolder.Ensure(Folder, options.Node.DataDirectory);
-            using var held = SeriesLock.TryTake(Series.LockFile);
-            var last = ReadLast(held);
+            var folder = new BackupFolder(Folder, note: Path.Combine(options.Node.DataDirectory, "backup-directory"));
+            folder.Ensure();
+            using var held = Series.TryLock();
+            ReadLast(held);
             if (held is not null)
             {
-                KeepIfJobsWereLost(held, last);
+                Series.Rotate(options.Backup.Keep);
+                folder.Remember();
                 await BackUpIfDueAsync(held, stopping);
             }
         }
@@ -45,10 +44,10 @@ internal sealed partial class NodeBackups(
         return _times.UntilNextCheck(time.GetUtcNow());
     }
 
-    private BackupName? ReadLast(SeriesLock? held)
+    private void ReadLast(SeriesLock? held)
     {
         var last = Series.FindLastComplete();
-        _times.Last = last?.Time;
+        _times.NoteLast(last?.Time);
         if (last is not null)
         {
             status.NoteLast(last.Time);
@@ -57,33 +56,6 @@ internal sealed partial class NodeBackups(
         {
             status.NoteNone(since: held.WrittenAt);
         }
-
-        return last;
-    }
-
-    /// <summary>Later backups are complete too, but they lack the jobs that a repair or a recovery has lost.</summary>
-    private void KeepIfJobsWereLost(SeriesLock held, BackupName? last)
-    {
-        var recoveryCount = cluster.RecoveryCount;
-        var wasRecovered = recoveryCount > held.ReadRecoveryCount();
-        if (!wasRecovered && !RepairMark.Exists(options.Node.DataDirectory))
-        {
-            return;
-        }
-
-        if (last is not null)
-        {
-            var file = Series.Keep(last);
-            LogKept(file, file + BackupDirectory.KeepSuffix);
-        }
-
-        if (wasRecovered)
-        {
-            held.WriteRecoveryCount(recoveryCount);
-        }
-
-        RepairMark.Remove(options.Node.DataDirectory);
-        _times.EndPause();
     }
 
     private async Task BackUpIfDueAsync(SeriesLock held, CancellationToken stopping)
@@ -91,7 +63,6 @@ internal sealed partial class NodeBackups(
         var now = time.GetUtcNow();
         if (!_times.IsDue(now))
         {
-            Rotate();
             status.Failure = null;
             return;
         }
@@ -101,8 +72,7 @@ internal sealed partial class NodeBackups(
             return;
         }
 
-        var previous = Series.FindLastComplete();
-        var result = await AddAsync(now, stopping);
+        var result = await AddAsync(held, now, stopping);
         if (result.Gaps is { } gaps)
         {
             NotePartial(result.Path, gaps);
@@ -112,19 +82,14 @@ internal sealed partial class NodeBackups(
             await NoteCompleteAsync(result, now, stopping);
         }
 
-        // If a recovery ran meanwhile, the new backup may already lack its jobs.
-        KeepIfJobsWereLost(held, previous);
-        _unrotated = result.Path;
-        Rotate();
+        Series.Rotate(options.Backup.Keep);
     }
 
-    private async Task<BackupResult> AddAsync(DateTimeOffset now, CancellationToken stopping)
+    private async Task<BackupResult> AddAsync(SeriesLock held, DateTimeOffset now, CancellationToken stopping)
     {
         try
         {
-            var file = Series.FileFor(now);
-            Series.DeleteDrafts(file).ForEach(LogDeleted);
-            return await Series.AddAsync(new BackupMaker(cluster, time), file, stopping);
+            return await Series.AddAsync(held, new BackupMaker(cluster, time), now, stopping);
         }
         catch
         {
@@ -133,20 +98,8 @@ internal sealed partial class NodeBackups(
         }
     }
 
-    private void Rotate()
-    {
-        // If another program has removed the new file, the older ones must stay.
-        if (File.Exists(_unrotated))
-        {
-            Series.Rotate(_unrotated, options.Backup.Keep).ForEach(LogDeleted);
-        }
-
-        _unrotated = null;
-    }
-
     private async Task NoteCompleteAsync(BackupResult result, DateTimeOffset begunAt, CancellationToken stopping)
     {
-        _times.Last = begunAt;
         _times.NoteSuccess(begunAt);
         status.NoteLast(begunAt);
         status.Failure = null;

@@ -6,12 +6,10 @@ using TimeMachine.Grains.Metrics;
 namespace TimeMachine.Grains.Backups;
 
 /// <summary>Reads the pages of a backup through the node's grains.</summary>
-internal sealed class OwnCluster(LocalNode local, IGrainFactory grains, NodeServiceOptions options) : IOwnCluster
+internal sealed class OwnCluster(IGrainFactory grains, NodeServiceOptions options) : IOwnCluster
 {
     /// <summary>A backup leaves this much space on a disk that the node needs for its jobs.</summary>
     private const int FreeMibMin = 128;
-
-    public int RecoveryCount => local.Plan?.Generations.Sum() ?? 0;
 
     public async Task<JsonObject> ReadPageAsync(string? cursor, CancellationToken token)
     {
@@ -59,16 +57,25 @@ internal sealed class OwnCluster(LocalNode local, IGrainFactory grains, NodeServ
     }
 
     /// <summary>Returns the fields of <c>GET /backup</c>.</summary>
-    internal static JsonObject LineOf(BackupReply page) => new()
+    internal static JsonObject LineOf(BackupReply page)
     {
-        ["kind"] = page.Kind,
-        ["count"] = (long)page.Count,
-        ["offset"] = page.Offset,
-        ["due"] = new JsonArray([.. page.DueMs.Select(static due => (JsonNode)due)]),
-        ["active_routes"] = new JsonArray([.. page.ActiveRoutes.Select(ObjectOf)]),
-        ["data"] = Convert.ToBase64String(page.Data.Span),
-        ["cursor"] = page.Cursor,
-    };
+        var line = new JsonObject
+        {
+            ["kind"] = page.Kind,
+            ["count"] = (long)page.Count,
+            ["offset"] = page.Offset,
+            ["due"] = new JsonArray([.. page.DueMs.Select(static due => (JsonNode)due)]),
+            ["active_routes"] = new JsonArray([.. page.ActiveRoutes.Select(ObjectOf)]),
+            ["data"] = Convert.ToBase64String(page.Data.Span),
+            ["cursor"] = page.Cursor,
+        };
+        if (!page.LossTimesMs.IsEmpty)
+        {
+            line["losses"] = new JsonArray([.. page.LossTimesMs.Select(static lostAt => (JsonNode)lostAt)]);
+        }
+
+        return line;
+    }
 
     private static JsonObject ObjectOf(RouteName route) => new() { ["db"] = route.Database, ["id"] = route.Id };
 
@@ -81,7 +88,8 @@ internal sealed class OwnCluster(LocalNode local, IGrainFactory grains, NodeServ
         if (scarce.Exists(disk => disk.SizeBytes == SizeOf(options.Backup.Directory)))
         {
             throw new IOException(
-                $"The backups share a disk with the node's data, and it has less than {FreeMibMin} MiB free.");
+                $"The backups share a disk with the node's data, and it has less than {FreeMibMin} MiB free. "
+                + "Free some space, or lower Backup:Keep.");
         }
     }
 

@@ -1,23 +1,26 @@
-using System.Globalization;
 using System.Text;
 
 namespace TimeMachine.Grains.Backups;
 
-/// <summary>Lets one node at a time work on a series of backups, because nodes may share its directory. The system
+/// <summary>Lets one process at a time work on a series of backups, because they may share its directory. The system
 /// releases the lock when the process ends.</summary>
 /// <remarks>Format: docs/formats/backup.md.</remarks>
-internal sealed class SeriesLock(FileStream file) : IDisposable
+public sealed class SeriesLock : IDisposable
 {
-    private const int DigitCount = 10;
-
     /// <summary>The errors of a locked file on Linux, macOS and Windows.</summary>
     private static readonly int[] LockedErrors = [11, 35, unchecked((int)0x80070020)];
 
-    /// <summary>The lock file's modification time: that of the series' start, or of its last recovery.</summary>
-    public DateTimeOffset WrittenAt => File.GetLastWriteTimeUtc(file.SafeFileHandle);
+    private readonly FileStream _file;
 
-    /// <returns>Null if another node has the lock.</returns>
-    public static SeriesLock? TryTake(string path)
+    private SeriesLock(FileStream file) => _file = file;
+
+    /// <summary>The lock file's modification time: that of the series' start, or of its last loss.</summary>
+    internal DateTimeOffset WrittenAt => File.GetLastWriteTimeUtc(_file.SafeFileHandle);
+
+    public void Dispose() => _file.Dispose();
+
+    /// <returns>Null if another process has the lock.</returns>
+    internal static SeriesLock? TryTake(string path)
     {
         try
         {
@@ -29,22 +32,16 @@ internal sealed class SeriesLock(FileStream file) : IDisposable
         }
     }
 
-    /// <summary>Returns the number of recoveries that the series has seen. A damaged number counts as 0, which at
+    /// <summary>Returns whether the last backup had this <see cref="BackupResult.LossSum"/>. Damage to the file at
     /// worst keeps one backup more.</summary>
-    public int ReadRecoveryCount()
+    internal bool HasSeen(long lossSum)
     {
-        Span<byte> digits = stackalloc byte[DigitCount];
-        var length = RandomAccess.Read(file.SafeFileHandle, digits, fileOffset: 0);
-        return int.TryParse(digits[..length], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-            ? count
-            : 0;
+        var expected = TextOf(lossSum);
+        var found = new byte[expected.Length];
+        return RandomAccess.Read(_file.SafeFileHandle, found, fileOffset: 0) > 0 && found.SequenceEqual(expected);
     }
 
-    public void WriteRecoveryCount(int count)
-    {
-        var digits = count.ToString(CultureInfo.InvariantCulture).PadLeft(DigitCount, '0');
-        RandomAccess.Write(file.SafeFileHandle, Encoding.ASCII.GetBytes(digits), fileOffset: 0);
-    }
+    internal void NoteSeen(long lossSum) => RandomAccess.Write(_file.SafeFileHandle, TextOf(lossSum), fileOffset: 0);
 
-    public void Dispose() => file.Dispose();
+    private static byte[] TextOf(long lossSum) => Encoding.ASCII.GetBytes($"losses {lossSum:x16}");
 }

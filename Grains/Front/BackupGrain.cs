@@ -158,6 +158,7 @@ internal sealed class BackupGrain(
             Count = count,
             Data = data,
             Offset = routes.Revision.Index.Value,
+            LossTimesMs = [.. routes.Losses.TimesMs],
             Cursor = next?.Encode(),
         };
 

@@ -13,7 +13,8 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Describes the cluster from the nodes' reports, and forwards changes to the plan.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSurvey health, ISystemGroup systemGroup)
+internal sealed class ClusterGrain(
+    LocalNode local, NodeSurvey survey, HealthSurvey health, ISystemGroup systemGroup, NodeServiceOptions options)
     : Grain, IClusterGrain
 {
     public async Task<ClusterView> DescribeAsync()
@@ -28,6 +29,7 @@ internal sealed class ClusterGrain(LocalNode local, NodeSurvey survey, HealthSur
         var holders = LevelHolders.Find(plan, reports, out var level);
         return new ClusterView
         {
+            Fingerprint = options.Fingerprint,
             VNodeCount = plan.VNodeCount,
             ReplicaTarget = plan.ReplicaTarget,
             SystemLeader = reports.LeaderOf(GroupId.System) is { } system ? NameOf(plan, system.Node) : null,

@@ -58,7 +58,6 @@ public static class OfflineRepair
             LastCopies = groups,
             MayHavePeers = plan is { Nodes.Count: > 1, ReplicaTarget: > 1 },
             VNodeCount = plan is { Nodes.Count: 1 } ? plan.VNodeCount : 0,
-            BeforeLoss = () => RepairMark.Leave(data),
         }).Run();
         output.Write(report.Text);
         if (report.File is { } file)

@@ -1,6 +1,8 @@
+using System.Globalization;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
+using TimeMachine.Core.Routing;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
@@ -105,6 +107,19 @@ internal sealed class VNodePages(IVNodes vnodes, string database)
         }
 
         var number = vnode.Value + (page.Next.IsEmpty ? 1 : BackupCursor.FirstOfLanes(vnodes.Count));
-        return ReplyOf(jobs, BackupPage.Encode(jobs, vnode, page.Items), answer.Offset, CursorOf(number, page.Next));
+        var data = BackupPage.Encode(jobs, vnode, page.Items);
+        var reply = ReplyOf(jobs, data, answer.Offset, CursorOf(number, page.Next));
+        return page.Next.IsEmpty && vnodes.Level >= FeatureLevel.Doubts ? await AddLossesAsync(vnode, reply) : reply;
+    }
+
+    /// <summary>The losses are read after all rows of the vnode, so they include each one that the backup has met.
+    /// </summary>
+    private async Task<BackupReply> AddLossesAsync(VNodeId vnode, BackupReply last)
+    {
+        var keys = Enumerable.InfiniteSequence(start: 0, step: 1)
+            .Select(static i => JobKey.Of("backup", "losses", i.ToString(CultureInfo.InvariantCulture)));
+        var call = new GetLosses { Key = keys.First(key => ShardMap.VNodeOf(key, vnodes.Count) == vnode) };
+        var answer = await vnodes.AskAsync(vnode, call);
+        return answer.BodyOf(call) is { } lost ? last with { LossTimesMs = [.. lost.TimesMs] } : Refused(answer.Code);
     }
 }

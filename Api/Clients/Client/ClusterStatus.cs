@@ -11,6 +11,9 @@ public sealed record ClusterStatus(
     IReadOnlyList<NodeStatus> Nodes,
     [property: JsonPropertyName("vnodes")] IReadOnlyList<VNodeStatus> VNodes)
 {
+    /// <summary>Tells this cluster from others, also from one that has replaced it.</summary>
+    public string? Fingerprint { get; init; }
+
     /// <summary>The number of vnodes.</summary>
     [JsonPropertyName("vnode_count")]
     public int VNodeCount { get; init; }

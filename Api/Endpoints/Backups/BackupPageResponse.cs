@@ -20,6 +20,10 @@ internal readonly struct BackupPageResponse(BackupReply page)
     public IEnumerable<RouteNameResponse> ActiveRoutes =>
         page.ActiveRoutes.Select(route => new RouteNameResponse(route.Database, route.Id));
 
+    /// <summary>When a repair or a recovery may have lost data, in milliseconds since 1970. If the pages of a backup
+    /// have a time that the backup before it lacks, keep that earlier backup. Absent if there are none.</summary>
+    public IEnumerable<long>? Losses => page.LossTimesMs.IsEmpty ? null : page.LossTimesMs;
+
     /// <summary>The content.</summary>
     public byte[] Data => page.Data.ToArray();
 

@@ -3,6 +3,11 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 /// <summary>The cluster.</summary>
 internal readonly struct ClusterResponse(ClusterView view)
 {
+    /// <summary>Tells this cluster from others, also from one that has replaced it. The names of its backups have it.
+    /// </summary>
+    /// <example>3f9a1c2e</example>
+    public string? Fingerprint => view.Fingerprint;
+
     /// <summary>The number of vnodes.</summary>
     /// <example>64</example>
     public int VnodeCount => view.VNodeCount;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Catalog;
@@ -20,6 +21,9 @@ public sealed class RouteTable
     public ITimeZones Zones { get; init; } = UtcOnly.Instance;
 
     public ApiKeyTable Keys { get; } = new();
+
+    /// <summary>When routes, databases and keys may have been lost.</summary>
+    public LossList Losses { get; internal set; } = LossList.Empty;
 
     /// <summary>The number of the command that last changed a route, database or key; initially none.</summary>
     public CommandNumber Revision => _copy.Revision;

@@ -7,7 +7,7 @@ namespace TimeMachine.Core.SystemGroup;
 /// </content>
 public sealed partial class SystemStateMachine
 {
-    internal LossList Losses { get; private set; } = LossList.Empty;
+    internal LossList Losses { get => Routes.Losses; private set => Routes.Losses = value; }
 
     internal void RecordLoss(UnixMs time) => Put(Losses.With(time, [KeyRange.All]));
 

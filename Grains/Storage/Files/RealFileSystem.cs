@@ -108,8 +108,9 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
         }
     }
 
+    /// <summary>Returns whether an error of .NET says that a disk or a quota is full.</summary>
     /// <remarks>On Unix, the code of the exception is the plain errno.</remarks>
-    internal static bool IsFull(IOException error) => error.HResult == QuotaErrno
+    public static bool IsFull(IOException error) => error.HResult == QuotaErrno
         || error.HResult is NoSpaceErrno or HandleDiskFullOnWindows or DiskFullOnWindows or QuotaOnWindows;
 
     internal void Sync(Microsoft.Win32.SafeHandles.SafeFileHandle handle, string path)

@@ -109,11 +109,6 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
 
         var hasLoss = results.Exists(static result => !result.IsExact);
         var epoch = WriteLog(disk, points, hasLoss);
-        if (hasLoss)
-        {
-            options.BeforeLoss?.Invoke();
-        }
-
         _paths.Commit(disk.Identity with { LogEpoch = epoch }, TextOf(SalvageResult.NamesMax));
         return new RepairReport
         {

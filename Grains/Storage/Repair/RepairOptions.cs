@@ -32,8 +32,5 @@ public sealed record RepairOptions
     /// </summary>
     public int VNodeCount { get; init; }
 
-    /// <summary>Runs before a repair that loses data takes effect.</summary>
-    public Action? BeforeLoss { get; init; }
-
     internal string StoreDirectory => Path.Combine(DataDirectory, "store");
 }

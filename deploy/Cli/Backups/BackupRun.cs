@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace TimeMachine.Cli.Backups;
@@ -24,8 +26,7 @@ internal sealed class BackupRun(Session session, string? database)
         return Finish(result);
     }
 
-    /// <summary>Adds a backup to a directory. Old ones are deleted only when the new one is checked and durable.
-    /// </summary>
+    /// <summary>Adds a backup to a directory, and keeps a number of this cluster's backups.</summary>
     /// <exception cref="FormatException">The directory does not exist.</exception>
     public async Task<int> RotateAsync(string path, int keptCount)
     {
@@ -34,14 +35,58 @@ internal sealed class BackupRun(Session session, string? database)
             throw new FormatException($"There is no directory '{path}'. With --keep, the argument is a directory.");
         }
 
-        var directory = new BackupDirectory(path, database);
-        var file = directory.FileFor(TimeProvider.System.GetUtcNow());
-        directory.DeleteDrafts(file).ForEach(name => session.Note($"deleted {name}"));
-        var result = await MakeAsync(maker => directory.AddAsync(maker, file, session.Token));
+        var folder = FolderAt(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
+        folder.Ensure();
+        var cluster = await (await session.PatientClientAsync()).GetClusterAsync(session.Token);
+        if (cluster.Fingerprint is null)
+        {
+            session.Note("No backup is deleted until the nodes are upgraded, because they do not name their cluster.");
+            keptCount = int.MaxValue;
+        }
+
+        var directory = SeriesIn(path, cluster.Fingerprint ?? "unknown");
+        using var held = directory.TryLock() ?? throw new IOException($"Another backup is being written to '{path}'.");
+        Remember(folder);
+        directory.Rotate(keptCount);
+        var now = TimeProvider.System.GetUtcNow();
+        var result = await MakeAsync(maker => directory.AddAsync(held, maker, now, session.Token));
         await RecordAsync(result);
         session.Output.WriteResult(result.Path, Output.ElementOf(new JsonObject { ["file"] = result.Path }));
-        directory.Rotate(result.Path, keptCount).ForEach(name => session.Note($"deleted {name}"));
+        directory.Rotate(keptCount);
         return Finish(result);
+    }
+
+    /// <summary>The series differs from that of the nodes, which have their own number of backups to keep.</summary>
+    private BackupDirectory SeriesIn(string path, string fingerprint)
+    {
+        var subject = database is null ? "cluster-tm" : "db-" + Uri.EscapeDataString(database);
+        return new BackupDirectory(path, $"{subject}-{Uri.EscapeDataString(fingerprint)}")
+        {
+            OnDeleted = name => session.Note($"deleted {name}"),
+            OnKept = file => session.Note(
+                $"A repair or a recovery may have lost jobs. '{file}' is the last complete backup from before it, so "
+                + $"it is kept until you delete '{file}{BackupDirectory.KeepSuffix}'."),
+        };
+    }
+
+    private BackupFolder FolderAt(string path)
+    {
+        var name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)), 0, 8);
+        var notes = Path.Combine(Path.GetDirectoryName(session.Profiles.Path)!, "backup-directories");
+        return new BackupFolder(path, note: Path.Combine(notes, name));
+    }
+
+    /// <summary>A container or a service often has no writable home, and must still make its backup.</summary>
+    private void Remember(BackupFolder folder)
+    {
+        try
+        {
+            folder.Remember();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            session.Note($"tm cannot note this directory, so it would not notice a missing disk: {error.Message}");
+        }
     }
 
     private async Task<BackupResult> MakeAsync(Func<BackupMaker, Task<BackupResult>> write)

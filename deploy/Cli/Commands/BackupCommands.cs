@@ -76,7 +76,7 @@ internal static class BackupCommands
             Description = "The file to write, or - for the standard output. With --keep, a directory",
         };
         var keep = Values.Count(
-            "--keep", "Add a dated file to the directory, and delete all but this many of them", 0, 1, 10_000);
+            "--keep", "Add a file to the directory, and keep this many backups of this cluster", 0, 1, 10_000);
         keep.DefaultValueFactory = null;
         return session.Command(
             "create",

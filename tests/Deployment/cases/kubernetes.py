@@ -91,7 +91,7 @@ with step("a wrong first install, and the manual's way out"):
 
 with step(f"this new cluster, with HTTPS, restores {len(before_backup)} waiting jobs, and signs its webhooks"):
     newest = max(backups.glob("*.backup")).name
-    shell(re.sub(r"cluster-\w+\.backup", newest, "".join(manual("kubernetes.md", "Restore"))))
+    shell(re.sub(r"cluster-[\w-]+\.backup", newest, "".join(manual("kubernetes.md", "Restore"))))
     jobs.url, jobs.tls = "https://tm.default.svc:8001", ssl.create_default_context(cafile="https.crt")
     run("kubectl exec tm-0 -- tm node ready")
     run("kubectl exec tm-0 -- tm route list test")

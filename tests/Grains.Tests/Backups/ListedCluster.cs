@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
+using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Backups;
@@ -36,7 +37,8 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
     /// <summary>Runs before each read, and may throw.</summary>
     public Action? OnRead { get; set; }
 
-    public int RecoveryCount { get; set; }
+    /// <summary>The times of the losses, which each later page has.</summary>
+    public List<long> Losses { get; } = [];
 
     public int RecordedCount { get; private set; }
 
@@ -47,7 +49,9 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
         var page = position.VNode < Count || position.VNode >= BackupCursor.FirstOfSchedules(Count)
             ? await new VNodePages(this, database: "").ReadAsync(position)
             : ReadRoutes();
-        return page.Error is { } error ? throw new IOException(error.Code) : OwnCluster.LineOf(page);
+        return page.Error is { } error
+            ? throw new IOException(error.Code)
+            : OwnCluster.LineOf(page with { LossTimesMs = [.. Losses] });
     }
 
     public PageFailure Classify(Exception failure) => failure.Message switch
@@ -77,6 +81,7 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
         {
             ListBackupRows rows => new ListPage<BackupRow>([job], NextOf(rows.Range)),
             ListFixedLanes lanes => new ListPage<LaneView>([], NextOf(lanes.Range)),
+            GetLosses => LossList.Empty,
             _ => new ListPage<ScheduleView>([], default),
         };
         var code = FaultOf(vnode.Value, call);

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
-using TimeMachine.Grains.Offline;
 
 namespace TimeMachine.Grains.Tests.Backups;
 
@@ -266,20 +265,14 @@ public sealed class NodeBackupsTests : IDisposable
             _status.Problem);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task The_last_complete_backup_before_a_loss_stays_until_its_mark_is_deleted(bool isRepair)
+    [Fact]
+    public async Task The_last_complete_backup_before_a_loss_stays_until_its_mark_is_deleted()
     {
         await CheckEachAsync(Day, count: 2);
         _cluster.IsDamaged = static (group, _) => group == 2;
         await CheckEachAsync(Hour, count: 1);
         _cluster.IsDamaged = static (_, _) => false;
-        _cluster.RecoveryCount = isRepair ? 0 : 1;
-        if (isRepair)
-        {
-            RepairMark.Leave(_root);
-        }
+        _cluster.Losses.Add(5);
 
         Start();
         await CheckEachAsync(Day, count: 5);
@@ -296,11 +289,120 @@ public sealed class NodeBackupsTests : IDisposable
     public async Task A_recovery_during_a_backup_keeps_the_one_before()
     {
         await CheckEachAsync(Day, count: 1);
-        _cluster.OnRead = () => _cluster.RecoveryCount = 1;
+        var readCount = 0;
+        _cluster.OnRead = () =>
+        {
+            if (++readCount == 2)
+            {
+                _cluster.Losses.Add(5);
+            }
+        };
 
         await CheckEachAsync(Day, count: 5);
 
         Assert.Equal(["000001", "000001", "000004", "000005", "000006"], Numbers());
+    }
+
+    [Fact]
+    public async Task Each_loss_keeps_a_backup_even_if_a_clock_has_dated_it_before_the_last_one()
+    {
+        Start(keep: 1);
+        await CheckEachAsync(Day, count: 1);
+        _cluster.Losses.Add(9);
+        await CheckEachAsync(Day, count: 2);
+        _cluster.Losses.Add(5);
+
+        await CheckEachAsync(Day, count: 3);
+
+        Assert.Equal(["000001", "000001", "000003", "000003", "000006"], Numbers());
+    }
+
+    [Fact]
+    public async Task A_full_disk_names_the_remedy_and_recovers_when_fewer_backups_are_kept()
+    {
+        await CheckEachAsync(Day, count: 3);
+        _cluster.OnRead = () => _ = Numbers().Count > 3 ? throw new IOException("No space", hresult: 28) : 0;
+        await CheckAsync();
+        var problem = _status.Problem;
+
+        Start(keep: 2);
+        await CheckAsync();
+
+        Assert.Contains("is full. Free some space, or lower Backup:Keep", problem, StringComparison.Ordinal);
+        Assert.Equal(["000003", "000004"], Numbers());
+        Assert.Equal("", _status.Problem);
+    }
+
+    [Fact]
+    public async Task A_failure_stays_in_the_health_until_a_backup_succeeds_even_if_the_clock_is_set_back()
+    {
+        await CheckEachAsync(Day, count: 1);
+        _cluster.OnRead = () => throw new IOException("The disk is broken.");
+        await CheckAsync();
+        _clock.Now -= Hour;
+
+        await CheckEachAsync(Hour / 6, count: 3);
+
+        Assert.Equal("the last backup has failed: The disk is broken", _status.Problem);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_empty_mount_point_gets_no_backup_until_its_disk_is_back(bool isNoteOfLastRelease)
+    {
+        await CheckEachAsync(Day, count: 1);
+        if (isNoteOfLastRelease)
+        {
+            File.WriteAllText(Path.Combine(_root, "backup-directory"), Folder);
+        }
+
+        Directory.Move(Folder, Folder + "-disk");
+        Directory.CreateDirectory(Folder);
+        Start();
+
+        await CheckEachAsync(Hour, count: 2);
+
+        Assert.Contains("Mount its disk", _status.Problem, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(Folder));
+
+        Directory.Delete(Folder);
+        Directory.Move(Folder + "-disk", Folder);
+        await CheckAsync();
+
+        Assert.Equal(["000001", "000002"], Numbers());
+        Assert.Equal("", _status.Problem);
+    }
+
+    [Fact]
+    public async Task A_mount_point_that_has_old_backups_below_it_is_used_only_with_consent()
+    {
+        await CheckEachAsync(Day, count: 1);
+        var mountPoint = BackupFolder.WithoutLinks(Folder) + Path.DirectorySeparatorChar;
+        File.WriteAllLines(Path.Combine(_root, "backup-directory"), [Folder, mountPoint]);
+
+        await CheckAsync();
+
+        Assert.Contains("create an empty file 'new-disk' in it", _status.Problem, StringComparison.Ordinal);
+
+        File.WriteAllText(Path.Combine(Folder, "new-disk"), "");
+        await CheckEachAsync(Day, count: 2);
+
+        Assert.Equal(["000001", "000002", "000003"], Numbers());
+        Assert.False(File.Exists(Path.Combine(Folder, "new-disk")));
+    }
+
+    [Fact]
+    public async Task A_backup_whose_name_cannot_be_synced_does_not_count()
+    {
+        await CheckEachAsync(Day, count: 1);
+        var series = new BackupDirectory(Folder, "cluster-b864e9ce") { Sync = _ => throw new IOException("EIO") };
+        using var held = series.TryLock()!;
+
+        await Assert.ThrowsAsync<IOException>(() => series.AddAsync(
+            held, new BackupMaker(_cluster, _clock), _clock.Now, TestContext.Current.CancellationToken));
+
+        Assert.Equal(["000001"], Numbers());
     }
 
     [Fact]
@@ -330,13 +432,13 @@ public sealed class NodeBackupsTests : IDisposable
     }
 
     /// <summary>Begins a new run of the node, which remembers nothing.</summary>
-    private void Start(string identity = "this cluster", string? localData = null)
+    private void Start(string identity = "this cluster", string? localData = null, int keep = 3)
     {
         var options = new NodeServiceOptions
         {
             Node = new NodeSettings { DataDirectory = localData ?? _root },
             Use = localData is null ? NodeUse.Cluster : NodeUse.Alone,
-            Backup = new BackupSettings { Directory = Folder, Keep = 3 },
+            Backup = new BackupSettings { Directory = Folder, Keep = keep },
             ClusterIdentity = identity,
         };
         _status = new BackupStatus(options, _clock);

@@ -10,24 +10,21 @@ public sealed class BackupDirectoryTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    public void Only_the_oldest_backups_of_the_series_and_its_earlier_partial_files_are_deleted()
+    public void Only_the_oldest_backups_of_the_series_are_deleted()
     {
         string[] kept =
         [
-            "cluster-20300104T000000Z.backup", "cluster-20300103T000000Z.backup", "cluster-20990101T000000Z.backup",
-            "cluster-20300104T000001Z.backup.abcdefgh.abc.partial", "cluster-20200101T000000Z.backup.gz",
-            "db-shop-20200101T000000Z.backup", "before-upgrade.backup", "a-cluster-20200101T000000Z.backup",
+            "cluster-a-000004-20300104T000000Z.backup", "cluster-a-000003-20990101T000000Z.backup",
+            "cluster-b-000001-20200101T000000Z.backup", "cluster-a-000001-20200101T000000Z.backup.gz",
+            "cluster-20200101T000000Z.backup", "db-shop-20200101T000000Z.backup", "before-upgrade.backup",
+            "a-cluster-a-000001-20200101T000000Z.backup",
         ];
         string[] deleted =
-        [
-            "cluster-20300102T000000Z.backup", "cluster-20291231T235959Z.backup",
-            $"cluster-20300103T120000Z.backup.{Path.GetRandomFileName()}.partial",
-        ];
+            ["cluster-a-000002-20300105T000000Z.backup", "cluster-a-000001-20291231T235959Z.backup.partial"];
         Array.ForEach([.. kept, .. deleted], Create);
-        var backups = new BackupDirectory(_directory.FullName, database: null);
-        var next = backups.FileFor(new(2030, 1, 4, 1, 0, 0, TimeSpan.FromHours(1)));
+        List<string> names = [];
 
-        string[] names = [.. backups.DeleteDrafts(next), .. backups.Rotate(next, keptCount: 2)];
+        new BackupDirectory(_directory.FullName, "cluster-a") { OnDeleted = names.Add }.Rotate(keptCount: 2);
 
         Assert.Equivalent(deleted, names, strict: true);
         Assert.Equivalent(kept, _directory.GetFiles().Select(file => file.Name), strict: true);

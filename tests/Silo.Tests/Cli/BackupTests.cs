@@ -68,16 +68,32 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     [Fact]
     public async Task Only_a_good_backup_replaces_an_old_one()
     {
-        var old = Path.Combine(_tm.Directory, "db-rotated-19700101T000000Z.backup");
+        var fingerprint = (string?)(await ReadAsync("cluster status"))["fingerprint"];
+        var old = Path.Combine(_tm.Directory, $"db-rotated-{fingerprint}-000001-19700101T000000Z.backup");
         File.Copy(BackupFileTests.Sample, old);
 
         var failed = await _tm.RunAsync("backup create ~ --db rotated --keep 1");
-        var afterFailure = Directory.GetFiles(_tm.Directory);
+        var afterFailure = Directory.GetFiles(_tm.Directory, "db-*");
         await _tm.OutputAsync($"route set rotated hook {Nowhere}");
         var written = await _tm.OutputAsync("backup create ~ --db rotated --keep 1");
 
         Assert.Equal((1, old), (failed.Status, Assert.Single(afterFailure)));
-        Assert.Equal([written.Trim()], Directory.GetFiles(_tm.Directory));
+        Assert.Equal([written.Trim()], Directory.GetFiles(_tm.Directory, "db-*"));
+    }
+
+    [Fact]
+    public async Task An_empty_mount_point_gets_no_backup()
+    {
+        var disk = Directory.CreateDirectory(Path.Combine(_tm.Directory, "disk")).FullName;
+        await _tm.OutputAsync("backup create ~/disk --keep 2");
+        Directory.Move(disk, disk + "-unmounted");
+        Directory.CreateDirectory(disk);
+
+        var run = await _tm.RunAsync("backup create ~/disk --keep 2");
+
+        Assert.Equal(1, run.Status);
+        Assert.Contains("Mount its disk", run.Errors, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(disk));
     }
 
     [Fact]

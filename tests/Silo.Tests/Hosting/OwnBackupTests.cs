@@ -64,6 +64,36 @@ public sealed class OwnBackupTests : IDisposable
         Assert.DoesNotContain(Complete, (await node.Probe.GetAsync("/metrics")).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_backups_of_a_new_cluster_delete_none_of_the_lost_one()
+    {
+        string[] lost = [Path.Combine(_tm.Directory, "cluster-19700101T000000Z.backup"), await RotateAsync(_place)];
+        File.Copy(BackupFileTests.Sample, lost[0]);
+        using var replacement = new NodePlace();
+
+        await RotateAsync(replacement);
+        var newest = await RotateAsync(replacement);
+
+        Assert.Equivalent(lost.Append(newest), Directory.GetFiles(_tm.Directory, "*.backup"), strict: true);
+    }
+
+    [Fact]
+    public async Task Tm_keeps_the_last_backup_from_before_a_repair()
+    {
+        await FillAsync(recyclesLog: true);
+        var before = await RotateAsync(_place);
+        DamageFirstVNode();
+        var variables = _place.Args().Select(static arg => arg[2..].Split('=', 2))
+            .Select(static arg => ("TIMEMACHINE_" + arg[0].Replace(":", "__", StringComparison.Ordinal), arg[1]));
+        using var repair = _tm.Start("node repair", [.. variables]);
+        Assert.True(await repair.StatusAsync() == 0, repair.Output);
+
+        await RotateAsync(_place);
+        var newest = await RotateAsync(_place);
+
+        Assert.Equivalent((string[])[before, newest], Directory.GetFiles(_tm.Directory, "*.backup"), strict: true);
+    }
+
     /// <summary>The offsets rise with a new leader's first entry.</summary>
     private static List<string> PagesOf(string file) =>
     [
@@ -71,6 +101,14 @@ public sealed class OwnBackupTests : IDisposable
             .Select(static page => string.Join(' ', page.Select(
                 static field => field.Key == "offset" ? field.Key : field.Key + field.Value!.ToJsonString()))),
     ];
+
+    private async Task<string> RotateAsync(NodePlace place)
+    {
+        await using var node = new RunningNode(place, ["--Node:Replicas=1"]);
+        await node.WaitForNewestLevelAsync();
+        _tm.Variables["TIME_MACHINE_URLS"] = place.Url;
+        return (await _tm.OutputAsync("backup create ~ --keep 1")).Trim();
+    }
 
     private RunningNode Start(params string[] more) =>
         new(_place, ["--Node:Replicas=1", "--Checkpoints:AgeSecondsMax=1", "--Log:RetainSeconds=1", .. more]);

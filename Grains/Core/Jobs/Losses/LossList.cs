@@ -19,6 +19,9 @@ public sealed class LossList : IAnswerBody
 
     private LossList(List<Loss> losses) => _losses = losses;
 
+    /// <summary>When each loss was recorded, in ms since 1970.</summary>
+    public IReadOnlyList<long> TimesMs => _losses.ConvertAll(static loss => loss.Time.Value);
+
     internal static LossList Read(ref ByteReader reader)
     {
         var losses = new List<Loss>();
