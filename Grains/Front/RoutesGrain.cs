@@ -33,6 +33,10 @@ internal sealed class RoutesGrain(
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     internal const string FirstId = "\u0001";
 
+    /// <summary>Each further try means that another edit has won. At the limit, the client is asked to try again.
+    /// </summary>
+    private const int EditTriesMax = 256;
+
     /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
@@ -249,19 +253,14 @@ internal sealed class RoutesGrain(
         // A PUT always sets LeaseMs and all later fields. Its hash omits their flags, as on older nodes.
         const CoreFields newer = CoreFields.All & ~(CoreFields.LeaseMs - 1);
         var hashed = command is PutRoute ? fields & ~newer : fields;
-        command = command with
-        {
-            RequestId = RequestIdOf(kind.ToString(), spec.Id, options, HashOf(values, hashed)),
-            Fields = fields,
-            IfMatch = RequestIds.IfMatchOf(options),
-        };
+        command = command with { Fields = fields, IfMatch = RequestIds.IfMatchOf(options) };
         if (command.NewestFeature is { } feature && feature.Level > systemGroup.Level)
         {
             return new RouteReply { Error = Replies.NeedsLevel(feature.Text, feature.Level), Id = spec.Id };
         }
 
         var old = await FindReplacedAsync(command, options);
-        var reply = await AskAsync(spec.Id, command);
+        var reply = await EditAsync(command, options, HashOf(values, hashed));
         if (reply.Error?.Code == ErrorCodes.InvalidRequest)
         {
             return reply with { Error = await ExplainAsync(new RouteEdit(values, fields), options) ?? reply.Error };
@@ -278,6 +277,38 @@ internal sealed class RoutesGrain(
                 ofChange,
                 fields.HasFlag(CoreFields.Hours) ? HoursWarnings.Of(values.Hours, zones, Now) : null),
         };
+    }
+
+    /// <summary>An edit that could carry credentials to another origin applies only to the revision that was checked.
+    /// The system group remembers each refusal, so each try has its own request id.</summary>
+    private async Task<RouteReply> EditAsync(EditRoute command, RequestOptions? options, ulong content)
+    {
+        var id = command.Route.Key.Id;
+        var edit = new RouteEdit(command.Route, command.Fields);
+        if (options is { IfAbsent: true } || !RouteOrigins.MayCarryCredentials(edit))
+        {
+            return await AskAsync(id, command with { RequestId = IdOfTry(0) });
+        }
+
+        for (var tries = 0; tries < EditTriesMax && await systemGroup.RoutesAsync() is { } routes; tries++)
+        {
+            var stored = routes.TryGet(command.Route.Key, out var found) ? found : null;
+            if (stored is { IsDeleting: false } && RouteOrigins.Check(edit, stored) is { } refusal)
+            {
+                return new RouteReply { Error = refusal, Id = id };
+            }
+
+            var revision = command.IfMatch ?? stored?.Revision ?? SystemCommand.MustNotExist;
+            var reply = await AskAsync(id, command with { RequestId = IdOfTry(tries), IfMatch = revision });
+            if (command.IfMatch is not null || reply.Error?.Code != ErrorCodes.VersionMismatch)
+            {
+                return reply;
+            }
+        }
+
+        return new RouteReply { Error = Replies.ErrorOf(ErrorCode.Unavailable), Id = id };
+
+        RequestId IdOfTry(int number) => RequestIdOf(command.Kind.ToString(), id, options, content, number);
     }
 
     /// <summary>Reads the route before an edit, if a warning may depend on it.</summary>
@@ -359,8 +390,8 @@ internal sealed class RoutesGrain(
 
     private ErrorReply? NameErrorOf(string? id) => NameRules.Check("db", Database) ?? NameRules.Check("id", id);
 
-    private RequestId RequestIdOf(string verb, string id, RequestOptions? options, ulong content) =>
-        RequestIds.RequestIdOf(options, content, options?.VersionTry ?? 0, "route", verb, Database, id);
+    private RequestId RequestIdOf(string verb, string id, RequestOptions? options, ulong content, int tries = 0) =>
+        RequestIds.RequestIdOf(options, content, (options?.VersionTry ?? 0) + tries, "route", verb, Database, id);
 
     private static ulong HashOf(CoreRoute values, CoreFields fields)
     {

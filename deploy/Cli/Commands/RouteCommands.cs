@@ -23,13 +23,14 @@ internal sealed class RouteCommands(Session session)
     private readonly RetryOptions _retries = new(session);
     private readonly Field[] _settings =
     [
-        Field.List(
+        Field.ListOrNone(
             "--secret",
             "secrets",
-            "whsec_...|keep|@file",
+            "whsec_...|keep|none|@file",
             "Signs the requests. 'tm route new-secret' makes one. To replace one, give the new one and then 'keep'",
             static (text, session) => text == "keep" ? "null" : Values.Quoted(CredentialOf(text, session).Trim())),
-        Field.List("--header", "headers", "'Name: value'", "A header of each request. May be repeated", HeaderOf),
+        Field.ListOrNone(
+            "--header", "headers", "'Name: value'|none", "A header of each request. May be repeated", HeaderOf),
         Field.Choice("--method", "method", "Default: POST", "POST", "PUT", "PATCH"),
         Field.Choice("--mode", "mode", "Default: at_least_once", "at_least_once", "at_most_once"),
         Field.DurationOrNone(
@@ -98,7 +99,8 @@ internal sealed class RouteCommands(Session session)
               tm route set shop calls --pull --open 'mon-fri 09:00-17:00' --zone Europe/Berlin --closed 2030-12-25
 
             Settings that you leave out get their defaults, so opening hours are removed. 'update' keeps them.
-            Secrets, headers, certificates and a pause are always kept.
+            Secrets, headers, certificates and a pause are always kept. For another host, give the credentials again,
+            or remove them with --secret none, --header none and an empty file as --client-certificate.
             """,
             [_shared.Database, _id, _pull, .. fields, .. _retries.All, _shared.IfVersion],
             () => ChangeAsync(HttpMethod.Put, Path, Field.ObjectOf(ReadRoute(fields))));

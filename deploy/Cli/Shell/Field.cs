@@ -84,6 +84,19 @@ internal sealed class Field : Option<string[]>
             Arity = ArgumentArity.OneOrMore,
         };
 
+    /// <summary>Like <see cref="List"/>, but the single word <c>none</c> gives an empty list.</summary>
+    public static Field ListOrNone(
+        string name, string json, string helpName, string help, Func<string, Session, string> toJson) => new(
+        name,
+        json,
+        helpName,
+        help,
+        (texts, session) =>
+            texts is ["none"] ? "[]" : $"[{string.Join(',', texts.Select(text => toJson(text, session)))}]")
+        {
+            Arity = ArgumentArity.OneOrMore,
+        };
+
     /// <summary>The option <c>--tag</c>, which may be repeated.</summary>
     public static Field Tags(string help) =>
         new("--tag", "tags", "name=value", help, static (texts, _) => ObjectOf(Values.TagsOf(texts)))

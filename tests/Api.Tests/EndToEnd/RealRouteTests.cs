@@ -32,6 +32,53 @@ public sealed class RealRouteTests(RealCluster cluster) : IClassFixture<RealClus
         Assert.Contains("webhook-signature: v1,", request, StringComparison.OrdinalIgnoreCase);
     }
 
+    [Theory]
+    [InlineData("PUT", "http://127.0.0.1:10/", "", "headers and secrets")]
+    [InlineData("PATCH", "http://127.0.0.2:9/", "", "headers and secrets")]
+    [InlineData("PATCH", "https://127.0.0.1:9/", ""","secrets":[]""", "headers")]
+    [InlineData("PUT", "http://127.0.0.2:9/", ""","secrets":[],"headers":[{"name":"X-Key"}]""", "headers")]
+    [InlineData("PUT", "http://127.0.0.2:9/", $$""","secrets":["{{Secret}}",null],"headers":[]""", "secrets")]
+    [InlineData("PUT", "http://127.0.0.2:9/", ""","secrets":[],"headers":[{"name":"X-Key","value":"b"}]""", null)]
+    [InlineData("PATCH", "http://127.0.0.2:9/", $$""","secrets":["{{Secret}}"],"headers":[]""", null)]
+    [InlineData("PUT", "HTTP://127.0.0.1:9/other?path", "", null)]
+    public async Task Stored_credentials_do_not_follow_a_route_to_another_origin(
+        string method, string url, string more, string? carried)
+    {
+        const string path = "/route/shop/moved";
+        await cluster.SendAsync("PUT", path, WithCredentials("http://127.0.0.1:9/"));
+
+        var moved = await cluster.SendAsync(method, path, $$"""{"webhook_url":"{{url}}"{{more}}}""");
+
+        Assert.True(moved.Status == (carried is null ? 200 : 400), moved.Text);
+        Assert.Contains(carried is null ? "" : $"the stored {carried}.", moved.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_move_that_races_with_new_credentials_never_takes_them_along()
+    {
+        const string first = "http://127.0.0.1:9/";
+        for (var round = 0; round < 20; round++)
+        {
+            var path = $"/route/shop/race{round}";
+            await cluster.SendAsync("PUT", path, $$"""{"webhook_url":"{{first}}"}""");
+
+            await Task.WhenAll(
+                cluster.SendAsync("PUT", path, WithCredentials(first)),
+                cluster.SendAsync("PATCH", path, """{"webhook_url":"http://127.0.0.2:9/"}"""));
+
+            Assert.Equal(first, (string?)(await cluster.SendAsync("GET", path)).Json["webhook_url"]);
+        }
+    }
+
+    [Fact]
+    public async Task Many_puts_of_one_route_at_the_same_time_all_succeed()
+    {
+        var puts = await Task.WhenAll(Enumerable.Range(1, 32).Select(number => cluster.SendAsync(
+            "PUT", "/route/shop/crowded", $$"""{"webhook_url":"{{cluster.Webhook}}","timeout_ms":{{number}}}""")));
+
+        Assert.Equal([.. Enumerable.Repeat(200, 31), 201], puts.Select(put => put.Status).Order());
+    }
+
     [Fact]
     public async Task A_route_can_replace_the_media_type_of_its_requests()
     {
@@ -201,4 +248,7 @@ public sealed class RealRouteTests(RealCluster cluster) : IClassFixture<RealClus
 
         return found;
     }
+
+    private static string WithCredentials(string url) =>
+        $$"""{"webhook_url":"{{url}}","secrets":["{{Secret}}"],"headers":[{"name":"X-Key","value":"a"}]}""";
 }

@@ -203,6 +203,20 @@ public sealed class DeclarationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_route_that_moves_to_another_host_gets_the_secret_of_the_settings_but_no_stored_header()
+    {
+        await Build(Hook).StartAsync();
+        await Build(Hook with { WebhookUrl = "http://127.0.0.2:9/" }).StartAsync();
+        var moved = (await Routes.GetAsync("shop"))!;
+        await Routes.PutAsync("shop", moved.Spec with { Headers = [new("Authorization", "Bearer a")] });
+
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => Build(Hook).StartAsync());
+
+        Assert.Equal(("http://127.0.0.2:9/", 1), (moved.Spec.WebhookUrl, moved.SecretCount));
+        Assert.Contains("must not get the stored headers.", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_start_skips_an_ended_schedule_resets_the_zone_of_a_cron_and_uses_no_keys_of_schedules()
     {
         var (job, keyedPaths) = (new PaymentTimeout(1), new List<string>());

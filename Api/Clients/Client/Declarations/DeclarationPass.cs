@@ -168,8 +168,8 @@ internal sealed class DeclarationPass(DeclarationContext context, bool hasStarte
         }
 
         var ifVersion = plan.Resets.Count > 0 ? stored.Version : (long?)null;
-        return await context.Requests.PatchAsync(wanted.Key, wanted.Patch.With(plan.Resets), ifVersion, token)
-            .ConfigureAwait(false);
+        var patch = wanted.PatchOf(stored).With(plan.Resets);
+        return await context.Requests.PatchAsync(wanted.Key, patch, ifVersion, token).ConfigureAwait(false);
     }
 
     private async Task<long?> CreateAsync(FieldPlan plan, CancellationToken token)

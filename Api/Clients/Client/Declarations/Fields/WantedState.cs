@@ -47,6 +47,16 @@ internal sealed record WantedState(Declaration Declaration, JsonFields Create, J
 
     public string HashOf(string field) => FieldRules.IsCredential(field) ? AnyValue : Create.HashOfField(field);
 
+    /// <summary>The stored secrets do not follow a route to another origin, so it gets those of the settings.</summary>
+    public JsonFields PatchOf(StoredState stored) => OriginOf(stored.Fields) == OriginOf(Patch)
+        ? Patch
+        : Patch.With(Create.Where(static one => one.Key == "secrets"));
+
+    private static string? OriginOf(JsonFields route) =>
+        Uri.TryCreate(route.TextOf("webhook_url"), UriKind.Absolute, out var url)
+            ? url.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped)
+            : null;
+
     private static WantedState Of(Declaration declaration, TimeMachineOptions options)
     {
         var (create, patch) = declaration.FieldsOf(options);

@@ -118,6 +118,7 @@ const Credentials = ({ route }: { route?: Route }) => (
     <Field label="New signing secret" name="secret" placeholder="whsec_…"
       hint={route?.secret_count ? "Requests are then signed with the new secret and with the current one." : ""} />
     {route?.secret_count === 2 && <Check name="drop_secret">Remove the older of the two secrets</Check>}
+    {!!route?.secret_count && <Check name="drop_secrets">Remove the current secrets, as another host requires</Check>}
   </details>
 );
 
@@ -146,6 +147,7 @@ function credentialsOf(values: FormValues, route?: Route): Pick<RoutePatch, "hea
   if (values.header_name || values.header_value) {
     headers.push({ name: values.header_name!, value: values.header_value });
   }
-  const kept = route?.secret_count ? [null] : [];
-  return { headers, secrets: values.secret ? [values.secret, ...kept] : "drop_secret" in values ? kept : undefined };
+  const kept = route?.secret_count && !("drop_secrets" in values) ? [null] : [];
+  const drops = "drop_secret" in values || "drop_secrets" in values;
+  return { headers, secrets: values.secret ? [values.secret, ...kept] : drops ? kept : undefined };
 }
