@@ -174,7 +174,7 @@ internal sealed class ClusterClientOptions
 
     /// <summary>Connects as the nodes do, but never creates a missing SQLite file.</summary>
     private DbConnectionStringBuilder Connection() => _provider == PostgreSql
-        ? new NpgsqlConnectionStringBuilder(_connectionString)
+        ? PostgresTls.Read(_connectionString)
         : new SqliteConnectionStringBuilder(_connectionString)
         {
             Mode = SqliteOpenMode.ReadWrite,

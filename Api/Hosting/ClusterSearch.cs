@@ -12,7 +12,7 @@ internal sealed partial class ClusterSearch(TimeProvider clock, ILogger<ClusterS
     {
         if (_tries++ % TriesPerWord == 0)
         {
-            LogNotFound(_tries, exception.GetType().Name, exception.GetBaseException().Message);
+            LogNotFound(_tries, exception.GetType().Name, PostgresTls.Explain(exception.GetBaseException()));
         }
 
         await Task.Delay(Pause, clock, cancellationToken);

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
+using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Connections;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Failures;
@@ -274,7 +275,8 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (Exception error) when (SqlDatabase.IsMisconfigured(error))
         {
-            LogMisconfigured(SqlSettings.Section + ":" + nameof(SqlSettings.ConnectionString), error.Message);
+            const string Key = SqlSettings.Section + ":" + nameof(SqlSettings.ConnectionString);
+            LogMisconfigured(Key, PostgresTls.Explain(error));
             return BadConfiguration;
         }
         catch (Exception error) when (IsPortInUse(error))

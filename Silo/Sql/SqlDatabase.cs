@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using Microsoft.Data.Sqlite;
 using Npgsql;
+using TimeMachine.Api.Hosting;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Sql;
@@ -163,7 +164,7 @@ internal sealed class SqlDatabase
     // Nodes write. By default, Npgsql takes the first of several hosts that responds, even a standby.
     private static string ForServer(string given)
     {
-        var builder = new NpgsqlConnectionStringBuilder(given);
+        var builder = PostgresTls.Read(given);
         var hasSeveralHosts = builder.Host?.Contains(',', StringComparison.Ordinal) == true;
         if (hasSeveralHosts)
         {

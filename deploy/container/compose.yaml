@@ -1,8 +1,8 @@
 # Three nodes and their PostgreSQL database on one machine, to try out. docs/container.md has the commands. It needs:
 #   TIME_MACHINE_PASSWORD     of the database, any
 #   TIME_MACHINE_KEY_SHA256   the SHA-256 of your API key, in hexadecimal
-# REST is on ports 8001 to 8003 of this machine's loopback, and takes the key. The nodes talk to each other without TLS:
-# the network "nodes" is internal, and nobody else is on it.
+# REST is on ports 8001 to 8003 of this machine's loopback, and takes the key. The nodes talk to each other and to
+# PostgreSQL without TLS: the network "nodes" is internal, and nobody else is on it.
 
 name: time-machine
 
@@ -18,7 +18,7 @@ x-node: &node
 x-settings: &settings
   TIMEMACHINE_SQL__PROVIDER: postgresql
   TIMEMACHINE_SQL__CONNECTIONSTRING: >-
-    Host=postgres;Username=timemachine;Password=${TIME_MACHINE_PASSWORD:?};Database=timemachine
+    Host=postgres;Username=timemachine;Password=${TIME_MACHINE_PASSWORD:?};Database=timemachine;SSL Mode=Disable
   TIMEMACHINE_NODE__EXPECTEDNODES: 3
   TIMEMACHINE_LISTEN__ADDRESS: 0.0.0.0
   TIMEMACHINE_TLS__ALLOWPLAIN: "true"

@@ -46,6 +46,23 @@ public sealed class PostgresServer : IAsyncDisposable
         return $"{connection.ConnectionString};Connection Idle Lifetime=1;Connection Pruning Interval=1";
     }
 
+    /// <summary>Starts the server, and returns the path of its self-signed certificate.</summary>
+    /// <param name="certifiedAddress">The IP address in the certificate; null for a server without TLS.</param>
+    internal async Task<string> StartWithAsync(string? certifiedAddress)
+    {
+        await CreateFilesAsync();
+        var certificate = Path.Combine(_data, "server.crt");
+        if (certifiedAddress is not null)
+        {
+            await ServerPrograms.RunAsync(
+                "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=db", "-out", certificate,
+                "-keyout", Path.Combine(_data, "server.key"), "-addext", $"subjectAltName=IP:{certifiedAddress}");
+        }
+
+        await StartAsync("ready to accept connections", $"--ssl={certifiedAddress is not null}");
+        return certificate;
+    }
+
     /// <summary>Starts the server as a standby that has lost its primary.</summary>
     /// <param name="isReadable">False for a server that responds as one does while it starts.</param>
     internal async Task StartStandbyAsync(bool isReadable)
