@@ -68,12 +68,7 @@ public static partial class TimeMachineApi
         services.TryAddSingleton<IJobCalls, GrainJobCalls>();
         services.TryAddSingleton(GrainJobChanges.For);
         services.TryAddSingleton<IWorkerCalls, GrainWorkerCalls>();
-        services.TryAddSingleton(options);
-        AddCredentials(services, options);
-        services.TryAddSingleton<WrongKeys>();
-        services.TryAddSingleton<ClientAddresses>();
-        services.TryAddSingleton<RefusalLog>();
-        services.TryAddSingleton<AccessCheck>();
+        AddAccessCheck(services, options);
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton(new BodyBudget(options.BodiesBytesMax));
         services.TryAddSingleton(new ApiMemoryOptions());
@@ -82,7 +77,6 @@ public static partial class TimeMachineApi
             provider.GetRequiredService<BodyBudget>(), provider.GetRequiredService<ResponseBudget>()));
         services.AddHostedService<BodyLimits>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, FramingGuard>());
-        services.TryAddSingleton<ApiMeter>();
         services.TryAddSingleton<OperationPipeline>();
         services.TryAddSingleton<UnmatchedRequests>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, RawPathPolicy>());
@@ -102,6 +96,19 @@ public static partial class TimeMachineApi
         services.TryAddSingleton<KeyRing>();
         services.TryAddSingleton<IClientKeys>(provider => provider.GetRequiredService<KeyRing>());
         return services;
+    }
+
+    /// <summary>Makes <c>/metrics</c> show names only to a client with a key. It needs an <see cref="IKeySource"/>.
+    /// </summary>
+    /// <param name="services">The services of a node.</param>
+    /// <param name="options">The keys and issuers.</param>
+    /// <param name="secret">A text that all nodes of the cluster know, and no client.</param>
+    public static void HideMetricNames(this IServiceCollection services, ApiOptions options, string secret)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        AddAccessCheck(services, options);
+        services.AddSingleton(provider => new MetricNames(
+            provider.GetRequiredService<AccessCheck>(), System.Text.Encoding.UTF8.GetBytes(secret)));
     }
 
     /// <summary>Maps each operation as a named endpoint, Swagger to /swagger, the console to /console, and an error
@@ -165,8 +172,14 @@ public static partial class TimeMachineApi
         Array.ForEach(bodies, static body => ApiJson.Strict.GetTypeInfo(body));
     }
 
-    private static void AddCredentials(IServiceCollection services, ApiOptions options)
+    private static void AddAccessCheck(IServiceCollection services, ApiOptions options)
     {
+        services.TryAddSingleton(options);
+        services.TryAddSingleton<WrongKeys>();
+        services.TryAddSingleton<ClientAddresses>();
+        services.TryAddSingleton<RefusalLog>();
+        services.TryAddSingleton<ApiMeter>();
+        services.TryAddSingleton<AccessCheck>();
         services.TryAddSingleton<IKeySource, ClusterKeys>();
         services.TryAddSingleton<KeyRing>();
         services.TryAddSingleton<IssuerSet>();

@@ -29,7 +29,7 @@ public sealed partial class MetricsEndpoint : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _metrics.Dispose();
 
-    private Task WriteAsync(HttpContext http)
+    private async Task WriteAsync(HttpContext http)
     {
         var text = _metrics.Write(out var failure);
         if (failure is not null)
@@ -37,8 +37,13 @@ public sealed partial class MetricsEndpoint : IDisposable
             LogMissing(failure);
         }
 
+        if (http.RequestServices.GetService<MetricNames>() is { } names)
+        {
+            text = await names.ShowAsync(http, text);
+        }
+
         http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        return http.Response.WriteAsync(text, http.RequestAborted);
+        await http.Response.WriteAsync(text, http.RequestAborted);
     }
 
     [LoggerMessage(LogLevel.Warning, "Some metrics cannot be read and are missing in /metrics.")]

@@ -75,6 +75,11 @@ internal static class SiloHost
         ClusterCopyKeeper.AddTo(builder.Services, directory, secret, copy);
         builder.Services.AddSingleton(new RestTraffic(TimeProvider.System));
         AddEndpointServices(builder.Services, settings);
+        if (IsReachedByOthers(settings) && !settings.Api.AllowAnonymous)
+        {
+            builder.Services.HideMetricNames(settings.Api, secret.Identity);
+        }
+
         DescriptorReserve.AddTo(builder.Services);
         var app = builder.Build();
         MapEndpoints(app, settings);
@@ -153,6 +158,10 @@ internal static class SiloHost
     }
 
     private static LogLevel LevelOf(string name) => Enum.Parse<LogLevel>(name, ignoreCase: true);
+
+    /// <summary>The address of a client says nothing: behind a sidecar or a proxy, each one is on loopback.</summary>
+    internal static bool IsReachedByOthers(SiloSettings settings) =>
+        !IPAddress.IsLoopback(IPAddress.Parse(settings.Listen.Address)) || settings.Api.Proxies.Count > 0;
 
     private static void AddEndpointServices(IServiceCollection services, SiloSettings settings)
     {

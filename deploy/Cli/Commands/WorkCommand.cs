@@ -108,7 +108,7 @@ internal sealed class WorkCommand(Session session)
         };
         await session.Credentials.CheckAsync();
         var worker = session.Client.Worker(session.Get(_route), options, session.Get(_database));
-        using var probe = new WorkProbe(worker);
+        using var probe = new WorkProbe(worker, IPAddress.IsLoopback(session.Get(_probeAddress) ?? IPAddress.Loopback));
         await using var listener = await ListenAsync(probe, log);
         log.Write($"Waiting for the jobs of {session.Get(_database)}/{session.Get(_route)} as {options.Name}.");
         try

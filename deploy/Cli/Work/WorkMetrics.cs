@@ -8,11 +8,15 @@ namespace TimeMachine.Cli.Work;
 /// no jobs, so there are only a few series. Thread-safe.</summary>
 internal sealed class WorkMetrics : IDisposable
 {
+    private const string RouteTag = "messaging.destination.name";
+
+    private readonly bool _showsRoute;
     private readonly MeterListener _listener = new();
     private readonly Dictionary<(string Header, string Series), double> _sums = [];
 
-    public WorkMetrics()
+    public WorkMetrics(bool showsRoute)
     {
+        _showsRoute = showsRoute;
         _listener.InstrumentPublished = static (instrument, listener) =>
         {
             if (instrument.Meter.Name == JobWorker.TelemetryName)
@@ -55,7 +59,8 @@ internal sealed class WorkMetrics : IDisposable
         };
         var name = instrument.Name.Replace('.', '_') + suffix;
         var header = $"# HELP {name} {instrument.Description}\n# TYPE {name} {type}\n";
-        var labels = $"{{{string.Join(',', tags.ToArray().Select(LabelOf))}}}";
+        var shown = tags.ToArray().Where(tag => _showsRoute || tag.Key != RouteTag);
+        var labels = $"{{{string.Join(',', shown.Select(LabelOf))}}}";
         if (instrument is Histogram<double>)
         {
             Add((header, $"{name}_sum{labels}"), value);

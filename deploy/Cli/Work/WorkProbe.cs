@@ -3,10 +3,11 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace TimeMachine.Cli.Work;
 
-/// <summary>Serves the health and the metrics of a worker.</summary>
-internal sealed class WorkProbe(JobWorker worker) : IDisposable
+/// <summary>Serves the health and the metrics of a worker. It checks no key, so it names the route only on loopback.
+/// </summary>
+internal sealed class WorkProbe(JobWorker worker, bool isOnLoopback) : IDisposable
 {
-    private readonly WorkMetrics _metrics = new();
+    private readonly WorkMetrics _metrics = new(showsRoute: isOnLoopback);
 
     public async Task HandleAsync(HttpContext http)
     {
@@ -23,7 +24,7 @@ internal sealed class WorkProbe(JobWorker worker) : IDisposable
 
     public void Dispose() => _metrics.Dispose();
 
-    private static (int Status, string Text) ResponseOf(HealthCheckResult health) => (
+    private (int Status, string Text) ResponseOf(HealthCheckResult health) => (
         health.Status == HealthStatus.Unhealthy ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK,
-        $"{health.Status}\n{health.Description}".TrimEnd() + "\n");
+        $"{health.Status}\n{(isOnLoopback ? health.Description : "")}".TrimEnd() + "\n");
 }

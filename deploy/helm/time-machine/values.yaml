@@ -109,6 +109,9 @@ jobAnnotations:
 monitoring:
   serviceMonitor: false
   alerts: false
+  # Prometheus needs a key to see the names of databases and routes. By default it sends apiKey, but the scope
+  # cluster:read is enough. Example: { secret: time-machine, key: monitoring-key }
+  apiKey: {}
   # The labels by which your Prometheus selects both.
   labels: {}
 

@@ -14,6 +14,9 @@ spec:
   endpoints:
     - port: rest
       scheme: {{ include "time-machine.scheme" . }}
+      {{- $key := .Values.monitoring.apiKey | default .Values.apiKey }}
+      authorization:
+        credentials: { name: {{ quote $key.secret }}, key: {{ quote $key.key }} }
       {{- with .Values.https.secret }}
       tlsConfig:
         serverName: {{ include "time-machine.host" $ }}
