@@ -24,15 +24,26 @@ public sealed class LocalDirectoryTests : IDisposable
     {
         var directory = UnpackedDirectory.Create(release, _tm.Directory);
         var key = await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token);
-        await using var application = new LocalApplication(directory, "LocalNode:Webhooks:AllowLoopback=true");
+        var header = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // A stored credential stays with its recorded address, so the recipient acts as the proxy.
+        await using var recipient = await Recipient.StartAsync(port: 0, http =>
+        {
+            header.TrySetResult(http.Request.Headers["X-Token"]);
+            return Task.CompletedTask;
+        });
+        var proxy = $"LocalNode:Webhooks:Proxy=http://{new Uri(recipient.Url).Authority}";
+        await using var application = new LocalApplication(directory, "LocalNode:Webhooks:AllowLoopback=true", proxy);
 
         await application.StartAsync();
         await application.Jobs.RunAsync<Greeting>("ada", Token);
         await application.Jobs.SchedulesOf<Greeting>().RunAsync("grace", cancellationToken: Token);
+        var job = new JobSpec { Route = "hook", Meta = "1", Delay = TimeSpan.Zero };
+        await application.Client.Jobs("hooks").CreateAsync(job, cancellationToken: Token);
 
         await application.WaitForGreetingAsync("Ada");
         await application.WaitForGreetingAsync("Grace");
-        Assert.Equal("a token", await ReceiveCredentialAsync(application.Client));
+        Assert.Equal("a token", await header.Task.WaitAsync(TimeSpan.FromMinutes(5), Token));
         Assert.Equal(key, await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token));
     }
 
@@ -45,20 +56,5 @@ public sealed class LocalDirectoryTests : IDisposable
         var database = await _tm.OutputAsync($"database get default --local '{directory}' -o json");
 
         Assert.Contains("777777", database, StringComparison.Ordinal);
-    }
-
-    private static async Task<string?> ReceiveCredentialAsync(TimeMachineClient client)
-    {
-        var header = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var recipient = await Recipient.StartAsync(port: 0, http =>
-        {
-            header.TrySetResult(http.Request.Headers["X-Token"]);
-            return Task.CompletedTask;
-        });
-        var change = $$"""{"webhook_url":"{{recipient.Url}}"}""";
-        await client.SendAsync(new RestRequest(HttpMethod.Patch, "/route/default/hook", change), Token);
-        var job = new JobSpec { Route = "hook", Meta = "1", Delay = TimeSpan.Zero };
-        await client.Jobs("hooks").CreateAsync(job, cancellationToken: Token);
-        return await header.Task.WaitAsync(TimeSpan.FromMinutes(5), Token);
     }
 }

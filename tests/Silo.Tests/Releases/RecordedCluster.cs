@@ -36,6 +36,9 @@ internal sealed class RecordedCluster : IAsyncDisposable
     /// <summary>The settings that name the nodes' SQL database.</summary>
     public string[] Sql { get; set; }
 
+    /// <summary>Further settings of the nodes.</summary>
+    public string[] More { get; init; } = [];
+
     public List<RunningNode> Nodes { get; } = [];
 
     public string PathOf(string name) => Path.Combine(_places[0].Path, name);
@@ -48,7 +51,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
     public async Task StartAsync(TimeSpan pause)
     {
         var time = TimeAfter(pause);
-        string[] settings = ["--Webhooks:AllowLoopback=true", .. Sql];
+        string[] settings = ["--Webhooks:AllowLoopback=true", .. Sql, .. More];
         Nodes.AddRange(_places.Select(place => new RunningNode(place, time, settings)));
         await Task.WhenAll(Nodes.Select(static node => node.WaitForNewestLevelAsync()));
     }

@@ -32,7 +32,7 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
     public async Task The_jobs_of_a_release_read_the_same_and_are_sent_with_their_old_secrets(string release)
     {
         await using var recipient = await Recipient.StartAsync(port: 0, ReceiveAsync);
-        await using var cluster = new RecordedCluster(release, "sqlite");
+        await using var cluster = new RecordedCluster(release, "sqlite") { More = [Through(recipient)] };
 
         await cluster.StartAsync(Minute);
 
@@ -60,7 +60,7 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
         }
 
         // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
-        await RedirectAsync(cluster.Nodes[0], recipient.Url, "later", "silent");
+        await ResumeAsync(cluster.Nodes[0], "later", "silent");
         Assert.Equal((string)cluster.Expected["open_webhook_id"]!, (await WebhookOfAsync("open")).Id);
         Assert.False(_webhooks.ContainsKey("later"));
         await cluster.StopAsync();
@@ -98,6 +98,7 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
             place,
             cluster.TimeAfter(Minute),
             "--Webhooks:AllowLoopback=true",
+            Through(recipient),
             $"--Encryption:KeyFile={cluster.PathOf("backup.key")}");
         await node.WaitForNewestLevelAsync();
         using var tm = new TmShell(new Uri(place.Url));
@@ -123,7 +124,7 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
             await AssertFieldsAsync(level6["restored"]!, node);
         }
 
-        await RedirectAsync(node, recipient.Url, "paused");
+        await ResumeAsync(node, "paused");
         await SendAsync(node, HttpMethod.Post, "/job/shop/orders/tagged/run", null);
         AssertSigned(cluster, await WebhookOfAsync("tagged"));
     }
@@ -250,12 +251,14 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
         Assert.Equal(string.Join(' ', signatures), webhook.Signature);
     }
 
-    private static async Task RedirectAsync(RunningNode node, string url, params string[] routes)
+    /// <summary>Stored secrets stay with their recorded address, so the recipient acts as the proxy.</summary>
+    private static string Through(Recipient recipient) => $"--Webhooks:Proxy=http://{new Uri(recipient.Url).Authority}";
+
+    private static async Task ResumeAsync(RunningNode node, params string[] routes)
     {
         foreach (var route in routes)
         {
-            var change = $$"""{"webhook_url":"{{url}}","paused":false}""";
-            await SendAsync(node, HttpMethod.Patch, $"/route/shop/{route}", change);
+            await SendAsync(node, HttpMethod.Patch, $"/route/shop/{route}", """{"paused":false}""");
         }
     }
 
