@@ -109,6 +109,9 @@ class BackupPage(TypedDict):
     """When each unfinished job is due, in milliseconds since 1970."""
     active_routes: 'list[RouteName]'
     """The routes of the page that are not paused."""
+    losses: NotRequired['list[int] | None']
+    """When a repair or a recovery may have lost data, in milliseconds since 1970. If the pages of a backup have a
+    time that the backup before it lacks, keep that earlier backup. Absent if there are none."""
     data: 'str'
     """The content."""
     cursor: 'str | None'
@@ -173,6 +176,8 @@ class Certificate(TypedDict):
 
 class Cluster(TypedDict):
     """The cluster."""
+    fingerprint: NotRequired['str | None']
+    """Tells this cluster from others, also from one that has replaced it. The names of its backups have it."""
     vnode_count: 'int'
     """The number of vnodes."""
     replica_target: 'int'
@@ -3929,7 +3934,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "DELETE /key/{id}": ["id"],
     "GET /whoami": ["expires_at", "name", "scopes"],
     "GET /sign-in": ["accepted", "audience", "client_id", "enabled", "issuer", "login_port", "parameters", "scope", "sign_out_parameters"],
-    "GET /cluster": ["feature_level", "feature_level_held_by", "nodes", "replica_target", "replicas", "system_leader", "vnode_count", "vnodes"],
+    "GET /cluster": ["feature_level", "feature_level_held_by", "fingerprint", "nodes", "replica_target", "replicas", "system_leader", "vnode_count", "vnodes"],
     "GET /cluster/nodes": ["nodes"],
     "POST /cluster/configure": ["status"],
     "POST /cluster/join": ["status"],
@@ -3941,7 +3946,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/nodes/{id}/drain": ["status"],
     "DELETE /cluster/nodes/{id}/drain": ["status"],
     "POST /cluster/recover": ["absent_nodes", "confirmation", "groups", "risks"],
-    "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "offset"],
+    "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "losses", "offset"],
     "POST /backup/record": ["status"],
     "POST /restore": ["paused_routes", "restored", "skipped"],
     "POST /restore/fill": ["filled", "in_doubt", "losses", "paused"],

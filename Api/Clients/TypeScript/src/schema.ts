@@ -1604,6 +1604,8 @@ export interface components {
             due: number[];
             /** @description The routes of the page that are not paused. */
             active_routes: components["schemas"]["RouteName"][];
+            /** @description When a repair or a recovery may have lost data, in milliseconds since 1970. If the pages of a backup have a time that the backup before it lacks, keep that earlier backup. Absent if there are none. */
+            losses?: number[] | null;
             /**
              * Format: byte
              * @description The content.
@@ -1710,6 +1712,11 @@ export interface components {
         };
         /** @description The cluster. */
         Cluster: {
+            /**
+             * @description Tells this cluster from others, also from one that has replaced it. The names of its backups have it.
+             * @example 3f9a1c2e
+             */
+            fingerprint?: string | null;
             /**
              * Format: int64
              * @description The number of vnodes.
