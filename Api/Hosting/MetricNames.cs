@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using TimeMachine.Api.Access;
-using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Hosting;
 

@@ -24,7 +24,9 @@ public static class PostgresTls
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString);
         var hosts = builder.Host?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-        if (!builder.Keys.Contains("SSL Mode") && !Array.TrueForAll(hosts, IsOnThisMachine))
+
+        // ContainsKey is true for each keyword that Npgsql knows, even if it is not set.
+        if (!builder.Keys.Any(static key => key == "SSL Mode") && !Array.TrueForAll(hosts, IsOnThisMachine))
         {
             builder.SslMode = SslMode.VerifyFull;
         }
