@@ -293,7 +293,8 @@ internal sealed class RoutesGrain(
         for (var tries = 0; tries < EditTriesMax && await systemGroup.RoutesAsync() is { } routes; tries++)
         {
             var stored = routes.TryGet(command.Route.Key, out var found) ? found : null;
-            if (stored is { IsDeleting: false } && RouteOrigins.Check(edit, stored) is { } refusal)
+            var mayApply = stored is { IsDeleting: false } && !(command.IfMatch < stored.Revision);
+            if (mayApply && RouteOrigins.Check(edit, stored!) is { } refusal)
             {
                 return new RouteReply { Error = refusal, Id = id };
             }

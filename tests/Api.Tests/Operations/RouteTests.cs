@@ -80,7 +80,7 @@ public sealed class RouteTests : IAsyncLifetime
     {
         var first = await _host.SendAsync("PUT", "/route/shop/full", Full);
         var second = await _host.SendAsync(
-            "PUT", "/route/shop/full", """{"webhook_url":"https://b.example/"}""", ("If-Match", first.ETag));
+            "PUT", "/route/shop/full", """{"webhook_url":"https://a.example/b"}""", ("If-Match", first.ETag));
         var stale = await _host.SendAsync(
             "PUT", "/route/shop/full", """{"webhook_url":"https://c.example/"}""", ("If-Match", first.ETag));
         var route = (await _host.SendAsync("GET", "/route/shop/full")).Json;
@@ -90,7 +90,7 @@ public sealed class RouteTests : IAsyncLifetime
         Assert.InRange((long)route["gives_up"]!["after_ms"]!, 259_200_000, 259_800_000);
         route.AsObject().Remove("gives_up");
         AssertJson($$"""
-            {"id":"full","db":"shop","type":"REST","webhook_url":"https://b.example/","mode":"at_least_once",
+            {"id":"full","db":"shop","type":"REST","webhook_url":"https://a.example/b","mode":"at_least_once",
              "timeout_ms":10000,"attempts_max":1000,"backoff_initial_ms":1000,"backoff_max_ms":600000,"paused":true,
              "secret_count":1,"version":{{second.Version}},"retry_for_ms":259200000,"prefer_new":false,"method":"POST"}
             """, route);
