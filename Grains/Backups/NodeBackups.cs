@@ -13,7 +13,7 @@ internal sealed partial class NodeBackups(
 
     private string Folder => field ??= Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.Backup.Directory));
 
-    private BackupDirectory Series => field ??= new BackupDirectory(Folder, "cluster-" + options.Fingerprint)
+    private BackupDirectory Series => field ??= new(Folder, "cluster-" + ClusterFingerprint.Of(options))
     {
         OnDeleted = LogDeleted,
         OnKept = file => LogKept(file, file + BackupDirectory.KeepSuffix),

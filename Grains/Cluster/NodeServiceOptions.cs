@@ -1,4 +1,3 @@
-using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Memory;
@@ -85,7 +84,4 @@ public sealed record NodeServiceOptions
 
     /// <summary>It is read once, so that the grains and the node's thread use the same data.</summary>
     internal TimeZoneData TimeZones => field ??= TimeZoneData.Load(Node.TimeZoneFile);
-
-    /// <summary>It is computed once, because that reads the disk.</summary>
-    internal string Fingerprint => field ??= ClusterFingerprint.Of(this);
 }

@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Health;
 using TimeMachine.Grains.Interfaces;
@@ -17,6 +18,8 @@ internal sealed class ClusterGrain(
     LocalNode local, NodeSurvey survey, HealthSurvey health, ISystemGroup systemGroup, NodeServiceOptions options)
     : Grain, IClusterGrain
 {
+    private string Fingerprint => field ??= ClusterFingerprint.Of(options);
+
     public async Task<ClusterView> DescribeAsync()
     {
         if (local.Plan is not { } plan)
@@ -29,7 +32,7 @@ internal sealed class ClusterGrain(
         var holders = LevelHolders.Find(plan, reports, out var level);
         return new ClusterView
         {
-            Fingerprint = options.Fingerprint,
+            Fingerprint = Fingerprint,
             VNodeCount = plan.VNodeCount,
             ReplicaTarget = plan.ReplicaTarget,
             SystemLeader = reports.LeaderOf(GroupId.System) is { } system ? NameOf(plan, system.Node) : null,

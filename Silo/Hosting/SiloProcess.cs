@@ -275,8 +275,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
         catch (Exception error) when (SqlDatabase.IsMisconfigured(error))
         {
-            const string Key = SqlSettings.Section + ":" + nameof(SqlSettings.ConnectionString);
-            LogMisconfigured(Key, PostgresTls.Explain(error));
+            LogMisconfigured(SqlSettings.Section + ":ConnectionString", PostgresTls.Explain(error));
             return BadConfiguration;
         }
         catch (Exception error) when (IsPortInUse(error))
