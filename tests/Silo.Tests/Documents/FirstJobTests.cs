@@ -132,8 +132,9 @@ public sealed class FirstJobTests(TutorialNode node) : IClassFixture<TutorialNod
         return shell.Output.Trim();
     }
 
-    private ChildProcess Start(string variables) =>
-        Shell($"exec env {variables} dotnet out/Carts.dll --urls {_url} --TimeMachine:RetryFor=00:05:00");
+    private ChildProcess Start(string variables) => Shell(
+        $"exec env {variables} dotnet out/Carts.dll --urls {_url} --TimeMachine:RetryFor=00:05:00"
+        + " --TimeMachine:LocalNode:Node:AllowUnsafeDisk=true");
 
     // A developer's variables may name a real cluster.
     private ChildProcess Shell(string script) => new(
