@@ -61,7 +61,7 @@ internal sealed partial class ProcessSteps(
     {
         _sql ??= new SqlDatabase(settings.Sql);
         NoteSqlWait();
-        SqliteReserve.Of(_sql, logger)?.MakeRoom();
+        _sql.CreateReserve(logger)?.MakeRoom();
         var secret = await new SqlStart(settings, _sql, logger, time).PrepareAsync(NoteWait, token);
         var generation = await new SqlGenerations(_sql, settings.Cluster.Id)
             .TakeAsync(SiloAddress.AllocateNewGeneration(), token);
@@ -72,7 +72,7 @@ internal sealed partial class ProcessSteps(
     public string? FindFullDisk(Exception error)
     {
         if (_sql is null || !SqlDatabase.Causes(error).Any(SqlDatabase.IsOfDisk)
-            || SqliteReserve.Of(_sql, logger) is not { } reserve)
+            || _sql.CreateReserve(logger) is not { } reserve)
         {
             return null;
         }

@@ -258,37 +258,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
                 LogGivenUp(settings.Node.Name);
             }
         }
-        catch (BadSettingsException found)
-        {
-            LogBadSettings(found.Message);
-            return BadConfiguration;
-        }
-        catch (SqlMismatchException mismatch)
-        {
-            LogNotStarted(mismatch.Message);
-            return NeedsDecision;
-        }
-        catch (Exception error) when (process.FindFullDisk(error) is { } shortage)
-        {
-            LogNotStarted(shortage);
-            return StorageFull;
-        }
-        catch (Exception error) when (SqlDatabase.IsMisconfigured(error))
-        {
-            LogMisconfigured(SqlSettings.Section + ":ConnectionString", PostgresTls.Explain(error));
-            return BadConfiguration;
-        }
-        catch (Exception error) when (IsPortInUse(error))
-        {
-            var listen = settings.Listen;
-            LogPortInUse(listen.SiloPort, listen.GatewayPort, listen.RestPort, error.Message);
-            return Failed;
-        }
         catch (Exception error)
         {
-            // If the node has already reported a problem, keep that status: it is more specific.
-            LogFailed(logger, error, settings.Node.Name);
-            return _status == Stopped ? Failed : _status;
+            return ReportFailedStart(error, process);
         }
 
         return null;
@@ -315,6 +287,34 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         {
             process.NoteSqlWait();
             LogSqlAway(attempt, pause.TotalSeconds, error.GetBaseException().Message);
+        }
+    }
+
+    /// <returns>The exit status.</returns>
+    private int ReportFailedStart(Exception error, ProcessSteps process)
+    {
+        switch (error)
+        {
+            case BadSettingsException:
+                LogBadSettings(error.Message);
+                return BadConfiguration;
+            case SqlMismatchException:
+                LogNotStarted(error.Message);
+                return NeedsDecision;
+            case var _ when process.FindFullDisk(error) is { } shortage:
+                LogNotStarted(shortage);
+                return StorageFull;
+            case var _ when SqlDatabase.IsMisconfigured(error):
+                LogMisconfigured(SqlSettings.Section + ":ConnectionString", PostgresTls.Explain(error));
+                return BadConfiguration;
+            case var _ when IsPortInUse(error):
+                var listen = settings.Listen;
+                LogPortInUse(listen.SiloPort, listen.GatewayPort, listen.RestPort, error.Message);
+                return Failed;
+            default:
+                // If the node has already reported a problem, keep that status: it is more specific.
+                LogFailed(logger, error, settings.Node.Name);
+                return _status == Stopped ? Failed : _status;
         }
     }
 

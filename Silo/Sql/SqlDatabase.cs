@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using TimeMachine.Api.Hosting;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Sql;
@@ -56,6 +57,9 @@ internal sealed class SqlDatabase
     public static string? FileOf(SqlSettings settings) => settings.Provider == SqlSettings.Sqlite
         ? Path.GetFullPath(new SqliteConnectionStringBuilder(settings.ConnectionString).DataSource)
         : null;
+
+    /// <summary>Returns null for a database server.</summary>
+    public SqliteReserve? CreateReserve(ILogger log) => FilePath is { } file ? new(file, log) : null;
 
     /// <summary>The connection is not pooled, so that each try of a start resolves the host's name again.</summary>
     public DbConnection CreateConnection() => _isSqlite

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 
@@ -65,7 +66,7 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         {
             var loop = ActivatorUtilities.CreateInstance<SqlRepairLoop>(provider);
             loop._localFile = LocalSqlFile.Of(settings, sql, loop._logger, loop._time);
-            loop._reserve = SqliteReserve.Of(sql, loop._logger);
+            loop._reserve = sql.CreateReserve(loop._logger);
             return loop;
         });
     }

@@ -1,13 +1,14 @@
+using Microsoft.Extensions.Logging;
 using TimeMachine.Storage.Files;
 
-namespace TimeMachine.Silo.Sql;
+namespace TimeMachine.Grains.Offline;
 
 /// <summary>A file of zeros beside the SQLite database. It keeps room for the starts of a node whose disk is full.
 /// </summary>
 /// <remarks>A start must write to the database, and SQLite needs new files even to read it. Each start takes only a
 /// part of the reserve, because checkpoints and other programs may use up what SQLite leaves. A reserve that cannot be
 /// written for another reason than a full disk is no obstacle: SQLite then reports its own errors.</remarks>
-internal sealed partial class SqliteReserve(string sqlFile, ILogger log)
+public sealed partial class SqliteReserve(string sqlFile, ILogger log)
 {
     /// <summary>Several times what a start needs.</summary>
     private const int StartBytes = 512 << 10;
@@ -27,9 +28,6 @@ internal sealed partial class SqliteReserve(string sqlFile, ILogger log)
     public string Shortage => $"The disk of '{sqlFile}' is full. Free at least {(WholeBytes >> 20) + 1} MiB on it.";
 
     private string FullPath => sqlFile + "-reserve";
-
-    /// <summary>Returns null for a database server.</summary>
-    public static SqliteReserve? Of(SqlDatabase sql, ILogger log) => sql.FilePath is { } file ? new(file, log) : null;
 
     /// <summary>Gives up as much of the reserve as the disk lacks for one start.</summary>
     public void MakeRoom()
