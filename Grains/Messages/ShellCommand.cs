@@ -19,6 +19,9 @@ internal static partial class ShellCommand
     [GeneratedRegex("['\u2018-\u201B]")]
     private static partial Regex PowerShellQuote { get; }
 
+    [GeneratedRegex("[\"\u201C-\u201E$`%!]")]
+    private static partial Regex ActiveInDoubleQuotes { get; }
+
     /// <summary>Returns the command with each value in quotes, unless it needs none.</summary>
     /// <param name="command">Words with single spaces between. Each value is a whole word, and belongs to a long option
     /// if it follows one: <c>$"tm job search {db} --lane {key}"</c>.</param>
@@ -65,7 +68,7 @@ internal static partial class ShellCommand
     private static string QuoteForWindows(string value) => value switch
     {
         _ when PlainWord.IsMatch(value.Replace('\\', '/')) => value,
-        [.., not '\\'] when value.AsSpan().IndexOfAny("\"\u201C\u201D\u201E$`%!") < 0 => $"\"{value}\"",
+        [.., not '\\'] when !ActiveInDoubleQuotes.IsMatch(value) => $"\"{value}\"",
         _ => $"'{PowerShellQuote.Replace(value, "$0$0")}'",
     };
 }
