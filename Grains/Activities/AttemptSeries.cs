@@ -8,6 +8,7 @@ namespace TimeMachine.Grains.Activities;
 [Alias("timemachine.attempt-series")]
 internal sealed class AttemptSeries
 {
+    [NonSerialized]
     private List<PackedStep> _steps = [];
 
     /// <summary>The lateness of the last step in the list, which that step's figures do not include yet.</summary>

@@ -55,6 +55,7 @@ internal sealed class AttemptWeek
     public int LossMinute { get; set; }
 
     /// <summary>The value of <see cref="Bytes"/> that its <see cref="WeekTable"/> has counted.</summary>
+    [field: NonSerialized]
     public int CountedBytes { get; set; }
 
     /// <summary>An estimate of its memory, with its entries in the tables.</summary>
