@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Chaos;
-using TimeMachine.Chaos.Http;
 using TimeMachine.Chaos.Memory;
 
 namespace TimeMachine.Benchmarks.Timers;
@@ -98,8 +97,9 @@ internal sealed class TenantsBenchmark(TimerOptions options, TextWriter output)
     {
         using var admin = trial.Nodes.Connect(1);
         var connection = admin.Single();
-        var headers = Enumerable.Range(0, 8).Select(static number => $"\"x-{number}\":\"{new string('a', 2_000)}\"");
-        var body = $$"""{"webhook_url":"{{url}}","headers":{ {{string.Join(',', headers)}} } }""";
+        var value = new string('a', 2_000);
+        var headers = Enumerable.Range(0, 8).Select(number => $$"""{"name":"x-{{number}}","value":"{{value}}"}""");
+        var body = $$"""{"webhook_url":"{{url}}","headers":[{{string.Join(',', headers)}}]}""";
         for (var number = count; ; number++)
         {
             if (await nodes.SendAsync(connection, $"PUT /route/{NameOf(number)}/hook", body, allowed: Full) == Full)
