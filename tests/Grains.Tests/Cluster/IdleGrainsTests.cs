@@ -27,7 +27,7 @@ public sealed class IdleGrainsTests
 
         Assert.All(replies.SelectMany(static codes => codes), code => Assert.Equal(ErrorCodes.InvalidRequest, code));
         var poll = new Poll();
-        while (await management.GetTotalActivationCount() is > 300 and var count)
+        while (await management.GetTotalActivationCount(TestContext.Current.CancellationToken) is > 300 and var count)
         {
             await poll.PauseAsync($"{count} activations");
         }
