@@ -14,16 +14,21 @@ public sealed record FillReply : Reply
     [Id(1)]
     public int InDoubtCount { get; init; }
 
-    /// <summary>The routes and schedules that were written. They are paused.</summary>
+    /// <summary>The routes and schedules that were written paused, although they were active in the backup.
+    /// </summary>
     [Id(2)]
     public IReadOnlyList<PausedRecord> Paused { get; init; } = [];
 
     /// <summary>Without data: the groups that have a loss, as they were before the request.</summary>
     [Id(3)]
     public IReadOnlyList<GroupLoss> Losses { get; init; } = [];
+
+    /// <inheritdoc cref="RestoreReply.PausedAgain"/>
+    [Id(4)]
+    public IReadOnlyList<PausedRecord> PausedAgain { get; init; } = [];
 }
 
-/// <summary>A route or a schedule that a fill has written.</summary>
+/// <summary>A route or a schedule in the reply to a restore or a fill.</summary>
 /// <param name="Database">Its database.</param>
 /// <param name="Collection">The collection of a schedule; null for a route.</param>
 /// <param name="Id">Its id.</param>

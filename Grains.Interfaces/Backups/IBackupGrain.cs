@@ -12,7 +12,8 @@ public interface IBackupGrain : IGrainWithIntegerKey
     public Task<BackupReply> ReadAsync(string? database = null, string? cursor = null);
 
     /// <summary>Writes a page of a backup into this cluster. Restore the databases and routes first, then the jobs.
-    /// Existing jobs, schedules, keys and limits stay. Routes are replaced and paused. A repeat is safe.</summary>
+    /// Existing records stay, and missing routes come back paused. See <see cref="RestoreSpec.IsNewCluster"/> for jobs
+    /// and schedules. A repeat is safe.</summary>
     [ResponseTimeout("00:02:00")]
     [Alias("restore")]
     public Task<RestoreReply> RestoreAsync(RestoreSpec page);

@@ -47,4 +47,18 @@ public sealed record RestoreSpec
     /// full database is restored. It has no effect below feature level 2.</summary>
     [Id(8)]
     public bool ChecksLimits { get; init; }
+
+    /// <summary>Whether the cluster was empty when the restore began. Otherwise it may have ended the records that it
+    /// lacks, so jobs come back in doubt, and schedules paused.</summary>
+    [Id(9)]
+    public bool IsNewCluster { get; init; }
+
+    /// <summary>Whether the old nodes have neither run nor changed anything since the backup began. Jobs and schedules
+    /// then come back as they were, and the times since the backup count as missed.</summary>
+    [Id(10)]
+    public bool HasStayedStopped { get; init; }
+
+    /// <summary>Whether the routes of the backup replace existing ones, with their addresses and secrets.</summary>
+    [Id(11)]
+    public bool ReplacesRoutes { get; init; }
 }

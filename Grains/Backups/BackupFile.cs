@@ -31,6 +31,9 @@ public sealed class BackupFile
     /// <summary>The highest offset of all pages.</summary>
     public long Offset { get; private set; }
 
+    /// <summary>The offset that the routes had.</summary>
+    public long RoutesOffset { get; private set; }
+
     public long JobCount => _counts.GetValueOrDefault("jobs");
 
     public long PausedRouteCount => _counts.GetValueOrDefault("routes") - _activeRoutes.Count;
@@ -131,6 +134,7 @@ public sealed class BackupFile
         var page = BackupPageLine.Read(line);
         _counts[page.Kind] = _counts.GetValueOrDefault(page.Kind) + page.Count;
         Offset = Math.Max(Offset, page.Offset);
+        RoutesOffset = page.Kind == "routes" ? page.Offset : RoutesOffset;
         if (IsIndexed)
         {
             _kindByLine.Add(line.Number, page.Kind);

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Backups;
 
@@ -42,6 +44,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
         var counts = BackupPageLine.Kinds.ToDictionary(static kind => kind, static _ => 0L);
         var offset = 0L;
         var losses = new HashSet<long>();
+        var scheduleCount = 0L;
         await foreach (var page in pages.ReadAsync(token))
         {
             var kind = (string)page["kind"]!;
@@ -50,6 +53,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
             CheckRestorable(kind, offset);
             counts[kind] += count;
             losses.UnionWith(page["losses"]?.AsArray().GetValues<long>() ?? []);
+            scheduleCount += kind == "schedules" ? count - CountDeclarations(page) : 0;
             await file.WriteAsync(page);
             OnProgress?.Invoke(kind == "jobs" ? count : 0);
         }
@@ -61,7 +65,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
         }
 
         await file.EndAsync(EndOf(counts, offset));
-        return new BackupResult(counts["jobs"], counts["routes"], counts["schedules"], pages.Gaps)
+        return new BackupResult(counts["jobs"], counts["routes"], scheduleCount, pages.Gaps)
         {
             LossSum = losses.Sum(),
         };
@@ -77,6 +81,12 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
         var name = result.Gaps is null ? path : path + PartialSuffix;
         draft.Commit(name);
         return result with { Path = name };
+    }
+
+    private static int CountDeclarations(JsonObject page)
+    {
+        _ = BackupPage.TryRead(Convert.FromBase64String((string)page["data"]!), out var content);
+        return content?.Schedules.Count(static one => one.Key.Collection == ReservedNames.Declarations) ?? 0;
     }
 
     /// <summary>A file that no restore accepts must not replace an older backup, or pass for a success.</summary>

@@ -1,16 +1,13 @@
 using Orleans.Concurrency;
-using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
-using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
 using TimeMachine.Grains.Mapping;
 using TimeMachine.Grains.Routing;
 using ApiKey = TimeMachine.Core.Catalog.ApiKey;
-using Database = TimeMachine.Core.Catalog.Database;
 using Route = TimeMachine.Core.Catalog.Route;
 
 namespace TimeMachine.Grains.Front;
@@ -86,6 +83,7 @@ internal sealed class BackupGrain(
 
         var restore = new JobRestore
         {
+            Case = CaseOf(page),
             Now = new UnixMs(node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
             ExpireBefore = new UnixMs(page.ExpireBeforeMs ?? 0),
             ReplacesCancelled = page.RestoresCancelled,
@@ -98,28 +96,15 @@ internal sealed class BackupGrain(
             StayedPaused = (page.StayedPaused ?? []).Select(static name => RouteKey.Of(name.Database, name.Id))
                 .ToHashSet(),
         };
-        if (page.Data.IsEmpty)
-        {
-            return await WriteJobsAsync(restore.RequestsForVersions(), 0);
-        }
-
-        var code = BackupPage.TryRead(page.Data, out var content);
-        return code switch
-        {
-            ErrorCode.None when content!.HasLanes && vnodes.Level < FeatureLevel.Lanes =>
-                new RestoreReply { Error = Replies.NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes) },
-            ErrorCode.None when vnodes.Level < FeatureLevel.Doubts && content.HasDoubts =>
-                new RestoreReply { Error = Replies.NeedsLevel("Jobs in doubt can be restored", FeatureLevel.Doubts) },
-            ErrorCode.None when content.Kind == BackupKind.Jobs =>
-                await WriteLanesAsync(restore.RequestsForLanes(content))
-                    ?? await WriteJobsAsync(
-                        restore.RequestsFor(content), content.CountJobs(page.Database), inTurn: content.HasLanes),
-            ErrorCode.None when content.Kind == BackupKind.Schedules =>
-                await WriteSchedulesAsync(restore.RequestsForSchedules(content)),
-            ErrorCode.None => await WriteAllAsync(content!, restore, page.KeysExpireAtMs),
-            _ => new RestoreReply { Error = PageProblems.OfBytes(code) },
-        };
+        return await new PageRestore(vnodes, systemGroup, page, restore, NewRequestId).WriteAsync();
     }
+
+    private static RestoreCase CaseOf(RestoreSpec page) => page switch
+    {
+        { HasStayedStopped: true } => RestoreCase.StayedStopped,
+        { IsNewCluster: true } => RestoreCase.NewCluster,
+        _ => RestoreCase.InUse,
+    };
 
     private static BackupReply Refused(ErrorCode code) => new() { Error = Replies.ErrorOf(code) };
 
@@ -201,112 +186,4 @@ internal sealed class BackupGrain(
 
     /// <summary>Sorts before all ids. It is a control character, so it is not a valid id itself.</summary>
     private const string FirstId = "\u0001";
-
-    /// <returns>Null unless the page is refused. Lanes do not count as restored jobs.</returns>
-    private async Task<RestoreReply?> WriteLanesAsync(IReadOnlyList<KeyedCall> requests)
-    {
-        if (requests.Count == 0)
-        {
-            return null;
-        }
-
-        var error = vnodes.Level < FeatureLevel.LaneLimits
-            ? Replies.NeedsLevel("The fixed limits of lanes can be restored", FeatureLevel.LaneLimits)
-            : (await WriteJobsAsync(requests, requests.Count)).Error;
-        return error is null ? null : new RestoreReply { Error = error };
-    }
-
-    private Task<RestoreReply> WriteSchedulesAsync(IReadOnlyList<KeyedCall> requests)
-    {
-        if (requests.FirstOrDefault(request => request.LevelNeeded > vnodes.Level) is not { } newer)
-        {
-            return WriteJobsAsync(requests, requests.Count);
-        }
-
-        var error = SchedulesGrain.CheckLevel(vnodes)
-            ?? Replies.NeedsLevel("The schedules of this backup can be restored", newer.LevelNeeded);
-        return Task.FromResult(new RestoreReply { Error = error });
-    }
-
-    private async Task<RestoreReply> WriteJobsAsync(
-        IReadOnlyList<KeyedCall> requests, int jobCount, bool inTurn = false)
-    {
-        var bytes = requests.Sum(static request => (long)request.PayloadBytes);
-        if (requests is [var first, ..] && !vnodes.MayBegin(first.Key.Database, requests.Count, bytes, out var afterMs))
-        {
-            return new RestoreReply { Error = Replies.Overloaded(afterMs) };
-        }
-
-        var calls = requests.Select(request => request with { RequestId = NewRequestId() }).ToList();
-        var answers = await (inTurn ? vnodes.AskInTurnAsync(calls) : vnodes.AskAllAsync(calls));
-        var restored = answers.Sum(static answer => answer.RestoredCount + (answer.IsNew ? 1 : 0));
-        var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
-        return new RestoreReply
-        {
-            Error = failed < 0 ? null : Replies.ErrorOf(answers[failed]),
-            RestoredCount = restored,
-            SkippedCount = failed < 0 ? jobCount - restored : 0,
-        };
-    }
-
-    private async Task<RestoreReply> WriteAllAsync(BackupPage page, JobRestore restore, long? keysExpireAtMs)
-    {
-        if (PageProblems.OfDatabases(page) is { } malformed)
-        {
-            return new RestoreReply { Error = malformed };
-        }
-
-        var wanted = page.Routes.Where(route => Wants(route.Key.Database)).ToList();
-        var paused = wanted.Where(static route => route.IsPaused)
-            .Select(static route => new RouteName(route.Key.Database, route.Key.Id)).ToList();
-        var routes = wanted.Select(route => CommandOf(route, restore));
-        var databases = page.Databases.Where(database => Wants(database.Name)).Select(CommandOf);
-        var keys = page.Keys.Where(key => restore.Database is null && !key.IsExpired(restore.Now))
-            .Select(key => CommandOf(key, keysExpireAtMs));
-        SystemCommand[] commands = [.. routes, .. databases, .. keys];
-        if (commands.FirstOrDefault(command => command.LevelNeeded > systemGroup.Level) is { } newer)
-        {
-            return new RestoreReply { Error = Replies.NeedsLevel("This backup can be restored", newer.LevelNeeded) };
-        }
-
-        var answers = await Task.WhenAll(commands.Select(systemGroup.AskAsync));
-        var failed = Array.FindIndex(answers, static answer => !answer.IsOk && !IsKept(answer));
-        return new RestoreReply
-        {
-            Error = failed < 0 ? null : Replies.ErrorOf(answers[failed]),
-            RestoredCount = answers.Count(static answer => answer.IsOk),
-            SkippedCount = answers.Count(IsKept),
-            PausedRoutes = paused.Count == 0 ? null : paused,
-        };
-
-        static bool IsKept(JobAnswer answer) => answer.Code is ErrorCode.ApiKeyExists or ErrorCode.VersionMismatch;
-
-        bool Wants(string database) => restore.Database is null || restore.Database == database;
-    }
-
-    private RestoreRoute CommandOf(Route route, JobRestore restore) => new()
-    {
-        RequestId = NewRequestId(),
-        Route = route,
-        NumbersFrom = restore.NumbersFrom,
-        ChecksLimits = restore.ChecksLimits,
-    };
-
-    private CreateKey CommandOf(ApiKey key, long? expireAtMs)
-    {
-        var isShorter = expireAtMs is { } limitMs && (key.ExpiresAt == default || key.ExpiresAt.Value > limitMs);
-        return new CreateKey
-        {
-            RequestId = NewRequestId(),
-            ApiKey = isShorter ? key with { ExpiresAt = new UnixMs(expireAtMs!.Value) } : key,
-        };
-    }
-
-    /// <summary>Limits that were set in this cluster are newer than those of the backup, and stay.</summary>
-    private PutDatabase CommandOf(Database database) => new()
-    {
-        RequestId = NewRequestId(),
-        Database = database,
-        IfMatch = RequestIds.IfMatchOf(new RequestOptions { IfAbsent = true }),
-    };
 }

@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Losses;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Cluster;
@@ -41,6 +42,7 @@ internal sealed class FillGrain(
 
         var restore = new JobRestore
         {
+            Case = RestoreCase.InUse,
             Now = new UnixMs(node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
             Database = page.Database,
             Numbered = new LogIndex(page.Offset),
@@ -115,8 +117,8 @@ internal sealed class FillGrain(
     private Task<FillReply> WriteAsync(LossFill fill, BackupPage page) => page.Kind switch
     {
         BackupKind.Jobs => WriteJobsAsync(fill.RequestsForLanes(page), fill.RequestsForJobs(page), page.HasLanes),
-        BackupKind.Schedules => WriteSchedulesAsync(fill.RequestsForSchedules(page)),
-        _ => WriteCatalogAsync(fill.CommandsFor(page)),
+        BackupKind.Schedules => WriteSchedulesAsync(fill.SchedulesOf(page), fill.RequestsForSchedules(page)),
+        _ => WriteCatalogAsync(fill, fill.CommandsFor(page)),
     };
 
     private async Task<FillReply> WriteJobsAsync(List<FillVNode> lanes, List<FillVNode> blocks, bool inTurn)
@@ -135,7 +137,7 @@ internal sealed class FillGrain(
         };
     }
 
-    private async Task<FillReply> WriteSchedulesAsync(List<FillVNode> requests)
+    private async Task<FillReply> WriteSchedulesAsync(List<ScheduleView> saved, List<FillVNode> requests)
     {
         if (CheckRoom(requests) is { } error)
         {
@@ -143,21 +145,34 @@ internal sealed class FillGrain(
         }
 
         var answers = await SendAsync(requests);
-        var written = requests.Where((_, at) => answers[at].RestoredCount > 0).Select(static request => request.Key);
-        var paused = written.Select(static key => new PausedRecord(key.Database, key.Collection, key.Id)).ToList();
-        return new FillReply { Error = FirstErrorOf(answers), FilledCount = paused.Count, Paused = paused };
-    }
-
-    private async Task<FillReply> WriteCatalogAsync(List<FillCatalog> commands)
-    {
-        var answers = await Task.WhenAll(commands.Select(AskAsync));
-        var written = commands.Where((_, at) => answers[at].IsNew).ToList();
-        var routes = written.Select(static command => command.Route?.Key).OfType<RouteKey>();
+        var byIsNew = saved.Zip(answers).Where(static pair => KeptRecords.IsShown(pair.First.Key))
+            .ToLookup(static pair => pair.Second.RestoredCount > 0, static pair => pair.First);
+        var kept = new KeptRecords(vnodes, systemGroup, NewRequestId);
         return new FillReply
         {
-            Error = FirstErrorOf(answers),
-            FilledCount = written.Count,
-            Paused = routes.Select(static key => new PausedRecord(key.Database, null, key.Id)).ToList(),
+            Error = FirstErrorOf(answers) ?? await kept.CompareAsync(byIsNew[false]),
+            FilledCount = byIsNew[true].Count(),
+            Paused = byIsNew[true].Where(static schedule => schedule.Row.State == ScheduleState.Active)
+                .Select(static schedule => KeptRecords.NameOf(schedule.Key)).ToList(),
+            PausedAgain = kept.PausedAgain,
+        };
+    }
+
+    private async Task<FillReply> WriteCatalogAsync(LossFill fill, List<FillCatalog> commands)
+    {
+        var answers = await Task.WhenAll(commands.Select(AskAsync));
+        var routes = commands.Zip(answers).Where(static pair => pair.First.Route is not null)
+            .ToLookup(static pair => pair.Second.IsNew, static pair => pair.First.Route!);
+        var kept = new KeptRecords(vnodes, systemGroup, NewRequestId);
+        var hasLoss = routes[false].Any()
+            && FillCatalog.StateOf(await AskAsync(new FillCatalog { Source = fill.Source })) == LossState.Open;
+        return new FillReply
+        {
+            Error = FirstErrorOf(answers) ?? await kept.CompareAsync(hasLoss ? routes[false] : [], fill.Decisions),
+            FilledCount = answers.Count(static answer => answer.IsNew),
+            Paused = routes[true].Where(static route => !route.IsPaused)
+                .Select(static route => KeptRecords.NameOf(route.Key)).ToList(),
+            PausedAgain = kept.PausedAgain,
         };
     }
 

@@ -40,8 +40,9 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
         ClusterEndpoints.Done(await grains.Cluster().RecordBackupAsync());
 
     /// <summary>Restore a page of a backup</summary>
-    /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Routes are replaced and
-    /// paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.</remarks>
+    /// <remarks>Use <c>deploy/restore.sh</c>, because the order of the pages matters. Existing records stay as they
+    /// are, so repeating the request is safe. Missing routes come back paused. In a cluster that is in use, so do
+    /// schedules, and unfinished jobs come back in doubt.</remarks>
     [Body("""{"offset":0}""", BytesMax = Limits.RestoreBytesMax)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.RouteDeleted)]
     [Errors(ErrorCodes.DatabaseRoutesFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
@@ -61,6 +62,9 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
             ExpireBeforeMs = body.ExpireBefore,
             RestoresCancelled = body.RestoreCancelled ?? false,
             ChecksLimits = body.CheckLimits ?? false,
+            IsNewCluster = body.NewCluster ?? false,
+            HasStayedStopped = body.StayedStopped ?? false,
+            ReplacesRoutes = body.ReplaceRoutes ?? false,
             Database = body.Db,
             KeysExpireAtMs = call.Caller.KeysExpireAtMs,
         };
@@ -70,8 +74,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
         }
 
         var reply = await grains.Backups().RestoreAsync(page);
-        var paused = reply.PausedRoutes?.Select(static route => new RouteNameResponse(route.Database, route.Id));
-        return new(new RestoreResultResponse(reply.RestoredCount, reply.SkippedCount, paused), reply.Error);
+        return new(new RestoreResultResponse(reply), reply.Error);
     }
 
     /// <summary>Fill losses from a page of a backup</summary>
@@ -100,9 +103,3 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
         return new(new FillResultResponse(reply), reply.Error);
     }
 }
-
-/// <summary>The result.</summary>
-/// <param name="Restored">The number of records that were written.</param>
-/// <param name="Skipped">The number of records that existed already or were too old.</param>
-/// <param name="PausedRoutes">The restored routes that were paused in the backup. Absent if there are none.</param>
-internal sealed record RestoreResultResponse(int Restored, int Skipped, IEnumerable<RouteNameResponse>? PausedRoutes);

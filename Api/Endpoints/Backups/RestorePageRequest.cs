@@ -21,7 +21,7 @@ internal sealed record RestorePageRequest : IJsonBody<RestorePageRequest>
     public bool? OffsetVerified { get; set; }
 
     /// <summary>Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all
-    /// overdue jobs are sent when their routes are resumed.</summary>
+    /// overdue jobs that are not in doubt are sent when their routes are resumed.</summary>
     [JsonConverter(typeof(TimeConverter)), DataType(DataType.Text)]
     public long? ExpireBefore { get; set; }
 
@@ -31,6 +31,17 @@ internal sealed record RestorePageRequest : IJsonBody<RestorePageRequest>
     /// <summary>True to refuse routes, jobs and schedules for which the limits of their database leave no room.
     /// </summary>
     public bool? CheckLimits { get; set; }
+
+    /// <summary>True if the cluster was empty when the restore began. Otherwise it may have ended the records that it
+    /// lacks, so jobs come back in doubt, and schedules paused.</summary>
+    public bool? NewCluster { get; set; }
+
+    /// <summary>True if the old nodes have neither run nor changed anything since the backup began. Jobs and schedules
+    /// then come back as they were, and the times since the backup count as missed.</summary>
+    public bool? StayedStopped { get; set; }
+
+    /// <summary>True to replace existing routes with those of the backup, and to pause them.</summary>
+    public bool? ReplaceRoutes { get; set; }
 
     /// <summary>Restore only this database.</summary>
     public string? Db { get; set; }

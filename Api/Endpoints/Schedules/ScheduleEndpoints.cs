@@ -17,9 +17,6 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         + "force it. Default: true, unless the schedule's overlap is allow.";
     private const string StateOnly = "id db collection state version";
 
-    /// <summary>The .NET client keeps its records here. They never run, and an export must not copy them.</summary>
-    private const string DeclarationRecords = "timemachine-declarations";
-
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
     private const string OwnDefinition = StateOnly + " cron every_ms anchor_at dates time_zone start_at end_at count"
         + " exclude_dates route meta mode expire_after_ms missed missed_window_ms overlap jitter_ms keep_last"
@@ -119,7 +116,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         var query = Paging.QueryOf(limit, cursor) with { IdPrefix = idPrefix, SkipCollectionPrefix = skipPrefix };
         var page = await (overdue == true ? all.ListOverdueAsync(query) : all.ListAllAsync(query));
         var schedules = page.Schedules.Where(schedule => query.Includes(schedule.Collection, schedule.Spec.Id))
-            .Where(static schedule => schedule.Collection != DeclarationRecords)
+            .Where(static schedule => schedule.Collection != ReservedNames.Declarations)
             .Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }

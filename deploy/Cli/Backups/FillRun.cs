@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
 
@@ -10,10 +9,7 @@ namespace TimeMachine.Cli.Backups;
 /// <param name="database">The only database to fill; null for all.</param>
 internal sealed class FillRun(Session session, PageSender pages, string? database)
 {
-    private const int NamesShownMax = 50;
-
-    private readonly ConcurrentDictionary<string, long> _counts = new();
-    private readonly ConcurrentQueue<JsonElement> _paused = new();
+    private readonly RestoreReport _report = new(session, database);
     private List<JsonElement> _losses = [];
 
     private JsonObject Fields =>
@@ -38,9 +34,10 @@ internal sealed class FillRun(Session session, PageSender pages, string? databas
 
         session.Note(found);
         await FillAsync(hasSystemLoss: !open.TrueForAll(IsOfVNode));
-        WriteResult($"filled: {CountOf("jobs", "job")} ({_counts.GetValueOrDefault("in_doubt"):N0} in doubt), "
-            + $"{CountOf("schedules", "schedule")}, {CountOf("routes", "route")}, {CountOf("databases", "database")}");
-        NoteNextSteps();
+        WriteResult($"filled: {_report.Summary}, {Plural.Of(_report.CountOf("databases"), "database")}");
+        _report.NoteKept();
+        _report.NoteDoubts();
+        _report.NotePaused();
     }
 
     private static bool IsOfVNode(JsonElement loss) => loss.TryGetProperty("vnode", out _);
@@ -56,10 +53,6 @@ internal sealed class FillRun(Session session, PageSender pages, string? databas
 
         return vnodes.Count == 0 ? "the system group" : $"the system group and {ofVNodes}";
     }
-
-    private static string ResumeCommandOf(JsonElement record) => record.TryGetProperty("collection", out var collection)
-        ? $"  tm schedule resume {record.GetProperty("db")} {collection} {record.GetProperty("id")}"
-        : $"  tm route resume {record.GetProperty("db")} {record.GetProperty("id")}";
 
     private async Task<List<JsonElement>> ReadLossesAsync()
     {
@@ -105,59 +98,13 @@ internal sealed class FillRun(Session session, PageSender pages, string? databas
         await pages.SendAsync(end, data: null);
     }
 
-    private Task FillAsync(string kind) => Progress.ShowAsync(session, kind, total: null, report => pages.SendAllAsync(
-        kind,
-        Fields,
-        response =>
-        {
-            var filledCount = response.GetProperty("filled").GetInt64();
-            Add(kind, filledCount);
-            Add("in_doubt", response.GetProperty("in_doubt").GetInt64());
-            response.GetProperty("paused").EnumerateArray().ToList().ForEach(_paused.Enqueue);
-            report(filledCount);
-        }));
-
-    private void Add(string name, long count) => _counts.AddOrUpdate(name, count, (_, sum) => sum + count);
-
-    private string CountOf(string kind, string one) => Plural.Of(_counts.GetValueOrDefault(kind), one);
+    private Task FillAsync(string kind) => Progress.ShowAsync(session, kind, total: null, report =>
+        pages.SendAllAsync(kind, Fields, response => report(_report.Add(kind, response))));
 
     private void WriteResult(string text)
     {
-        var result = new JsonObject();
-        foreach (var name in (string[])["jobs", "in_doubt", "schedules", "routes", "databases"])
-        {
-            result[name] = _counts.GetValueOrDefault(name);
-        }
-
-        result["paused"] = new JsonArray([.. _paused.Select(static record => JsonObject.Create(record))]);
+        var result = _report.ToJson();
         result["losses"] = new JsonArray([.. _losses.Select(static loss => JsonObject.Create(loss))]);
         session.Output.WriteResult(text, Output.ElementOf(result));
-    }
-
-    private void NoteNextSteps()
-    {
-        if (_counts.GetValueOrDefault("in_doubt") > 0)
-        {
-            var name = database ?? "DATABASE";
-            session.Note($"""
-                A job in doubt may have succeeded or been cancelled after the backup. It waits until you decide:
-                  tm job search {name} --reason in_doubt
-                  tm job redrive {name} --reason in_doubt
-                  tm job cancel {name} --reason in_doubt
-                """);
-        }
-
-        if (_paused.IsEmpty)
-        {
-            return;
-        }
-
-        session.Note("These may have been changed or deleted after the backup, so they are paused. Check them, then:");
-        session.Note(string.Join('\n', _paused.Take(NamesShownMax).Select(ResumeCommandOf)));
-        if (_paused.Count > NamesShownMax)
-        {
-            session.Note($"{_paused.Count - NamesShownMax:N0} more are paused. 'tm schedule list' and 'tm route list' "
-                + "show them.");
-        }
     }
 }

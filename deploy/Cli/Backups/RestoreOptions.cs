@@ -16,24 +16,25 @@ internal sealed record RestoreOptions(string Path, string? Database)
     /// <summary>Whether the operator knows that the backup's paused routes have sent nothing since it began.</summary>
     public bool HaveStayedPaused { get; init; }
 
-    /// <summary>Whether the operator knows that no route has sent anything since the backup began.</summary>
+    /// <summary>Whether the operator knows that the old nodes have done nothing since the backup began.</summary>
     public bool HasStayedStopped { get; init; }
+
+    /// <summary>Whether existing routes are rolled back to the backup.</summary>
+    public bool ReplacesRoutes { get; init; }
 
     /// <summary>Whether a cluster that is in use takes more than the limits of its databases allow.</summary>
     public bool IgnoresLimits { get; init; }
 
     public bool IsDryRun { get; init; }
 
-    public string ResumeCommand => $"tm backup resume {Path}" + (Database is null ? "" : $" --db {Database}");
-
     /// <exception cref="FormatException">An option belongs to another kind of restore.</exception>
     public void CheckForFill()
     {
         if (Overdue is not null || MayMerge || RestoresCancelled || HaveStayedPaused || HasStayedStopped
-            || IgnoresLimits)
+            || ReplacesRoutes || IgnoresLimits)
         {
             throw new FormatException(
-                "--fill sends no job and changes nothing that exists, so it takes only --db and --dry-run.");
+                "--fill sends no job and replaces nothing, so it takes only --db and --dry-run.");
         }
     }
 

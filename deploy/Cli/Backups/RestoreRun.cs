@@ -5,15 +5,8 @@ namespace TimeMachine.Cli.Backups;
 /// <summary>Writes a backup into a cluster.</summary>
 internal sealed class RestoreRun(Session session, RestoreOptions options)
 {
-    private const string InUseWarning = """
-        The cluster is in use. Existing jobs, schedules and limits of databases stay as they are.
-        Routes of the backup replace those with the same names, with their addresses and secrets, and are paused.
-        Routes, schedules and jobs that were deleted after the backup come back. New versions are much higher.
-        So do jobs that have succeeded or were cancelled since, if their retention has ended, and they are sent.
-        To restore only what a recovery or a repair has lost, use --fill instead.
-        """;
-
     private readonly SilentRoutes _silentRoutes = new(options);
+    private readonly RestoreReport _report = new(session, options.Database);
     private readonly long _nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Checks the file, asks what to do with overdue jobs, and restores all or one database.</summary>
@@ -23,45 +16,37 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         await using var content = BackupDirectory.OpenFile(options.Path);
         var file = await CheckAsync(content);
         _silentRoutes.Check(file);
-        var overdueCount = file.Due.TakeWhile(due => due <= _nowMs).Count();
-        session.Note(overdueCount > 0 ? _silentRoutes.NoteAbout(file) : null);
         if (options.IsDryRun)
         {
             session.Output.WriteResult(
                 $"Dry run: the file is intact. All its databases together have {file.JobCount:N0} jobs, "
-                    + $"and {overdueCount:N0} are overdue.",
-                Output.ElementOf(new JsonObject { ["jobs"] = file.JobCount, ["overdue"] = overdueCount }));
+                    + $"and {CountOverdue(file):N0} are overdue.",
+                Output.ElementOf(new JsonObject { ["jobs"] = file.JobCount, ["overdue"] = CountOverdue(file) }));
             return ExitStatus.Done;
         }
 
-        var client = await session.PatientClientAsync();
-        var databases = await session.SendAsync(new(HttpMethod.Get, "/database?limit=1"), client);
-        var isInUse = databases.GetProperty("databases").GetArrayLength() > 0;
-        if (!options.MayMerge && options.Database is null && isInUse)
+        if (await RestoreAsync(file))
         {
-            throw new InvalidDataException(
-                "The cluster is not empty: 'tm database list' shows its databases. After a recovery or a repair, add "
-                + "--fill, which restores only what was lost. Otherwise add --db to restore one database, or --merge "
-                + "for all. These replace and pause routes, and can send jobs that were cancelled after the backup.");
+            var command = options.Database is { } name
+                ? session.Suggest($"tm backup resume {options.Path} --db {name}")
+                : session.Suggest($"tm backup resume {options.Path}");
+            session.Note($"The restored routes are paused. To resume those that were active:\n  {command}");
+        }
+        else
+        {
+            _report.NotePaused();
         }
 
-        session.Note(isInUse ? InUseWarning : null);
-        var common = new JsonObject
-        {
-            ["expire_before"] = overdueCount == 0 ? null : AskAboutOverdue(file, overdueCount),
-            ["restore_cancelled"] = options.RestoresCancelled,
-            ["db"] = options.Database,
-        };
-        if (isInUse && !options.IgnoresLimits)
-        {
-            common["check_limits"] = true;
-        }
-
-        var pages = new PageSender(session, client, file, "/restore");
-        await RestoreAsync(new Restore(pages, common), withKeys: !isInUse && options.Database is null);
-        session.Note("Routes with secrets or headers need the encryption key of the old cluster: see docs/backup.md.");
-        session.Note($"The restored routes are paused. To resume those that were active:\n  {options.ResumeCommand}");
         return ExitStatus.Done;
+    }
+
+    /// <summary>Restores the backup of stopped nodes, and resumes its routes.</summary>
+    public async Task MoveAsync()
+    {
+        await using var content = BackupDirectory.OpenFile(options.Path);
+        var file = await CheckAsync(content);
+        await RestoreAsync(file);
+        await new ResumeRun(session, file, database: null).ResumeAsync();
     }
 
     /// <summary>Checks the file, and restores only what was lost.</summary>
@@ -78,31 +63,10 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     public async Task<int> ResumeAsync()
     {
         await using var content = BackupDirectory.OpenFile(options.Path);
-        var file = await CheckAsync(content);
-        var routes = file.ActiveRoutesOf(options.Database);
-        if (options.Database is not null && routes.Count == 0)
-        {
-            throw new InvalidDataException($"The backup has no active route of a database '{options.Database}'.");
-        }
-
-        var (client, resumedCount) = (await session.PatientClientAsync(), 0);
-        foreach (var (db, id) in routes)
-        {
-            try
-            {
-                await client.Routes(db).ResumeAsync(id, session.Token);
-                resumedCount++;
-            }
-            catch (TimeMachineException refusal) when (refusal.Error.Status is 404 or 409)
-            {
-                session.Note($"Route {db}/{id} was not resumed: {refusal.Message}");
-            }
-        }
-
-        session.Output.WriteResult(
-            $"resumed: {resumedCount} routes", Output.ElementOf(new JsonObject { ["routes"] = resumedCount }));
-        return resumedCount == routes.Count ? ExitStatus.Done : ExitStatus.Refused;
+        return await new ResumeRun(session, await CheckAsync(content), options.Database).RunAsync();
     }
+
+    private int CountOverdue(BackupFile file) => file.Due.TakeWhile(due => due <= _nowMs).Count();
 
     private async Task<BackupFile> CheckAsync(Stream content)
     {
@@ -113,87 +77,115 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             : file;
     }
 
-    private async Task RestoreAsync(Restore restore, bool withKeys)
+    /// <returns>Whether the cluster was new.</returns>
+    private async Task<bool> RestoreAsync(BackupFile file)
     {
-        await restore.Pages.SendAsync(restore.Common, data: null);
-        if (withKeys)
+        var client = await session.PatientClientAsync();
+        var pages = new PageSender(session, client, file, "/restore");
+        var target = new RestoreTarget(session, client, file);
+        var isContinued = await target.IsMarkedAsync();
+        var isNew = isContinued || !await target.IsInUseAsync(pages);
+        if (!isNew && !options.MayMerge && options.Database is null)
         {
-            // Keys come first: if the command is interrupted here, the cluster still counts as empty.
-            await RestoreAsync(restore, "keys");
+            throw new InvalidDataException(
+                "The cluster is not empty, or has been in use. After a recovery or a repair, add --fill, which "
+                + "restores only what was lost. Otherwise add --db to restore one database, or --merge for all. "
+                + "Existing records then stay, and missing jobs come back in doubt.");
         }
-        else
+
+        var fields = FieldsFor(file, isNew);
+        await pages.SendAsync(fields, data: null);
+        if (!isNew || options.Database is not null)
         {
             session.Note("API keys are skipped, because revoked keys would work again.");
         }
+        else if (!isContinued)
+        {
+            // Keys come first: if the command is interrupted here, the cluster still counts as empty.
+            await SendAsync(pages, fields, "keys");
+        }
 
-        var limits = await RestoreAsync(restore, "databases");
-        session.Note(limits is (0, 0)
-            ? null
-            : $"{limits.Restored} databases got the limits of the backup. "
-                + $"{limits.Skipped} databases keep their current limits.");
-        var routes = await RestoreAsync(restore, "routes");
-        var fieldsForJobs = _silentRoutes.AddedTo(restore.Common, restore.Pages.File);
-        var jobs = await RestoreAsync(restore with { Common = fieldsForJobs }, "jobs");
-        var schedules = await RestoreAsync(restore, "schedules");
-        if (options.Database is { } name && (limits, routes, jobs, schedules) == default)
+        await (isNew ? target.MarkAsync() : Task.CompletedTask);
+        var recordCount = await SendAsync(pages, fields, "databases") + await SendAsync(pages, fields, "routes")
+            + await SendAsync(pages, _silentRoutes.AddedTo(fields), "jobs")
+            + await SendAsync(pages, fields, "schedules");
+        await (isNew ? target.UnmarkAsync() : Task.CompletedTask);
+        if (recordCount == 0 && options.Database is { } name)
         {
             throw new InvalidDataException($"The backup contains no database '{name}'.");
         }
 
-        if (schedules is not (0, 0))
-        {
-            session.Note($"{schedules.Restored} schedules were restored, and {schedules.Skipped} existed. "
-                + "Restored ones skip the times since the backup. 'tm schedule backfill' creates their jobs.");
-        }
-
-        session.Output.WriteResult(
-            $"restored: {jobs.Restored} jobs, {routes.Restored} routes; {jobs.Skipped} jobs stay as they are",
-            Output.ElementOf(new JsonObject
-            {
-                ["jobs"] = jobs.Restored,
-                ["routes"] = routes.Restored,
-                ["schedules"] = schedules.Restored,
-                ["skipped_jobs"] = jobs.Skipped,
-            }));
+        WriteResult();
+        return isNew;
     }
 
-    private long? AskAboutOverdue(BackupFile file, int overdueCount)
+    /// <summary>Returns the fields that all requests share. An older node refuses them, which keeps it from replacing
+    /// routes.</summary>
+    private JsonObject FieldsFor(BackupFile file, bool isNew) => new()
     {
+        ["expire_before"] = ChooseExpiry(file, areInDoubt: !isNew && !options.HasStayedStopped),
+        ["restore_cancelled"] = options.RestoresCancelled,
+        ["check_limits"] = !isNew && !options.IgnoresLimits,
+        ["new_cluster"] = isNew,
+        ["stayed_stopped"] = options.HasStayedStopped,
+        ["replace_routes"] = options.ReplacesRoutes,
+        ["db"] = options.Database,
+    };
+
+    private long? ChooseExpiry(BackupFile file, bool areInDoubt)
+    {
+        var overdueCount = CountOverdue(file);
+        if (overdueCount == 0 || (areInDoubt && !options.RestoresCancelled && options.Overdue is null))
+        {
+            return null;
+        }
+
+        session.Note(areInDoubt ? null : _silentRoutes.NoteAbout(file));
         session.Note($"{overdueCount} of {file.JobCount} jobs in the backup are overdue, the oldest since "
             + $"{Output.TextOfTime(file.Due[0])}.");
-        session.Note(options.HasStayedStopped ? null : "The old cluster may have sent some of them after the backup.");
+        session.Note(options.HasStayedStopped ? null : "Some of them may have been sent after the backup.");
         if (options.Overdue is null)
         {
             session.Note("Type 'send' to send all of them, 'expire' for none, or a time to send those due after it:");
         }
 
-        var choice = options.Overdue ?? Input.ReadLine(session);
-        return RestoreOptions.ExpireBefore(choice, _nowMs);
+        return RestoreOptions.ExpireBefore(options.Overdue ?? Input.ReadLine(session), _nowMs);
     }
 
-    private async Task<(long Restored, long Skipped)> RestoreAsync(Restore restore, string kind)
+    /// <returns>The number of records that the cluster has written or skipped.</returns>
+    private async Task<long> SendAsync(PageSender pages, JsonObject fields, string kind)
     {
-        var (restored, skipped) = (0L, 0L);
-        var total = kind == "jobs" && options.Database is null ? restore.Pages.File.JobCount : (long?)null;
-        await Progress.ShowAsync(session, kind, total, report => restore.Pages.SendAllAsync(
-            kind,
-            restore.Common,
-            page =>
-            {
-                var pageRestored = page.GetProperty("restored").GetInt64();
-                var pageSkipped = page.GetProperty("skipped").GetInt64();
-                Interlocked.Add(ref restored, pageRestored);
-                Interlocked.Add(ref skipped, pageSkipped);
-                report(pageRestored + pageSkipped);
-                if (page.TryGetProperty("paused_routes", out var paused))
-                {
-                    _silentRoutes.AddPaused(paused);
-                }
-            }));
-        return (restored, skipped);
+        var total = kind == "jobs" && options.Database is null ? pages.File.JobCount : (long?)null;
+        await Progress.ShowAsync(session, kind, total, report => pages.SendAllAsync(kind, fields, response =>
+        {
+            report(_report.Add(kind, response));
+            _silentRoutes.Add(response);
+        }));
+        return _report.CountOf(kind) + _report.CountOf($"skipped_{kind}");
     }
 
-    /// <param name="Pages">The backup and the cluster.</param>
-    /// <param name="Common">The fields that all requests share.</param>
-    private sealed record Restore(PageSender Pages, JsonObject Common);
+    private void WriteResult()
+    {
+        session.Output.WriteResult(
+            $"restored: {_report.Summary}; {_report.CountOf("skipped_jobs")} jobs stay as they are",
+            Output.ElementOf(_report.ToJson()));
+        if (_report.CountOf("skipped_databases") is > 0 and var keptCount)
+        {
+            session.Note($"{keptCount} databases keep their current limits.");
+        }
+
+        if (_report.CountOf("schedules") > 0 && !options.HasStayedStopped)
+        {
+            session.Note("Restored schedules skip the times since the backup, which may have run. "
+                + "'tm schedule backfill' creates their jobs.");
+        }
+
+        if (_report.CountOf("routes") > 0)
+        {
+            session.Note("Routes with secrets or headers need the old encryption key: see docs/backup.md.");
+        }
+
+        _report.NoteKept();
+        _report.NoteDoubts();
+    }
 }

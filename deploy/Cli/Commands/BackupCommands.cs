@@ -19,11 +19,15 @@ internal static class BackupCommands
         };
         var merge = new Option<bool>("--merge")
         {
-            Description = "Restores into a cluster that is not empty. Keeps its jobs and limits, and replaces routes",
+            Description = "Restores into a cluster that is in use. Keeps what it has. Missing jobs come back in doubt",
+        };
+        var replaceRoutes = new Option<bool>("--replace-routes")
+        {
+            Description = "Rolls existing routes back to the backup, with their addresses and secrets, and pauses them",
         };
         var cancelled = new Option<bool>("--cancelled")
         {
-            Description = "Also restores jobs that were cancelled after the backup",
+            Description = "Also revives the jobs that this cluster still has as cancelled",
         };
         var stayedPaused = new Option<bool>("--stayed-paused")
         {
@@ -32,8 +36,8 @@ internal static class BackupCommands
         };
         var stayedStopped = new Option<bool>("--stayed-stopped")
         {
-            Description = "States that the old nodes have sent nothing since the backup began, as in a move from a "
-                + "stopped local node. Only jobs that were running then count as attempted",
+            Description = "States that the old nodes have run and changed nothing since the backup began. "
+                + "No job is then in doubt, and schedules treat the times since the backup as missed",
         };
         var ignoreLimits = new Option<bool>("--ignore-limits")
         {
@@ -46,16 +50,20 @@ internal static class BackupCommands
             CreateBackup(session, database),
             session.Command(
                 "restore",
-                "Restore a backup. Without --fill, its routes are paused until 'tm backup resume'",
-                [source, database, fill, overdue, merge, cancelled, stayedPaused, stayedStopped, ignoreLimits, dryRun],
+                "Restore a backup. Existing records stay as they are, and restored routes are paused",
+                [
+                    source, database, fill, overdue, merge, replaceRoutes, cancelled, stayedPaused, stayedStopped,
+                    ignoreLimits, dryRun,
+                ],
                 () => session.Get(fill)
                     ? new RestoreRun(session, Options()).FillAsync()
                     : new RestoreRun(session, Options()).RunAsync()),
             session.Command(
                 "resume",
-                "Resume the routes that were active when the backup was made",
+                "Resume the routes that were active in the backup, and that a restore or a repair has paused",
                 [source, database],
-                () => new RestoreRun(session, Options()).ResumeAsync()));
+                () => new RestoreRun(session, Options()).ResumeAsync()),
+            Move(session));
 
         RestoreOptions Options() => new(session.Get(source), session.Get(database))
         {
@@ -64,9 +72,27 @@ internal static class BackupCommands
             RestoresCancelled = session.Get(cancelled),
             HaveStayedPaused = session.Get(stayedPaused),
             HasStayedStopped = session.Get(stayedStopped),
+            ReplacesRoutes = session.Get(replaceRoutes),
             IgnoresLimits = session.Get(ignoreLimits),
             IsDryRun = session.Get(dryRun),
         };
+    }
+
+    private static Command Move(Session session)
+    {
+        var directory = new Argument<string>("directory") { Description = "The directory of the local node" };
+        var merge = new Option<bool>("--merge")
+        {
+            Description = "Moves into a cluster that has databases. Its own records stay as they are",
+        };
+        return session.OfflineCommand(
+            "move",
+            "Move the jobs, schedules and routes of a stopped local node to a cluster\n\nThe directory gets the suffix "
+                + ".moved. If the command is interrupted, repeat it.",
+            [directory, merge],
+            local => local is null
+                ? new MoveRun(session, session.Get(directory), session.Get(merge)).RunAsync()
+                : throw new FormatException("A move takes no --local. Choose the cluster with --url or --profile."));
     }
 
     private static Command CreateBackup(Session session, Option<string> database)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using TimeMachine.Cli.Access;
 
 namespace TimeMachine.Cli.Shell;
@@ -126,6 +127,19 @@ internal sealed class Session(Terminal terminal) : IDisposable
     /// </summary>
     public string? OptionFor(string field) =>
         _parsed.CommandResult.Command.Options.OfType<Field>().FirstOrDefault(option => option.JsonName == field)?.Name;
+
+    /// <summary>Returns a command for a message, with the options by which this one has chosen its cluster.</summary>
+    /// <inheritdoc cref="ShellCommand.Of(FormattableString)"/>
+    public string Suggest(FormattableString command)
+    {
+        var urls = Given.Urls.Count > 0 ? string.Join(',', Given.Urls) : null;
+        (string Name, string? Value)[] options =
+            [(_local.Name, Get(_local)), (_profile.Name, Get(_profile)), (_urls.Name, urls)];
+        var given = Array.FindAll(options, static option => option.Value is not null);
+        var format = command.Format + string.Concat(given.Select(static option => $" {option.Name} {{}}"));
+        object?[] values = [.. command.GetArguments(), .. given.Select(static option => option.Value)];
+        return ShellCommand.Of(FormattableStringFactory.Create(format, values));
+    }
 
     /// <summary>Returns a client for long work. First it checks that the cluster can be reached at all.</summary>
     public async Task<TimeMachineClient> PatientClientAsync()

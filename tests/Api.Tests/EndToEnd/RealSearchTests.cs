@@ -139,7 +139,8 @@ public sealed partial class RealSearchTests(SearchCluster cluster) : IClassFixtu
         var offset = pages.Max(page => (long)page["offset"]!);
         foreach (var page in pages.Where(page => (string?)page["kind"] == "jobs"))
         {
-            await cluster.OkAsync("POST", "/restore", $$"""{"offset":{{offset}},"data":"{{page["data"]}}"}""");
+            var body = $$"""{"offset":{{offset}},"data":"{{page["data"]}}","stayed_stopped":true}""";
+            await cluster.OkAsync("POST", "/restore", body);
         }
 
         Assert.Equal("a1 b1", await cluster.FindAsync("restore", "tags=customer=7&state=scheduled"));

@@ -192,7 +192,8 @@ internal sealed class MarkedTour(MarkedApi api)
         foreach (var page in pages.Where(static page => (string?)page["kind"] == "jobs"))
         {
             var fields = $$""" "db":"~db","offset":{{offset}},"data":"{{page["data"]}}" """;
-            await api.OkAsync("POST /restore", $$"""{ {{fields}},"stayed_paused":[{"db":"~db","id":"~hook"}]}""");
+            const string Silent = """ "stayed_stopped":true,"stayed_paused":[{"db":"~db","id":"~hook"}] """;
+            await api.OkAsync("POST /restore", $$"""{ {{fields}},{{Silent}} }""");
             await api.OkAsync("POST /restore/fill", $$"""{ {{fields}},"begun_at":"{{begunAt}}"}""");
         }
     }

@@ -43,7 +43,7 @@ public sealed class BackupTests(SharedHost host) : IClassFixture<SharedHost>
 
         var answer = await target.SendAsync("POST", "/restore", $$"""
             {"data":"{{jobs["data"]}}","offset":70,"expire_before":"2027-01-01T00:00:00Z","restore_cancelled":true,
-             "db":"shop"}
+             "db":"shop","stayed_stopped":true}
             """);
 
         Assert.Equal("""{"restored":3,"skipped":1}""", answer.Text);

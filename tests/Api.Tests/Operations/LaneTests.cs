@@ -230,7 +230,8 @@ public sealed class LaneTests : IAsyncLifetime
         var page = await SendAsync("GET", "/backup");
         for (; page["cursor"] is { } cursor; page = await SendAsync("GET", $"/backup?cursor={cursor}"))
         {
-            var restored = await target.SendAsync("POST", "/restore", $$"""{"data":"{{page["data"]}}","offset":99}""");
+            var body = $$"""{"data":"{{page["data"]}}","offset":99,"new_cluster":true}""";
+            var restored = await target.SendAsync("POST", "/restore", body);
             Assert.Equal(200, restored.Status);
         }
 

@@ -137,6 +137,7 @@ public sealed class SuccessorBackupTests
     {
         var restore = new JobRestore
         {
+            Case = RestoreCase.NewCluster,
             Now = into.Now,
             Numbered = _old.Machine.Numbered,
             VNodeCount = 1,

@@ -258,6 +258,7 @@ public sealed class WrongTimeLaneTests
         Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode(rows), out var page));
         var restore = new JobRestore
         {
+            Case = RestoreCase.NewCluster,
             Now = _vnode.Now,
             Numbered = source.Machine.Numbered,
             VNodeCount = 1,

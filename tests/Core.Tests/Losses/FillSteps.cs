@@ -75,8 +75,14 @@ internal static class FillSteps
         vnode.Purge();
     }
 
-    public static JobRestore RestoreOf(this AVnode vnode, ABackup backup) =>
-        new() { Now = vnode.Now, Numbered = backup.Offset, VNodeCount = 1, Routes = new RouteTable() };
+    public static JobRestore RestoreOf(this AVnode vnode, ABackup backup) => new()
+    {
+        Case = RestoreCase.InUse,
+        Now = vnode.Now,
+        Numbered = backup.Offset,
+        VNodeCount = 1,
+        Routes = new RouteTable(),
+    };
 
     private static LossFill FillOf(this AVnode vnode, ABackup backup)
     {

@@ -122,7 +122,8 @@ public sealed class FillTests
         _vnode.Create("a");
         var backup = _vnode.BackUp();
         var vnode = _vnode.Recovered();
-        var block = Assert.Single(vnode.RestoreOf(backup).RequestsFor(backup.Jobs)).Block;
+        var restore = vnode.RestoreOf(backup) with { Case = Core.Node.RestoreCase.NewCluster };
+        var block = Assert.Single(restore.RequestsFor(backup.Jobs)).Block;
 
         var answer = vnode.Apply(Assert.Single(vnode.RequestsOf(backup)).Command with
         {

@@ -415,6 +415,7 @@ public sealed partial class JobRestoreTests
 
     private JobRestore PlanOf(AVnode vnode) => new()
     {
+        Case = RestoreCase.NewCluster,
         Now = _new.Now,
         Numbered = vnode.Machine.Numbered,
         VNodeCount = 1,

@@ -130,14 +130,17 @@ public sealed class BackupFileTests : IDisposable
     public async Task Too_many_silent_routes_are_refused_before_anything_is_written()
     {
         var lines = File.ReadLines(Sample).ToList();
+        var paused = JsonNode.Parse(lines[RoutesLine - 1])!;
+        paused["active_routes"] = new JsonArray();
+        lines[RoutesLine - 1] = paused.ToJsonString();
         lines.InsertRange(RoutesLine, Enumerable.Repeat(lines[RoutesLine - 1], 1_000));
         var end = JsonNode.Parse(lines[^1])!;
         end["routes"] = 1_001 * (int)end["routes"]!;
         lines[^1] = end.ToJsonString();
         var content = WithChecksum([.. lines]);
 
-        Assert.Equal(0, (await CheckAsync(content)).Status);
-        AssertRefused(await CheckAsync(content, "--stayed-stopped"), "at most 1,000 routes");
+        Assert.Equal(0, (await CheckAsync(content, "--stayed-stopped")).Status);
+        AssertRefused(await CheckAsync(content, "--stayed-paused"), "at most 1,000 routes");
     }
 
     private static void AssertRefused(TmResult result, params string[] parts)

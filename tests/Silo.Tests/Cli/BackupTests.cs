@@ -97,7 +97,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Fact]
-    public async Task A_database_keeps_its_limits_and_the_warning_names_what_changes()
+    public async Task A_database_keeps_its_limits()
     {
         await _tm.OutputAsync("database set limited --jobs-max 777777");
         await _tm.OutputAsync("backup create ~/backup --db limited");
@@ -107,9 +107,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
 
         Assert.Equal(5_555_555, (int)(await ReadAsync("database get limited"))["jobs_max"]!);
         Assert.True(restore.Status == 0, restore.Errors);
-        Assert.All(
-            ["secrets", "come back", "1 databases keep their current limits"],
-            part => Assert.Contains(part, restore.Errors, StringComparison.Ordinal));
+        Assert.Contains("1 databases keep their current limits", restore.Errors, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -127,48 +125,13 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
         await _tm.OutputAsync(kind == "routes" ? $"route delete {db} lost" : $"route get {db} lost");
         await _tm.OutputAsync($"database set {db} --{kind}-max 1");
 
-        var refused = await _tm.RunAsync($"backup restore ~/backup --db {db}");
+        var refused = await _tm.RunAsync($"backup restore ~/backup --db {db} --stayed-stopped");
         var missing = await _tm.RunAsync($"job get {db} orders lost");
-        await _tm.OutputAsync($"backup restore ~/backup --db {db} --ignore-limits");
+        await _tm.OutputAsync($"backup restore ~/backup --db {db} --stayed-stopped --ignore-limits");
 
         Assert.Equal((1, 1), (refused.Status, missing.Status));
         Assert.All([code, "--ignore-limits"], part => Assert.Contains(part, refused.Errors, StringComparison.Ordinal));
         Assert.Equal("scheduled", (string?)(await ReadAsync($"job get {db} orders lost"))["state"]);
-    }
-
-    [Theory]
-    [InlineData("unsure", "", "unknown", 1)]
-    [InlineData("sure", "--stayed-paused", "scheduled", 0)]
-    [InlineData("stopped", "--stayed-stopped", "scheduled", 0)]
-    public async Task The_operator_decides_whether_the_jobs_of_a_paused_route_count_as_attempted(
-        string db, string option, string state, int attemptCount)
-    {
-        await _tm.OutputAsync($"route set {db} once {Nowhere} --mode at_most_once --paused true");
-        await _tm.OutputAsync($"job create {db} orders --id a --route once --at -1h");
-        await _tm.OutputAsync($"backup create ~/backup --db {db}");
-        await _tm.OutputAsync($"job delete {db} orders --all --yes");
-
-        var restore = await _tm.RunAsync($"backup restore ~/backup --db {db} --overdue send {option}");
-
-        var job = await ReadAsync($"job get {db} orders a");
-        Assert.Equal((state, attemptCount), ((string?)job["state"], (int)job["attempt_count"]!));
-        Assert.Equal(option == "", restore.Errors.Contains("add --stayed-paused", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("active", "--stayed-paused", "unknown")]
-    [InlineData("moved", "--stayed-stopped", "scheduled")]
-    public async Task The_jobs_of_an_active_route_count_as_attempted_unless_the_nodes_stayed_stopped(
-        string db, string option, string state)
-    {
-        await _tm.OutputAsync($"route set {db} once --pull --mode at_most_once");
-        await _tm.OutputAsync($"job create {db} orders --id a --route once --at -1h");
-        await _tm.OutputAsync($"backup create ~/backup --db {db}");
-        await _tm.OutputAsync($"job delete {db} orders --all --yes");
-
-        await _tm.OutputAsync($"backup restore ~/backup --db {db} --overdue send {option}");
-
-        Assert.Equal(state, (string?)(await ReadAsync($"job get {db} orders a"))["state"]);
     }
 
     [Fact]
@@ -212,7 +175,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
 
         var restore = await tm.RunAsync($"backup restore '{_tm.Directory}/backup' --db patient");
 
-        Assert.Equal((0, "restored: 0 jobs, 1 routes; 0 jobs stay as they are\n"), (restore.Status, restore.Output));
+        Assert.Equal((0, true), (restore.Status, restore.Errors.Contains("is sent again", StringComparison.Ordinal)));
     }
 
     [Fact]

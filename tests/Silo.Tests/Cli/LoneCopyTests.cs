@@ -33,8 +33,8 @@ public sealed class LoneCopyTests
 
         var recovery = await tm.RunAsync("cluster recover", typed: "recover\n");
         Assert.True(recovery.Status == 0, recovery.ToString());
-        await tm.OutputAsync("backup restore ~/shop.backup --merge --overdue send");
-        await tm.OutputAsync("backup resume ~/shop.backup");
+        await tm.OutputAsync("backup restore ~/shop.backup --merge");
+        await tm.OutputAsync("job redrive shop --reason in_doubt --yes");
 
         await node.Probe.WaitForAsync("/cluster/health", static () => false, "\"status\":\"green\"");
         await node.WaitUntilReadyAsync();

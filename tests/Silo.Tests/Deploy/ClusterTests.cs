@@ -52,8 +52,7 @@ public sealed class ClusterTests : IDisposable
         var file = Path.Combine(_data, "demo.backup");
         AssertSays("backup: ", await RunAsync("backup.sh", 0, file));
         AssertSays("The cluster is not empty", await RunAsync("restore.sh", 1, file, "--overdue", "send"));
-        AssertSays(
-            "restored: 0 jobs, 3 routes", await RunAsync("restore.sh", 0, file, "--db", "demo", "--overdue", "send"));
+        AssertSays("3 routes;", await RunAsync("restore.sh", 0, file, "--db", "demo", "--replace-routes"));
         AssertSays("resumed: 3 routes", await RunAsync("restore.sh", 0, "--resume", file));
         AssertSays("no active route", await RunAsync("restore.sh", 1, "--resume", file, "--db", "typo"));
         await ShellAsync(0, $"curl -fH @{_data}/key -X DELETE localhost:28001/route/demo/hook?force=true");

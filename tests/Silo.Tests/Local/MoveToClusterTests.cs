@@ -56,6 +56,42 @@ public sealed partial class MoveToClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task A_time_during_the_move_gets_its_job_in_the_cluster()
+    {
+        await using var local = new LocalApplication(Data);
+        await local.StartAsync();
+        await _tm.OutputAsync($"route set shop work --pull --local {Data}");
+        foreach (var options in (string[])["plain", "suspended --pause-with-route true"])
+        {
+            await _tm.OutputAsync(
+                $"schedule set shop ticks {options} --route work --every 1s --missed all --local {Data}");
+        }
+
+        // The cluster's clock is ahead, so the move takes at least this long.
+        var time = new HalfMinuteAhead();
+        using var place = new NodePlace();
+        await using var cluster = new RunningNode(place, time);
+        await cluster.WaitForNewestLevelAsync();
+        _tm.Variables["TIME_MACHINE_URLS"] = cluster.Url;
+        var early = await _tm.RunAsync($"backup move {Data}");
+        await local.StopAsync();
+
+        await _tm.OutputAsync($"backup move {Data}");
+
+        Assert.Contains("Stop the application", early.Errors);
+        var moved = time.GetUtcNow();
+        foreach (var id in (string[])["plain", "suspended"])
+        {
+            for (var poll = new Poll(); !await HasJobAfterAsync(id, moved);)
+            {
+                await poll.PauseAsync($"The schedule {id} has not caught up.");
+            }
+
+            Assert.DoesNotContain("restored", await _tm.OutputAsync($"schedule get shop ticks {id} -o json"));
+        }
+    }
+
+    [Fact]
     public async Task A_directory_without_work_does_not_refuse_the_start()
     {
         await using (var local = new LocalApplication(Data))
@@ -73,18 +109,22 @@ public sealed partial class MoveToClusterTests : IDisposable
         await moved.Log.SeenAsync("has no unfinished jobs and no schedules");
     }
 
+    private async Task<bool> HasJobAfterAsync(string schedule, DateTimeOffset time) =>
+        await _tm.OutputAsync($"job search shop ticks --id-prefix {schedule} --due-from {time:s}Z -o ndjson") != "";
+
     private async Task FollowTheGuideAsync()
     {
         var guide = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "local-node.md"));
-        var commands = Command().Matches(guide).Select(static found => found.Groups["line"].Value).ToList();
-        Assert.Equal(3, commands.Count);
-        Directory.Move(Data, Data + ".moved");
-        foreach (var command in commands)
-        {
-            await _tm.OutputAsync(command.Replace("data/jobs", Data).Replace("move.backup", "~/move.backup"));
-        }
+        var command = Assert.Single(Command().Matches(guide)).Groups["line"].Value.Replace("data/jobs", Data);
+        await _tm.OutputAsync(command);
+        Assert.Contains("moved already", (await _tm.RunAsync(command)).Errors);
     }
 
-    [GeneratedRegex(@"^ +tm (?<line>.*move\.backup.*)$", RegexOptions.Multiline)]
+    [GeneratedRegex("^ +tm (?<line>backup move .*)$", RegexOptions.Multiline)]
     private static partial Regex Command();
+
+    private sealed class HalfMinuteAhead : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(30);
+    }
 }

@@ -67,7 +67,8 @@ internal sealed class BackupSteps(Tenant tenant)
 
     private async Task RestoreAsync(List<BackupReply> pages)
     {
-        var versions = new RestoreSpec { Database = tenant.Database, Offset = pages.Max(static page => page.Offset) };
+        var offset = pages.Max(static page => page.Offset);
+        var versions = new RestoreSpec { Database = tenant.Database, Offset = offset, IsNewCluster = true };
         var parts = Kinds.SelectMany(kind => pages.Where(page => page.Kind == kind && page.Count > 0))
             .Select(page => versions with { Data = page.Data });
         foreach (var part in parts.Prepend(versions))

@@ -82,6 +82,9 @@ internal sealed class LoneNode : IDisposable
 
     public void Cancel(string id) => Apply(new CancelJob { Key = KeyOf(id) });
 
+    public void Change(SystemCommand command) =>
+        Append(GroupId.System, SystemCommandCodec.Encode(command with { Time = Now }));
+
     public CommandNumber Claim(string id)
     {
         Apply(new ClaimJob

@@ -195,6 +195,24 @@ public sealed class RepairTests : IDisposable
     }
 
     [Fact]
+    public void A_repair_undoes_neither_the_revocation_of_a_key_nor_the_pause_of_a_route()
+    {
+        _node.Change(new CreateKey { ApiKey = new() { Id = "1", Name = "till", Sha256 = new byte[32] } });
+        _node.Change(new PauseRoute { Key = LoneNode.Route });
+        _node.Checkpoint(GroupId.System);
+        _node.Change(new DeleteKey { KeyId = "1" });
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        var report = _node.Repair();
+
+        var routes = _node.OpenSystem().Routes;
+        Assert.Empty(routes.Keys.ByName);
+        Assert.Equal(["till"], report.Groups.Single(static group => group.Group.IsSystem).RevokedKeys);
+        Assert.InRange(Assert.Single(routes.List()).Revision.Index.Value, 1, Core.Node.JobRestore.VersionsApart - 1);
+    }
+
+    [Fact]
     public void A_lost_route_is_paused_until_it_is_defined_again_and_stays_older_than_its_jobs()
     {
         StoreJobs();

@@ -33,6 +33,7 @@ internal sealed record Backup(UnixMs BegunAt, int LastSerial, LogIndex Numbered,
     {
         var restore = new JobRestore
         {
+            Case = RestoreCase.InUse,
             Now = node.Wall,
             Numbered = Numbered,
             VNodeCount = TrialMachine.VNodeCount,

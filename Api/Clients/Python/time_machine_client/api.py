@@ -503,7 +503,10 @@ class FillResult(TypedDict):
     in_doubt: 'int'
     """The number of jobs in doubt among them."""
     paused: 'list[PausedRecord]'
-    """The routes and schedules that were written. They are paused."""
+    """The routes and schedules that were written paused, although they were active in the backup."""
+    paused_again: NotRequired['list[PausedRecord] | None']
+    """The existing routes and schedules that have got the pause of the backup, because they were created again
+    without it. Absent if there are none."""
     losses: 'list[GroupLoss]'
     """For a request without `data`: the groups that have a loss, as they were before it."""
 
@@ -1499,11 +1502,19 @@ class RestorePage(TypedDict):
     """True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32."""
     expire_before: NotRequired['str | None']
     """Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all
-    overdue jobs are sent when their routes are resumed."""
+    overdue jobs that are not in doubt are sent when their routes are resumed."""
     restore_cancelled: NotRequired['bool | None']
     """True to restore jobs that were cancelled in this cluster after the backup."""
     check_limits: NotRequired['bool | None']
     """True to refuse routes, jobs and schedules for which the limits of their database leave no room."""
+    new_cluster: NotRequired['bool | None']
+    """True if the cluster was empty when the restore began. Otherwise it may have ended the records that it lacks,
+    so jobs come back in doubt, and schedules paused."""
+    stayed_stopped: NotRequired['bool | None']
+    """True if the old nodes have neither run nor changed anything since the backup began. Jobs and schedules then
+    come back as they were, and the times since the backup count as missed."""
+    replace_routes: NotRequired['bool | None']
+    """True to replace existing routes with those of the backup, and to pause them."""
     db: NotRequired['str | None']
     """Restore only this database."""
     stayed_paused: NotRequired['list[PausedRoute] | None']
@@ -1516,8 +1527,21 @@ class RestoreResult(TypedDict):
     """The number of records that were written."""
     skipped: 'int'
     """The number of records that existed already or were too old."""
+    in_doubt: NotRequired['int | None']
+    """The number of jobs in doubt among the written ones. Absent if there are none."""
     paused_routes: NotRequired['list[RouteName] | None']
-    """The restored routes that were paused in the backup. Absent if there are none."""
+    """The routes of the page that were paused in the backup. Absent if there are none."""
+    paused: NotRequired['list[PausedRecord] | None']
+    """The routes and schedules that were written paused, although they were active in the backup. Absent if there
+    are none."""
+    paused_again: NotRequired['list[PausedRecord] | None']
+    """The existing routes and schedules that have got the pause of the backup, because they were created again
+    without it. Absent if there are none."""
+    different: NotRequired['list[PausedRecord] | None']
+    """The other existing routes and schedules that differ from the backup. Absent if there are none."""
+    changed_offset: NotRequired['int | None']
+    """For a request without `data`: the offset of the last change of the routes, databases and keys. Absent if
+    there was none, or if it has created a key."""
 
 
 class Route(TypedDict):
@@ -3948,8 +3972,8 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/recover": ["absent_nodes", "confirmation", "groups", "risks"],
     "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "losses", "offset"],
     "POST /backup/record": ["status"],
-    "POST /restore": ["paused_routes", "restored", "skipped"],
-    "POST /restore/fill": ["filled", "in_doubt", "losses", "paused"],
+    "POST /restore": ["changed_offset", "different", "in_doubt", "paused", "paused_again", "paused_routes", "restored", "skipped"],
+    "POST /restore/fill": ["filled", "in_doubt", "losses", "paused", "paused_again"],
     "GET /health": ["reason"],
     "GET /livez": ["reason"],
     "GET /readyz": ["reason"],

@@ -1354,7 +1354,7 @@ export interface paths {
         put?: never;
         /**
          * Restore a page of a backup
-         * @description Use `deploy/restore.sh`, because the order of the pages matters. Routes are replaced and paused. Existing jobs, schedules, keys and limits are not changed, so repeating the request is safe.
+         * @description Use `deploy/restore.sh`, because the order of the pages matters. Existing records stay as they are, so repeating the request is safe. Missing routes come back paused. In a cluster that is in use, so do schedules, and unfinished jobs come back in doubt.
          */
         post: operations["restoreBackup"];
         delete?: never;
@@ -2257,8 +2257,10 @@ export interface components {
              * @description The number of jobs in doubt among them.
              */
             in_doubt: number;
-            /** @description The routes and schedules that were written. They are paused. */
+            /** @description The routes and schedules that were written paused, although they were active in the backup. */
             paused: components["schemas"]["PausedRecord"][];
+            /** @description The existing routes and schedules that have got the pause of the backup, because they were created again without it. Absent if there are none. */
+            paused_again?: components["schemas"]["PausedRecord"][] | null;
             /** @description For a request without `data`: the groups that have a loss, as they were before it. */
             losses: components["schemas"]["GroupLoss"][];
         };
@@ -3837,12 +3839,18 @@ export interface components {
             offset: number;
             /** @description True if `offset` comes from a backup whose checksum was verified. It may then be up to 2^37 - 2^32. */
             offset_verified?: boolean | null;
-            /** @description Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all overdue jobs are sent when their routes are resumed. */
+            /** @description Jobs that were due before this time expire: milliseconds since 1970, or RFC 3339. If it is absent, all overdue jobs that are not in doubt are sent when their routes are resumed. */
             expire_before?: string | null;
             /** @description True to restore jobs that were cancelled in this cluster after the backup. */
             restore_cancelled?: boolean | null;
             /** @description True to refuse routes, jobs and schedules for which the limits of their database leave no room. */
             check_limits?: boolean | null;
+            /** @description True if the cluster was empty when the restore began. Otherwise it may have ended the records that it lacks, so jobs come back in doubt, and schedules paused. */
+            new_cluster?: boolean | null;
+            /** @description True if the old nodes have neither run nor changed anything since the backup began. Jobs and schedules then come back as they were, and the times since the backup count as missed. */
+            stayed_stopped?: boolean | null;
+            /** @description True to replace existing routes with those of the backup, and to pause them. */
+            replace_routes?: boolean | null;
             /** @description Restore only this database. */
             db?: string | null;
             /** @description Routes that have sent nothing since the backup began. Their overdue jobs do not count as attempted. */
@@ -3860,8 +3868,24 @@ export interface components {
              * @description The number of records that existed already or were too old.
              */
             skipped: number;
-            /** @description The restored routes that were paused in the backup. Absent if there are none. */
+            /**
+             * Format: int64
+             * @description The number of jobs in doubt among the written ones. Absent if there are none.
+             */
+            in_doubt?: number | null;
+            /** @description The routes of the page that were paused in the backup. Absent if there are none. */
             paused_routes?: components["schemas"]["RouteName"][] | null;
+            /** @description The routes and schedules that were written paused, although they were active in the backup. Absent if there are none. */
+            paused?: components["schemas"]["PausedRecord"][] | null;
+            /** @description The existing routes and schedules that have got the pause of the backup, because they were created again without it. Absent if there are none. */
+            paused_again?: components["schemas"]["PausedRecord"][] | null;
+            /** @description The other existing routes and schedules that differ from the backup. Absent if there are none. */
+            different?: components["schemas"]["PausedRecord"][] | null;
+            /**
+             * Format: int64
+             * @description For a request without `data`: the offset of the last change of the routes, databases and keys. Absent if there was none, or if it has created a key.
+             */
+            changed_offset?: number | null;
         };
         /** @description A route. */
         Route: {

@@ -93,7 +93,7 @@ public sealed record ScheduleDefinition
     /// occurrences of one, so they keep their order and their distance.</summary>
     public long DelayMsOf(JobKey schedule) => (long)(schedule.Hash % (ulong)(JitterMs + 1));
 
-    internal bool IsSameAs(ScheduleDefinition other)
+    public bool IsSameAs(ScheduleDefinition other)
     {
         var (mine, theirs) = (new ByteWriter(), new ByteWriter());
         Write(mine);

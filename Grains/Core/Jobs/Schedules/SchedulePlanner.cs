@@ -74,7 +74,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
     public ScheduleRow AfterSkips(JobKey key, ScheduleRow row)
     {
         const int StepsMax = 16;
-        var until = row.Missed.Until > row.RestoredAt ? row.Missed.Until : row.RestoredAt;
+        var until = UnixMs.Max(row.Missed.Until, row.RunElsewhereUntil);
         for (var step = 0; step < StepsMax && row.State == ScheduleState.Active && row.Next <= until
             && Plan(key, row, until) is { Skipped: { Count: > 0 } run } plan; step++)
         {
@@ -94,7 +94,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
     private static MissedTimes MissedOf(ScheduleRow row, JobDelay delay, UnixMs nominal, UnixMs now)
     {
         var due = delay.DueOf(nominal);
-        if (due <= row.RestoredAt)
+        if (due <= row.RunElsewhereUntil)
         {
             return new MissedTimes(row.RestoredAt, SkipReason.Restored);
         }

@@ -43,6 +43,10 @@ public sealed record ScheduleRow
     /// schedules by edition, so a new leader knows whether it must look for suspended ones.</summary>
     public const ulong SuspendedEdition = ulong.MaxValue;
 
+    /// <summary>The <see cref="FilledRanges.SkippedThrough"/> of a schedule that has come from stopped nodes. No
+    /// nominal time is that early, so the value skips nothing, and only the leader's planner reads it.</summary>
+    private static readonly UnixMs MovedMark = new(1);
+
     public ScheduleState State { get; init; }
 
     /// <summary>The number of the last command by which a client changed the definition or the state.</summary>
@@ -77,8 +81,12 @@ public sealed record ScheduleRow
 
     public MissedTimes Missed { get; init; }
 
-    /// <summary>When the schedule was restored from a backup; otherwise 0. No earlier time gets a job.</summary>
+    /// <summary>When the schedule was restored from a backup; otherwise 0.</summary>
     public UnixMs RestoredAt { get; init; }
+
+    /// <summary>Up to this time, the old cluster may have run the schedule, so no earlier time gets a job. It is 0
+    /// after a move, whose times count as missed instead.</summary>
+    internal UnixMs RunElsewhereUntil => Settled.SkippedThrough == MovedMark ? default : RestoredAt;
 
     /// <summary>How often the zone has changed. The same local time in another zone needs another id.</summary>
     public int ZoneChanges { get; init; }
@@ -256,6 +264,11 @@ public sealed record ScheduleRow
         ZoneEdition = 0,
         Missed = IsSuspended ? new MissedTimes(vnode.Time, SkipReason.Paused) : Missed,
     };
+
+    /// <summary>States whether the next restore is a move; see <see cref="RunElsewhereUntil"/>.</summary>
+    internal ScheduleRow WithMoved(bool isMoved) => isMoved == (Settled.SkippedThrough == MovedMark)
+        ? this
+        : this with { Settled = Settled with { SkippedThrough = isMoved ? MovedMark : default } };
 
     /// <summary>Makes the newest job final, so that no change withdraws it.</summary>
     internal ScheduleRow WithNewestSettled() => Newest is null ? this : this with { Settled = Filled, Newest = null };

@@ -6,14 +6,17 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Losses;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Core.Node;
 
 /// <summary>
-/// Prepares the jobs of a backup for this cluster. The old cluster may have sent any job that became due after the
-/// backup, and there is no way to check. So such a job counts as attempted, and an at-most-once job becomes unknown.
-/// Even a route that was paused in the backup may have been resumed, so only the operator can exempt it.
+/// Prepares the jobs and schedules of a backup for this cluster, by the rule of <see cref="NewerDecisions"/>. The old
+/// cluster may have sent any job that became due after the backup. So if such a job is not in doubt, it counts as
+/// attempted, and an at-most-once job becomes unknown. Even a route that was paused in the backup may have been
+/// resumed, so only the operator can exempt it.
 /// </summary>
 public sealed record JobRestore
 {
@@ -29,6 +32,8 @@ public sealed record JobRestore
 
     private readonly ByteWriter _writer = new(1_024);
 
+    public required RestoreCase Case { get; init; }
+
     /// <summary>The time of the restore. Unfinished jobs that are due by then count as attempted.</summary>
     public required UnixMs Now { get; init; }
 
@@ -40,6 +45,10 @@ public sealed record JobRestore
 
     /// <summary>Whether the restore overwrites jobs that were cancelled in this cluster.</summary>
     public bool ReplacesCancelled { get; init; }
+
+    /// <summary>The jobs that <see cref="ReadsFor"/> has found cancelled. They are revived, and are not in doubt.
+    /// </summary>
+    public IReadOnlySet<JobKey> Cancelled { get; init; } = new HashSet<JobKey>();
 
     /// <summary>Whether the limits of databases apply. It needs <see cref="FeatureLevel.GrowthLimits"/>.</summary>
     public bool ChecksLimits { get; init; }
@@ -61,21 +70,32 @@ public sealed record JobRestore
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
 
-    /// <summary>Returns the requests that write the jobs of a page. They have each lane's jobs in its order.</summary>
-    public IReadOnlyList<RestoreJobBlock> RequestsFor(BackupPage page) =>
-        RequestsFor(page.Jobs, job => PrepareVersions(job, page.VNode));
+    public NewerDecisions Decisions => new(Case, Routes);
 
-    /// <summary>Returns the requests that write jobs, each in the form that a function gives it.</summary>
-    internal List<RestoreJobBlock> RequestsFor(IEnumerable<StoredJob> jobs, Func<StoredJob, JobRow> prepare)
+    /// <summary>Returns whether the jobs of a request are in doubt. Either all of them are, or none.</summary>
+    public static bool IsInDoubt(RestoreJobBlock request) =>
+        RestoreBlock.TryRead(request.Block, out var block) && block.Jobs is [var job, ..] && Doubts.IsInDoubt(job.Row);
+
+    public bool Wants(string database) => Database is null || Database == database;
+
+    /// <summary>Returns the reads that tell cancelled jobs from missing ones, if the former are revived.</summary>
+    public List<GetJob> ReadsFor(BackupPage page) =>
+    [
+        .. page.Jobs.Where(job => ReplacesCancelled && Wants(job.Key.Database) && job.Row.IsUnfinished)
+            .Where(job => Decisions.PutsInDoubt(job.Row)).Select(static job => new GetJob { Key = job.Key }),
+    ];
+
+    /// <summary>Returns the requests that write the jobs of a page. They have each lane's jobs in its order.</summary>
+    public List<RestoreJobBlock> RequestsFor(BackupPage page)
     {
-        var blocks = new Dictionary<(VNodeId VNode, string Database), List<(JobKey Key, JobRow Row)>>();
-        var sizes = new Dictionary<(VNodeId VNode, string Database), int>();
+        var blocks = new Dictionary<(VNodeId VNode, string Database, bool IsInDoubt), List<(JobKey Key, JobRow Row)>>();
+        var sizes = new Dictionary<(VNodeId VNode, string Database, bool IsInDoubt), int>();
         var requests = new List<RestoreJobBlock>();
-        var prepared = jobs.Where(job => Database is null || Database == job.Key.Database)
-            .Select(job => (job.Key, Row: prepare(job)));
+        var prepared = page.Jobs.Where(job => Wants(job.Key.Database))
+            .Select(job => (job.Key, Row: RowOf(job, page.VNode)));
         foreach (var (key, row) in prepared.OrderBy(static job => TurnOf(job.Row)))
         {
-            var place = (VNodeOf(key), key.Database);
+            var place = (VNodeOf(key), key.Database, Doubts.IsInDoubt(row));
             _writer.Clear();
             row.Write(_writer);
             var size = key.Bytes.Length + _writer.Length;
@@ -106,7 +126,7 @@ public sealed record JobRestore
         var requests = new List<ChangeLane>();
         foreach (var (key, terms) in page.FixedLanes)
         {
-            if (Database is null || Database == key.Database)
+            if (Wants(key.Database))
             {
                 requests.Add(new ChangeLane { Key = key, Terms = terms, IsRestore = true });
             }
@@ -115,21 +135,21 @@ public sealed record JobRestore
         return requests;
     }
 
-    /// <summary>Returns one request for each schedule of a page.</summary>
-    public IReadOnlyList<ChangeSchedule> RequestsForSchedules(BackupPage page)
-    {
-        var requests = new List<ChangeSchedule>();
-        foreach (var (key, row) in page.Schedules)
-        {
-            if (Database is null || Database == key.Database)
-            {
-                var command = new RestoreSchedule { Row = row, NumbersFrom = NumbersFrom };
-                requests.Add(new ChangeSchedule { Key = key, Command = command, ChecksLimits = ChecksLimits });
-            }
-        }
+    /// <summary>Returns the wanted schedules of a page, as the backup has them.</summary>
+    public List<ScheduleView> SchedulesOf(BackupPage page) =>
+    [
+        .. page.Schedules.Where(schedule => Wants(schedule.Key.Database))
+            .Select(static schedule => new ScheduleView(schedule.Key, ScheduleTable.Decode(schedule.Row))),
+    ];
 
-        return requests;
-    }
+    /// <summary>Returns one request for each of <see cref="SchedulesOf"/>.</summary>
+    public IReadOnlyList<ChangeSchedule> RequestsForSchedules(BackupPage page) => SchedulesOf(page).ConvertAll(
+        saved => new ChangeSchedule
+        {
+            Key = saved.Key,
+            Command = new RestoreSchedule { Row = RowOf(saved), NumbersFrom = NumbersFrom },
+            ChecksLimits = ChecksLimits,
+        });
 
     /// <summary>Returns one request for each vnode. They write no job, but all later versions are higher than those of
     /// the backup.</summary>
@@ -151,10 +171,6 @@ public sealed record JobRestore
 
     internal VNodeId VNodeOf(JobKey key) => ShardMap.VNodeOf(key, VNodeCount);
 
-    /// <summary>Returns a job's row as this cluster stores it, with the state that it had in the backup.</summary>
-    internal JobRow Adapt(in StoredJob job, VNodeId? source) =>
-        Retained(job) with { InBacklog = false, Content = ContentOf(job, source), Salt = SaltOf(job) };
-
     /// <summary>A dead or unknown job stays if its database has no retention here, however old the backup is.
     /// </summary>
     private JobRow Retained(in StoredJob job) =>
@@ -165,6 +181,9 @@ public sealed record JobRestore
                 RetentionShiftMs = DatabaseTerms.Endless - job.Row.EndedAt,
             }
             : job.Row;
+
+    internal ReadOnlyMemory<byte> RowOf(ScheduleView saved) =>
+        (saved with { Row = Decisions.ScheduleOf(saved.Row) }).EncodeRow();
 
     /// <summary>Jobs without a lane stay in the order of their keys, which is the cheapest to store.</summary>
     private static (long TriggerTimeMs, long Rank) TurnOf(JobRow row) =>
@@ -177,6 +196,31 @@ public sealed record JobRestore
         Block = new RestoreBlock { NumbersFrom = NumbersFrom, ReplacesCancelled = ReplacesCancelled, Jobs = jobs }
             .Encode(),
     };
+
+    private JobRow RowOf(in StoredJob job, VNodeId? source)
+    {
+        var row = PrepareVersions(job, source);
+        return row.State != JobState.Expired && Decisions.PutsInDoubt(job.Row) && !Cancelled.Contains(job.Key)
+            ? Adapt(job with { Row = Doubts.Of(job.Row, Now) }, source)
+            : row;
+    }
+
+    /// <summary>Returns a job's row as this cluster stores it, with the state that it had in the backup.</summary>
+    private JobRow Adapt(in StoredJob job, VNodeId? source) => Retained(job) with
+    {
+        InBacklog = false,
+        Content = ContentOf(job, source),
+        Salt = SaltOf(job),
+        RouteRevision = RouteRevisionOf(job.Row),
+    };
+
+    /// <summary>A job dies if its route was created after it. That must not count for a route that the backup has never
+    /// known. A restored route has the backup's creation number, and a higher revision.</summary>
+    private CommandNumber RouteRevisionOf(JobRow row) =>
+        Routes.TryGet(row.Route, out var route) && route.Created > row.RouteRevision
+        && (route.Created.Index > Numbered || route.Revision.Index < NumbersFrom)
+            ? route.Created
+            : row.RouteRevision;
 
     /// <summary>The vnode is a part of the <c>webhook-id</c>, so a job that moves remembers its first one.</summary>
     private JobContent ContentOf(in StoredJob job, VNodeId? source)
@@ -233,7 +277,7 @@ public sealed record JobRestore
         }
 
         // An attempt that was open when the route was paused may have arrived.
-        if (!job.IsClaimed && StayedPaused.Contains(row.Route))
+        if (!job.IsClaimed && (Case == RestoreCase.StayedStopped || StayedPaused.Contains(row.Route)))
         {
             return row with { TriedSince = default };
         }

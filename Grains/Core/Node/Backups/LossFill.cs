@@ -8,9 +8,8 @@ using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Prepares the parts of a backup that can fill losses. Since the backup, a job may have been cancelled or
-/// delivered, and a schedule may have been deleted. So unfinished jobs come back in doubt, and schedules paused.
-/// </summary>
+/// <summary>Selects the parts of a backup that can fill losses. They come back as in any cluster that is in use; see
+/// <see cref="NewerDecisions"/>.</summary>
 /// <remarks>Each vnode checks the rows itself. Reading its losses first only keeps other rows out of its log.
 /// </remarks>
 /// <param name="restore">The cluster, and the database to restore.</param>
@@ -20,6 +19,8 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
     private readonly Dictionary<VNodeId, LossList> _losses = [];
 
     public FillSource Source => new(begunAt, restore.Database ?? "");
+
+    public NewerDecisions Decisions => restore.Decisions;
 
     /// <summary>The state of each vnode whose losses are known.</summary>
     public IEnumerable<(VNodeId VNode, LossState State)> States =>
@@ -34,7 +35,7 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
         var keys = page.Jobs.Select(static job => job.Key)
             .Concat(page.Schedules.Select(static schedule => schedule.Key))
             .Concat(page.FixedLanes.Select(static lane => lane.Key));
-        var wanted = keys.Where(key => Wants(key.Database));
+        var wanted = keys.Where(key => restore.Wants(key.Database));
         return [.. wanted.DistinctBy(restore.VNodeOf).Select(static key => new GetLosses { Key = key })];
     }
 
@@ -49,24 +50,27 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
 
     public List<FillVNode> RequestsForJobs(BackupPage page)
     {
-        var lost = page.Jobs.Where(job => MayFill(RowSpace.Jobs, job.Key));
-        return restore.RequestsFor(lost, job => RowOf(job, page.VNode))
+        var lost = page with { Jobs = [.. page.Jobs.Where(job => MayFill(RowSpace.Jobs, job.Key))] };
+        return restore.RequestsFor(lost)
             .ConvertAll(block => RequestOf(block.Key, new FillLoss { Part = FillPart.Jobs, Rows = block.Block }));
     }
 
-    public List<FillVNode> RequestsForSchedules(BackupPage page) =>
-    [
-        .. page.Schedules.Where(schedule => MayFill(RowSpace.Schedules, schedule.Key))
-            .Select(schedule => RequestOf(schedule.Key, PausedSchedule(schedule.Key, schedule.Row))),
-    ];
+    /// <summary>Returns the schedules of a page that may have been lost, as the backup has them.</summary>
+    public List<ScheduleView> SchedulesOf(BackupPage page) =>
+        restore.SchedulesOf(page).FindAll(schedule => MayFill(RowSpace.Schedules, schedule.Key));
+
+    /// <summary>Returns one request for each of <see cref="SchedulesOf"/>.</summary>
+    public List<FillVNode> RequestsForSchedules(BackupPage page) => SchedulesOf(page).ConvertAll(saved => RequestOf(
+        saved.Key,
+        new FillLoss { Part = FillPart.Schedule, Rows = restore.RowOf(saved), NumbersFrom = restore.NumbersFrom }));
 
     /// <summary>Returns the commands for a page's routes and databases. No API key is filled, because the loss may
     /// include its revocation.</summary>
     public List<FillCatalog> CommandsFor(BackupPage page) =>
     [
-        .. page.Routes.Where(route => Wants(route.Key.Database))
+        .. page.Routes.Where(route => restore.Wants(route.Key.Database))
             .Select(route => new FillCatalog { Source = Source, Route = route }),
-        .. page.Databases.Where(database => Wants(database.Name))
+        .. page.Databases.Where(database => restore.Wants(database.Name))
             .Select(database => new FillCatalog { Source = Source, Database = database }),
     ];
 
@@ -74,29 +78,9 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
     public List<FillVNode> RequestsForEnd() =>
         restore.KeysOfVNodes().ConvertAll(key => RequestOf(key, new FillLoss { Part = FillPart.End }));
 
-    private bool Wants(string database) => restore.Database is null || restore.Database == database;
-
     private bool MayFill(byte space, JobKey key) =>
-        Wants(key.Database) && _losses[restore.VNodeOf(key)].MayFill(Source, space, key);
+        restore.Wants(key.Database) && _losses[restore.VNodeOf(key)].MayFill(Source, space, key);
 
     private FillVNode RequestOf(JobKey key, FillLoss part) =>
         new() { Key = key, Command = part with { Source = Source } };
-
-    private JobRow RowOf(StoredJob job, VNodeId? source)
-    {
-        var row = Doubts.CanApplyTo(job.Row) ? Doubts.Of(job.Row, restore.Now) : job.Row;
-        return restore.Adapt(job with { Row = row }, source);
-    }
-
-    private FillLoss PausedSchedule(JobKey key, ReadOnlyMemory<byte> stored)
-    {
-        var row = ScheduleTable.Decode(stored);
-        var paused = row with { State = ScheduleState.Paused, Watch = row.Watch.Ended() };
-        return new FillLoss
-        {
-            Part = FillPart.Schedule,
-            Rows = new ScheduleView(key, paused).EncodeRow(),
-            NumbersFrom = restore.NumbersFrom,
-        };
-    }
 }

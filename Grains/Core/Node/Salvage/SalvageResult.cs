@@ -42,6 +42,10 @@ public sealed class SalvageResult(GroupId group)
     /// </summary>
     public IReadOnlyList<string> LostRoutes => _lostRoutes;
 
+    /// <summary>The names of the API keys that were revoked, because the loss may include their revocation.</summary>
+    public IReadOnlyList<string> RevokedKeys => _revokedKeys;
+
+    private readonly List<string> _revokedKeys = [];
     private readonly List<string> _lostJobs = [];
     private readonly List<string> _paused = [];
     private readonly List<string> _lostRoutes = [];
@@ -53,6 +57,8 @@ public sealed class SalvageResult(GroupId group)
     }
 
     internal void AddPaused(string name) => Add(_paused, name);
+
+    internal void AddRevokedKey(string name) => Add(_revokedKeys, name);
 
     internal void AddLostRoute(string name) => Add(_lostRoutes, name);
 

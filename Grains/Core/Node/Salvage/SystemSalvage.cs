@@ -37,6 +37,7 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         {
             system.SkipTo(lastLost ?? default);
             Finish(system, findUsed(), hasLostEntries: lastLost is not null, result);
+            RevokeUncertainKeys(system, hasLostEntries: lastLost is not null, result);
         }
 
         result.KeptCount = system.Routes.Count - result.Paused.Count - result.LostRoutes.Count;
@@ -49,6 +50,20 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         system.Put(route with { Revision = revision, IsPaused = true });
     }
 
+    /// <summary>A lost row or entry may have revoked a key, which must then not work again.</summary>
+    private void RevokeUncertainKeys(SystemStateMachine system, bool hasLostEntries, SalvageResult result)
+    {
+        foreach (var key in system.Routes.Keys.ByName.Values)
+        {
+            byte[] rowKey = [SystemRows.ApiKeySpace, .. System.Text.Encoding.UTF8.GetBytes(key.Id)];
+            if (hasLostEntries || !rows.IsCertain(rowKey))
+            {
+                system.Remove(key);
+                result.AddRevokedKey(key.Name);
+            }
+        }
+    }
+
     private void Finish(SystemStateMachine system, UsedRoutes used, bool hasLostEntries, SalvageResult result)
     {
         var revisions = system.Routes.List().Select(static route => route.Revision);
@@ -57,16 +72,17 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         var numbersFrom = (highest > numbered ? highest : numbered) + MajorityRecovery.NumbersApart;
         system.Raise(FeatureLevel.Doubts);
         system.RecordLoss(now);
-        system.Routes.Advance(CommandNumber.At(numbersFrom, 0));
-        foreach (var route in system.Routes.List())
-        {
-            if (hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))
-            {
-                Replace(system, route with { Created = route.IsStandIn ? route.Created : Route.CreatedBeforeAll });
-                result.AddPaused(route.Key.ToString());
-            }
-        }
+        var uncertain = system.Routes.List()
+            .Where(route => hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))
+            .Select(static route => route.IsStandIn ? route : route with { Created = Route.CreatedBeforeAll })
+            .ToList();
+        uncertain.ForEach(route => result.AddPaused(route.Key.ToString()));
 
+        // 'tm backup resume' recognizes an operator's pause by its low revision, and leaves it.
+        system.Routes.Advance(CommandNumber.At(highest + 1, 0));
+        uncertain.FindAll(static route => route.IsPaused).ForEach(route => Replace(system, route));
+        system.Routes.Advance(CommandNumber.At(numbersFrom, 0));
+        uncertain.FindAll(static route => !route.IsPaused).ForEach(route => Replace(system, route));
         foreach (var key in used.Keys.Where(key => system.FindRoute(key) is null).Order())
         {
             var standIn = new Route { Key = key, WebhookUrl = "", LeaseMs = LeaseMs, TimeoutMs = TimeoutMs };

@@ -129,7 +129,7 @@ internal sealed class VNodeSalvage(SalvagedRows rows, SalvagedLog log, JobOption
             if (row.State == ScheduleState.Active && (isOutdated || row.Step < afterLostEntries))
             {
                 // As after a restore, the times until now are skipped, because they may have had their jobs.
-                var paused = row with
+                var paused = row.WithMoved(isMoved: false) with
                 {
                     State = ScheduleState.Paused,
                     IsWaiting = false,

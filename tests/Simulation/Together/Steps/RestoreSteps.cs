@@ -76,7 +76,7 @@ internal sealed class RestoreSteps(Shop shop, ControlSteps controls)
             Database = Tenant.Database,
             Offset = pages.Max(static page => page.Offset),
             RestoresCancelled = true,
-            StayedPaused = shop.Routes.ConvertAll(route => new RouteName(Tenant.Database, route.Spec.Id)),
+            HasStayedStopped = true,
         };
         var parts = pages.Where(static page => page is { Kind: "jobs", Count: > 0 })
             .Select(page => versions with { Data = page.Data });

@@ -1,0 +1,210 @@
+using TimeMachine.Core.Calls;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.SystemGroup;
+using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Mapping;
+using TimeMachine.Grains.Routing;
+using ApiKey = TimeMachine.Core.Catalog.ApiKey;
+using Database = TimeMachine.Core.Catalog.Database;
+using Route = TimeMachine.Core.Catalog.Route;
+
+namespace TimeMachine.Grains.Front;
+
+/// <summary>Writes one page of a backup into the cluster.</summary>
+internal sealed class PageRestore(
+    IVNodes vnodes, ISystemGroup systemGroup, RestoreSpec spec, JobRestore restore, Func<RequestId> newRequestId)
+{
+    private readonly KeptRecords _kept = new(vnodes, systemGroup, newRequestId);
+
+    public async Task<RestoreReply> WriteAsync()
+    {
+        if (spec.Data.IsEmpty)
+        {
+            var raised = await SendAsync(restore.RequestsForVersions());
+            return new RestoreReply { Error = raised.Error, ChangedOffset = FindChangedOffset() };
+        }
+
+        var code = BackupPage.TryRead(spec.Data, out var page);
+        return page?.Kind switch
+        {
+            null => new RestoreReply { Error = PageProblems.OfBytes(code) },
+            BackupKind.Jobs => await WriteJobsAsync(page),
+            BackupKind.Schedules => await WriteSchedulesAsync(page),
+            _ => await WriteCatalogAsync(page),
+        };
+    }
+
+    private static RestoreReply NeedsLevel(string feature, FeatureLevel level) =>
+        new() { Error = Replies.NeedsLevel(feature, level) };
+
+    private static List<T>? NullIfEmpty<T>(IEnumerable<T> items) => items.ToList() is [_, ..] list ? list : null;
+
+    /// <summary>A new cluster may have got API keys, so their creation does not count.</summary>
+    private long FindChangedOffset()
+    {
+        var routes = restore.Routes;
+        return routes.Keys.ByName.Values.Any(key => key.Revision == routes.Revision) ? 0 : routes.Revision.Index.Value;
+    }
+
+    private async Task<RestoreReply> WriteJobsAsync(BackupPage page)
+    {
+        var reads = restore.ReadsFor(page);
+        var found = reads.Count == 0 ? [] : await vnodes.AskAllAsync(reads);
+        if (Array.FindIndex(found, static one => !one.IsOk && one.Code != ErrorCode.JobNotFound) is >= 0 and var failed)
+        {
+            return new RestoreReply { Error = Replies.ErrorOf(found[failed]) };
+        }
+
+        var cancelled = reads.Where((_, at) => found[at].State == JobState.Cancelled).Select(static read => read.Key);
+        var blocks = (restore with { Cancelled = cancelled.ToHashSet() }).RequestsFor(page);
+        var areInDoubt = blocks.Select(JobRestore.IsInDoubt).ToList();
+        var lanes = restore.RequestsForLanes(page);
+        if (CheckLevel(page, lanes.Count > 0, areInDoubt.Contains(true)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (lanes.Count > 0 && await SendAsync(lanes) is { Error: { } error })
+        {
+            return new RestoreReply { Error = error };
+        }
+
+        var written = await SendAsync(blocks, inTurn: page.HasLanes);
+        var restoredCount = written.Answers.Sum(static answer => answer.RestoredCount);
+        return new RestoreReply
+        {
+            Error = written.Error,
+            RestoredCount = restoredCount,
+            InDoubtCount = written.Answers.Where((_, at) => areInDoubt[at]).Sum(static answer => answer.RestoredCount),
+            SkippedCount = written.Error is null ? page.CountJobs(restore.Database) - restoredCount : 0,
+        };
+    }
+
+    private RestoreReply? CheckLevel(BackupPage page, bool hasFixedLanes, bool hasNewDoubts)
+    {
+        if (page.HasLanes && vnodes.Level < FeatureLevel.Lanes)
+        {
+            return NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes);
+        }
+
+        if (vnodes.Level < FeatureLevel.Doubts && (hasNewDoubts || page.HasDoubts))
+        {
+            return NeedsLevel("Jobs in doubt can be restored", FeatureLevel.Doubts);
+        }
+
+        return hasFixedLanes && vnodes.Level < FeatureLevel.LaneLimits
+            ? NeedsLevel("The fixed limits of lanes can be restored", FeatureLevel.LaneLimits)
+            : null;
+    }
+
+    private async Task<RestoreReply> WriteSchedulesAsync(BackupPage page)
+    {
+        var requests = restore.RequestsForSchedules(page);
+        if (requests.FirstOrDefault(request => request.LevelNeeded > vnodes.Level) is { } newer)
+        {
+            return SchedulesGrain.CheckLevel(vnodes) is { } error
+                ? new RestoreReply { Error = error }
+                : NeedsLevel("The schedules of this backup can be restored", newer.LevelNeeded);
+        }
+
+        var written = await SendAsync(requests);
+        var byIsNew = restore.SchedulesOf(page).Zip(written.Answers)
+            .Where(static pair => KeptRecords.IsShown(pair.First.Key))
+            .ToLookup(static pair => pair.Second.IsNew, static pair => pair.First);
+        var paused = byIsNew[true]
+            .Where(saved => restore.Case == RestoreCase.InUse && saved.Row.State == ScheduleState.Active);
+        return WithKept(new RestoreReply
+        {
+            Error = written.Error ?? await _kept.CompareAsync(byIsNew[false]),
+            RestoredCount = byIsNew[true].Count(),
+            SkippedCount = written.Error is null ? byIsNew[false].Count() : 0,
+            Paused = NullIfEmpty(paused.Select(static saved => KeptRecords.NameOf(saved.Key))),
+        });
+    }
+
+    private async Task<RestoreReply> WriteCatalogAsync(BackupPage page)
+    {
+        if (PageProblems.OfDatabases(page) is { } malformed)
+        {
+            return new RestoreReply { Error = malformed };
+        }
+
+        var routes = page.Routes.Where(route => restore.Wants(route.Key.Database)).ToList();
+        var byStays = routes.ToLookup(
+            route => !spec.ReplacesRoutes && restore.Decisions.FindKept(route.Key) is not null);
+        var databases = page.Databases.Where(database => restore.Wants(database.Name)).Select(CommandOf);
+        var keys = page.Keys.Where(key => restore.Database is null && !key.IsExpired(restore.Now)).Select(CommandOf);
+        SystemCommand[] commands = [.. byStays[false].Select(CommandOf), .. databases, .. keys];
+        if (commands.FirstOrDefault(command => command.LevelNeeded > systemGroup.Level) is { } newer)
+        {
+            return NeedsLevel("This backup can be restored", newer.LevelNeeded);
+        }
+
+        var answers = await Task.WhenAll(commands.Select(systemGroup.AskAsync));
+        var failed = Array.FindIndex(answers, static answer => !answer.IsOk && !IsKept(answer));
+        var paused = byStays[false].Where(static route => !route.IsPaused);
+        return WithKept(new RestoreReply
+        {
+            Error = failed < 0
+                ? await _kept.CompareAsync(byStays[true], restore.Decisions)
+                : Replies.ErrorOf(answers[failed]),
+            RestoredCount = answers.Count(static answer => answer.IsOk),
+            SkippedCount = answers.Count(IsKept) + byStays[true].Count(),
+            Paused = NullIfEmpty(paused.Select(static route => KeptRecords.NameOf(route.Key))),
+            PausedRoutes = NullIfEmpty(routes.Where(static route => route.IsPaused)
+                .Select(static route => new RouteName(route.Key.Database, route.Key.Id))),
+        });
+
+        static bool IsKept(JobAnswer answer) => answer.Code is ErrorCode.ApiKeyExists or ErrorCode.VersionMismatch;
+    }
+
+    private RestoreReply WithKept(RestoreReply reply) =>
+        reply with { PausedAgain = NullIfEmpty(_kept.PausedAgain), Different = NullIfEmpty(_kept.Different) };
+
+    private async Task<(JobAnswer[] Answers, ErrorReply? Error)> SendAsync(
+        IReadOnlyList<KeyedCall> requests, bool inTurn = false)
+    {
+        var bytes = requests.Sum(static request => (long)request.PayloadBytes);
+        if (requests is [var first, ..] && !vnodes.MayBegin(first.Key.Database, requests.Count, bytes, out var afterMs))
+        {
+            return ([], Replies.Overloaded(afterMs));
+        }
+
+        var calls = requests.Select(request => request with { RequestId = newRequestId() }).ToList();
+        var answers = await (inTurn ? vnodes.AskInTurnAsync(calls) : vnodes.AskAllAsync(calls));
+        var failed = Array.FindIndex(answers, static answer => !answer.IsOk);
+        return (answers, failed < 0 ? null : Replies.ErrorOf(answers[failed]));
+    }
+
+    /// <summary>The command keeps the lower creation number, by which a repair's stand-in is recognized.</summary>
+    private RestoreRoute CommandOf(Route route) => new()
+    {
+        RequestId = newRequestId(),
+        Route = restore.Routes.TryGet(route.Key, out var present) && present.IsStandIn
+            ? route with { Created = Route.CreatedBeforeAll }
+            : route,
+        NumbersFrom = restore.NumbersFrom,
+        ChecksLimits = restore.ChecksLimits,
+    };
+
+    private CreateKey CommandOf(ApiKey key)
+    {
+        var expireAtMs = spec.KeysExpireAtMs;
+        var isShorter = expireAtMs is { } limitMs && (key.ExpiresAt == default || key.ExpiresAt.Value > limitMs);
+        return new CreateKey
+        {
+            RequestId = newRequestId(),
+            ApiKey = isShorter ? key with { ExpiresAt = new UnixMs(expireAtMs!.Value) } : key,
+        };
+    }
+
+    /// <summary>Limits that were set in this cluster are newer than those of the backup, and stay.</summary>
+    private PutDatabase CommandOf(Database database) => new()
+    {
+        RequestId = newRequestId(),
+        Database = database,
+        IfMatch = RequestIds.IfMatchOf(new RequestOptions { IfAbsent = true }),
+    };
+}

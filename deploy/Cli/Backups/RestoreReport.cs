@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+
+namespace TimeMachine.Cli.Backups;
+
+/// <summary>Adds up the responses of a restore or a fill, and names the decisions that are left to the operator.
+/// </summary>
+/// <param name="session">The running command.</param>
+/// <param name="database">The only database that is restored; null for all.</param>
+internal sealed class RestoreReport(Session session, string? database)
+{
+    private const int NamesShownMax = 50;
+    private static readonly string[] Lists = ["paused", "paused_again", "different"];
+
+    private readonly ConcurrentDictionary<string, long> _counts = new();
+    private readonly ConcurrentQueue<(string List, JsonElement Record)> _records = new();
+
+    /// <summary>A text such as "3 jobs (2 in doubt), 1 schedule, 0 routes".</summary>
+    public string Summary => $"{Plural.Of(CountOf("jobs"), "job")} ({CountOf("in_doubt"):N0} in doubt), "
+        + $"{Plural.Of(CountOf("schedules"), "schedule")}, {Plural.Of(CountOf("routes"), "route")}";
+
+    public long CountOf(string name) => _counts.GetValueOrDefault(name);
+
+    /// <summary>Adds the response to a page. Thread-safe.</summary>
+    /// <returns>The number of records that the node has handled.</returns>
+    public long Add(string kind, JsonElement response)
+    {
+        foreach (var list in Lists.Where(list => response.TryGetProperty(list, out _)))
+        {
+            response.GetProperty(list).EnumerateArray().ToList().ForEach(record => _records.Enqueue((list, record)));
+        }
+
+        Count("in_doubt", "in_doubt");
+        return Count(kind, "restored") + Count(kind, "filled") + Count($"skipped_{kind}", "skipped");
+
+        long Count(string name, string field)
+        {
+            var count = response.TryGetProperty(field, out var number) ? number.GetInt64() : 0;
+            _counts.AddOrUpdate(name, count, (_, sum) => sum + count);
+            return count;
+        }
+    }
+
+    public JsonObject ToJson()
+    {
+        var result = new JsonObject();
+        foreach (var name in (string[])["jobs", "in_doubt", "schedules", "routes", "databases", "skipped_jobs"])
+        {
+            result[name] = CountOf(name);
+        }
+
+        foreach (var list in Lists)
+        {
+            result[list] = new JsonArray([.. RecordsOf(list).Select(static record => JsonObject.Create(record))]);
+        }
+
+        return result;
+    }
+
+    public void NoteKept()
+    {
+        Note("These differ from the backup, and stay as they are:", "different", NameOf);
+        Note("These were created again without their pause, so they are paused again:", "paused_again", NameOf);
+    }
+
+    public void NoteDoubts()
+    {
+        if (CountOf("in_doubt") > 0)
+        {
+            var name = database ?? "DATABASE";
+            session.Note($"""
+                A job in doubt may have succeeded or been cancelled after the backup. It waits until you decide:
+                  {session.Suggest($"tm job search {name} --reason in_doubt")}
+                  {session.Suggest($"tm job redrive {name} --reason in_doubt")}
+                  {session.Suggest($"tm job cancel {name} --reason in_doubt")}
+                """);
+        }
+    }
+
+    public void NotePaused() => Note(
+        "These may have been changed or deleted after the backup, so they are paused. Check them, then:",
+        "paused",
+        ResumeCommandOf);
+
+    private static string NameOf(JsonElement record) => record.TryGetProperty("collection", out var collection)
+        ? $"schedule {record.GetProperty("db")}/{collection}/{record.GetProperty("id")}"
+        : $"route {record.GetProperty("db")}/{record.GetProperty("id")}";
+
+    private string ResumeCommandOf(JsonElement record)
+    {
+        var (db, id) = (record.GetProperty("db"), record.GetProperty("id"));
+        return record.TryGetProperty("collection", out var collection)
+            ? session.Suggest($"tm schedule resume {db} {collection} {id}")
+            : session.Suggest($"tm route resume {db} {id}");
+    }
+
+    private List<JsonElement> RecordsOf(string list) =>
+        [.. _records.Where(one => one.List == list).Select(static one => one.Record)];
+
+    private void Note(string title, string list, Func<JsonElement, string> lineOf)
+    {
+        var records = RecordsOf(list);
+        session.Note(records.Count == 0 ? null : title);
+        foreach (var record in records.Take(NamesShownMax))
+        {
+            session.Note($"  {Output.Printable(lineOf(record))}");
+        }
+
+        var restCount = records.Count - NamesShownMax;
+        session.Note(restCount > 0 ? $"  and {restCount:N0} more, which the result has with --output json" : null);
+    }
+}

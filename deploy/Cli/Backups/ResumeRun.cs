@@ -1,0 +1,74 @@
+using System.Text.Json.Nodes;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Primitives;
+
+namespace TimeMachine.Cli.Backups;
+
+/// <summary>Resumes the routes that were active in a backup, and that a restore, a fill or a repair has paused.
+/// </summary>
+/// <param name="session">The running command.</param>
+/// <param name="file">The backup.</param>
+/// <param name="database">The only database to resume; null for all.</param>
+internal sealed class ResumeRun(Session session, BackupFile file, string? database)
+{
+    public async Task<int> RunAsync()
+    {
+        var routes = file.ActiveRoutesOf(database);
+        if (database is not null && routes.Count == 0)
+        {
+            throw new InvalidDataException($"The backup has no active route of a database '{database}'.");
+        }
+
+        var (resumedCount, refusedCount) = await ResumeAsync();
+        session.Output.WriteResult(
+            $"resumed: {resumedCount} routes", Output.ElementOf(new JsonObject { ["routes"] = resumedCount }));
+        return refusedCount == 0 ? ExitStatus.Done : ExitStatus.Refused;
+    }
+
+    /// <returns>The number of routes that are active now, and of those that are gone.</returns>
+    public async Task<(int ResumedCount, int RefusedCount)> ResumeAsync()
+    {
+        var client = await session.PatientClientAsync();
+        if (await new RestoreTarget(session, client, file).IsMarkedAsync())
+        {
+            throw new InvalidDataException("The restore of this backup is incomplete. Repeat it first.");
+        }
+
+        var (resumedCount, refusedCount) = (0, 0);
+        foreach (var (db, id) in file.ActiveRoutesOf(database))
+        {
+            try
+            {
+                resumedCount += await TryResumeAsync(client, db, id) ? 1 : 0;
+            }
+            catch (TimeMachineException refusal) when (refusal.Error.Status is 404 or 409)
+            {
+                session.Note($"Route {db}/{id} was not resumed: {refusal.Message}");
+                refusedCount++;
+            }
+        }
+
+        return (resumedCount, refusedCount);
+    }
+
+    private async Task<bool> TryResumeAsync(TimeMachineClient client, string db, string id)
+    {
+        var route = await session.SendAsync(new(HttpMethod.Get, RestPath.Of("route", db, id)), client);
+        if (!route.GetProperty("paused").GetBoolean())
+        {
+            return true;
+        }
+
+        // A restore, a fill and a repair give their routes versions far above those of the backup.
+        var version = route.GetProperty("version").GetInt64();
+        if (new CommandNumber(version).Index.Value < file.Offset + JobRestore.VersionsApart)
+        {
+            var command = session.Suggest($"tm route resume {db} {id}");
+            session.Note($"Route {db}/{id} was paused after the backup, so it stays paused. To resume it: {command}");
+            return false;
+        }
+
+        await client.Routes(db).ResumeAsync(id, session.Token);
+        return true;
+    }
+}

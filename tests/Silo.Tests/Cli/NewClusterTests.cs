@@ -1,0 +1,133 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Cli;
+
+/// <summary>A restore tells a new cluster from one that is in use.</summary>
+[Extended]
+public sealed class NewClusterTests : IAsyncLifetime
+{
+    private readonly NodePlace _oldPlace = new();
+    private readonly NodePlace _place = new();
+    private RunningNode _old = null!;
+    private TmShell _tm = null!;
+
+    private string Backup => $"'{_tm.Directory}/backup'";
+
+    public async ValueTask InitializeAsync()
+    {
+        _old = new RunningNode(_oldPlace);
+        _tm = new TmShell(new Uri(_oldPlace.Url));
+        await _old.WaitForNewestLevelAsync();
+        await _tm.OutputAsync("route set shop work --pull");
+        await _tm.OutputAsync("job create shop orders --id a --route work --in 1h");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _old.DisposeAsync();
+        _tm.Dispose();
+        _place.Dispose();
+        _oldPlace.Dispose();
+    }
+
+    [Fact]
+    public async Task A_cluster_whose_only_route_was_deleted_is_not_new()
+    {
+        await _tm.OutputAsync($"backup create {Backup}");
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        await _tm.OutputAsync("route delete shop work");
+
+        await _tm.OutputAsync($"backup restore {Backup} --db shop");
+
+        Assert.Equal("in_doubt", (string?)(await ReadAsync(_tm, "job get shop orders a"))["reason"]);
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_of_a_new_cluster_goes_on_and_cannot_be_resumed_before()
+    {
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new EndsAfterRoutes() };
+        using var tm = new TmShell(new Uri(_place.Url));
+
+        var interrupted = await broken.RunAsync($"backup restore {Backup}");
+        var early = await tm.RunAsync($"backup resume {Backup}");
+        await tm.OutputAsync($"backup restore {Backup}");
+
+        Assert.Equal((1, 1), (interrupted.Status, early.Status));
+        Assert.Equal("scheduled", (string?)(await ReadAsync(tm, "job get shop orders a"))["state"]);
+        Assert.Equal("shop", (string?)Assert.Single((await ReadAsync(tm, "database list")).AsArray())!["db"]);
+        Assert.Contains("not empty", (await tm.RunAsync($"backup restore {Backup}")).Errors);
+    }
+
+    [Fact]
+    public async Task A_pause_survives_although_an_application_has_created_the_route_and_the_schedule_again()
+    {
+        const string Declare = "schedule set shop reports nightly --route work --cron";
+        await _tm.OutputAsync($"{Declare} @yearly");
+        await _tm.OutputAsync("schedule pause shop reports nightly");
+        await _tm.OutputAsync("route pause shop work");
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var tm = new TmShell(new Uri(_place.Url));
+        await tm.OutputAsync("route set shop work --pull");
+        await tm.OutputAsync($"{Declare} @yearly");
+
+        await tm.OutputAsync($"backup restore {Backup} --merge");
+
+        Assert.Equal(("paused", true), await ReadPausesAsync(tm));
+        await tm.OutputAsync("schedule resume shop reports nightly");
+        await tm.OutputAsync("route resume shop work");
+        await tm.OutputAsync($"backup restore {Backup} --merge");
+        Assert.Equal(("active", false), await ReadPausesAsync(tm));
+    }
+
+    [Theory]
+    [InlineData("true", "", "unknown", 1)]
+    [InlineData("true", "--stayed-paused", "scheduled", 0)]
+    [InlineData("true", "--stayed-stopped", "scheduled", 0)]
+    [InlineData("false", "--stayed-paused", "unknown", 1)]
+    [InlineData("false", "--stayed-stopped", "scheduled", 0)]
+    public async Task The_operator_decides_whether_an_overdue_job_counts_as_attempted(
+        string paused, string option, string state, int attemptCount)
+    {
+        await _tm.OutputAsync($"route set shop once --pull --mode at_most_once --paused {paused}");
+        await _tm.OutputAsync("job create shop orders --id due --route once --at -1h");
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var tm = new TmShell(new Uri(_place.Url));
+
+        var restore = await tm.RunAsync($"backup restore {Backup} --overdue send {option}");
+
+        var job = await ReadAsync(tm, "job get shop orders due");
+        Assert.Equal((state, attemptCount), ((string?)job["state"], (int)job["attempt_count"]!));
+        Assert.NotEqual("in_doubt", (string?)job["reason"]);
+        Assert.Equal(option == "", restore.Errors.Contains("add --stayed-paused", StringComparison.Ordinal));
+    }
+
+    private static async Task<(string?, bool)> ReadPausesAsync(TmShell tm) => (
+        (string?)(await ReadAsync(tm, "schedule get shop reports nightly"))["state"],
+        (bool)(await ReadAsync(tm, "route get shop work"))["paused"]!);
+
+    private static async Task<JsonNode> ReadAsync(TmShell tm, string line) =>
+        JsonNode.Parse(await tm.OutputAsync(line + " -o json"))!;
+
+    /// <summary>Refuses each page once the cluster has the route.</summary>
+    private sealed class EndsAfterRoutes() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token)
+        {
+            using var read = new HttpRequestMessage(HttpMethod.Get, new Uri(request.RequestUri!, "/route/shop/work"));
+            using var route = await base.SendAsync(read, token);
+            return request.RequestUri!.AbsolutePath == "/restore" && route.IsSuccessStatusCode
+                ? new(HttpStatusCode.BadRequest) { Content = new StringContent("""{"error":"No.","code":"E001"}""") }
+                : await base.SendAsync(request, token);
+        }
+    }
+}
