@@ -150,7 +150,7 @@ internal sealed class SettingsBinder(List<string> problems, List<string> warning
 
         var isInt = int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
         value = number;
-        return type == typeof(int) && isInt;
+        return (Nullable.GetUnderlyingType(type) ?? type) == typeof(int) && isInt;
     }
 
     private static PropertyInfo? PropertyOf(Type type, string name) =>
