@@ -110,7 +110,7 @@ public sealed partial class MoveToClusterTests : IDisposable
     }
 
     private async Task<bool> HasJobAfterAsync(string schedule, DateTimeOffset time) =>
-        await _tm.OutputAsync($"job search shop ticks --id-prefix {schedule} --due-from {time:s}Z -o ndjson") != "";
+        await _tm.OutputAsync($"job search shop ticks --id-prefix {{{schedule}}} --due-from {time:s}Z -o ndjson") != "";
 
     private async Task FollowTheGuideAsync()
     {
