@@ -11,6 +11,17 @@ public sealed class QueueProgressTests
     /// <summary>The time for a commit, and for the steps in which outcomes are proposed.</summary>
     private const int SlackMs = 50;
 
+    [Fact]
+    public void A_route_with_a_short_timeout_does_not_erase_the_progress_of_one_with_a_long_timeout()
+    {
+        var progress = new QueueProgress();
+        progress.OnResponse(durationMs: 40_000, timeoutMs: 60_000, new MonoMs(100_000));
+
+        progress.OnResponse(durationMs: 400, TimeoutMs, new MonoMs(115_000));
+
+        Assert.Equal(new MonoMs(100_000), progress.LastMovedAt(writtenAt: new MonoMs(60_000)));
+    }
+
     [Theory]
     [InlineData(5, 10_000)]
     [InlineData(300, 10_000)]

@@ -15,6 +15,10 @@ internal sealed class QueueProgress
     /// <summary>Each response counts for the requests written since a time. Both times ascend.</summary>
     private readonly List<(MonoMs WrittenSince, MonoMs At)> _responses = [];
 
+    /// <summary>The recipient's routes may have different timeouts, and the longest needs the oldest responses.
+    /// </summary>
+    private int _timeoutMsMax;
+
     public MonoMs RespondedAt => _responses[^1].At;
 
     public static bool Counts(int durationMs, int timeoutMs) => durationMs > timeoutMs / TimeoutDivisor;
@@ -28,7 +32,8 @@ internal sealed class QueueProgress
             _responses.RemoveAt(_responses.Count - 1);
         }
 
-        while (_responses.Count > 0 && now - _responses[0].At >= timeoutMs)
+        _timeoutMsMax = Math.Max(_timeoutMsMax, timeoutMs);
+        while (_responses.Count > 0 && now - _responses[0].At >= _timeoutMsMax)
         {
             _responses.RemoveAt(0);
         }
