@@ -30,9 +30,12 @@ public static class CatalogMemory
     private const int TextBytes = 32;
 
     /// <summary>Returns 0 for null, as do the other overloads.</summary>
-    public static int BytesOf(Route? route) => route is null
+    public static int BytesOf(Route? route) =>
+        BytesWithoutPermitsOf(route) + (route is { IsLimited: true } ? PermitBytes : 0);
+
+    internal static int BytesWithoutPermitsOf(Route? route) => route is null
         ? 0
-        : RouteBytes + (route.IsPull ? 0 : WebhookBytes) + (route.IsLimited ? PermitBytes : 0)
+        : RouteBytes + (route.IsPull ? 0 : WebhookBytes)
             + (RouteTextFactor * RouteCodec.BytesOf(route)) + (route.Headers.Count * 2 * HeaderBytes);
 
     public static int BytesOf(Database? database) =>

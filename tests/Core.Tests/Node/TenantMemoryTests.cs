@@ -27,8 +27,19 @@ public sealed class TenantMemoryTests
     {
         LimitTo(Memory.TenantBytes * 33 / 32);
 
-        Assert.All(NewRecords(), command => Assert.Equal(ErrorCode.StorageFull, Ask(command)));
+        Assert.All(NewRecords().Take(3), command => Assert.Equal(ErrorCode.StorageFull, Ask(command)));
         Assert.True(_world.Answer(_world.Create(First, vnode: 0, "a")).IsOk);
+    }
+
+    [Fact]
+    public void The_records_of_a_backup_are_refused_only_at_the_limit()
+    {
+        LimitTo(1);
+        Assert.All(NewRecords(), command => Assert.Equal(ErrorCode.StorageFull, Ask(command)));
+
+        LimitTo(Memory.TenantBytes * 33 / 32);
+
+        Assert.Equal(ErrorCode.None, Ask(NewRecords().OfType<RestoreRoute>().Single()));
     }
 
     [Fact]
@@ -43,6 +54,7 @@ public sealed class TenantMemoryTests
         Assert.Equal(ErrorCode.StorageFull, _world.Answer(_world.Create(First, vnode: 0, "b")).Code);
         Assert.Equal(ErrorCode.StorageFull, Ask(new PatchRoute { Route = large, Fields = RouteFields.Headers }));
         Assert.Equal(ErrorCode.None, Ask(new PutRoute { Route = moved }));
+        Assert.Equal(ErrorCode.None, Ask(new PutRoute { Route = moved with { Concurrency = 5 } }));
         Assert.Equal(ErrorCode.None, Ask(new PutDatabase { Database = new Database { Name = "shop", JobsMax = 5 } }));
         Assert.True(_world.Answer(_world.Cancel(First, vnode: 0, "a")).IsOk);
         Assert.Equal(ErrorCode.None, Ask(NodeWorld.Delete(0)));

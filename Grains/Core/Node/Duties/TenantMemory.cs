@@ -72,6 +72,8 @@ internal sealed class TenantMemory(NodeContext node) : Duty
     /// <summary>Returns false if memory is short, and a command would add a record or enlarge one by a step.</summary>
     public bool HasRoomFor(SystemCommand command) => Bytes < BytesMax - (BytesMax / ReservedPart) || command switch
     {
+        // A backup's records may fill the reserve too, because they have fitted before.
+        RestoreRoute or FillCatalog when !IsFull => true,
         EditRoute edit => !Grows(edit),
         WriteRoute write => !Grows(write.Route),
         PutDatabase put => !Grows(put.Database),
@@ -93,7 +95,9 @@ internal sealed class TenantMemory(NodeContext node) : Duty
             && Grows(next);
     }
 
-    private bool Grows(Route next) => Grows(CatalogMemory.BytesOf(Find(next.Key)), CatalogMemory.BytesOf(next));
+    /// <summary>A route can always get a limit, because that is how an operator slows it down.</summary>
+    private bool Grows(Route next) => Grows(
+        CatalogMemory.BytesWithoutPermitsOf(Find(next.Key)), CatalogMemory.BytesWithoutPermitsOf(next));
 
     /// <summary>A database that has a route is not new, so its limits can still be set.</summary>
     private bool Grows(Database next)
