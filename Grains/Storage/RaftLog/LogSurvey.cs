@@ -100,6 +100,13 @@ internal sealed class LogSurvey : IDisposable
         }
 
         TailEpoch = _slots.Find(slot => slot.Slot == Recovered.TailSlot)?.Epoch ?? 0;
+        if (TailEpoch == 0)
+        {
+            // The slots are mapped, so a running node may have begun this one since it was surveyed.
+            _findings.Add(new LogFinding(null, null, null, "the log has changed while it was read"));
+            return;
+        }
+
         OldestEpoch = _slots.Where(slot => !IsForeign(slot) && slot.Epoch <= TailEpoch).Max(slot => slot.OldestEpoch);
         CheckSlots();
         CheckGroups(Recovered);
