@@ -400,7 +400,8 @@ def is_whole() -> bool:
 
 @contextmanager
 def running(command: list[str], directory: Path) -> Iterator[subprocess.Popen[bytes]]:
-    with subprocess.Popen(command, cwd=directory) as process:
+    # Only in development does a node accept a temporary disk.
+    with subprocess.Popen(command, cwd=directory, env=os.environ | {"DOTNET_ENVIRONMENT": "Development"}) as process:
         try:
             yield process
         finally:
