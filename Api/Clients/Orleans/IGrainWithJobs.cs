@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using TimeMachine.Client;
 
 namespace TimeMachine.Orleans;
 
@@ -32,7 +33,7 @@ public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number,
     /// <summary>The job's tags. A cluster below feature level 4 sends none.</summary>
     public IReadOnlyDictionary<string, string> Tags
     {
-        get => StoredTags?.AsReadOnly() ?? ReadOnlyDictionary<string, string>.Empty;
+        get => TagsConverter.MarkStored(StoredTags?.AsReadOnly() ?? ReadOnlyDictionary<string, string>.Empty);
         init => StoredTags = value.ToDictionary();
     }
 

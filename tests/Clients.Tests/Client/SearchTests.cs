@@ -61,6 +61,10 @@ public sealed class SearchTests
         await jobs.ScheduleAsync(new PaymentTimeout(1), new NewJobOptions { At = tomorrow, Tags = tags });
 
         Assert.Equal(2, await app.Cluster.Client.SearchAsync(new() { Tags = tags }).CountAsync());
+        Assert.IsType<Dictionary<string, string>>(tags);
+
+        var ofGrain = new TimeMachine.Orleans.GrainJobAttempt("a", "b", 1, tomorrow) { Tags = tags! }.Tags;
+        Assert.Equal(2, await app.Cluster.Client.SearchAsync(new() { Tags = ofGrain }).CountAsync());
     }
 
     [Fact]
