@@ -7,7 +7,7 @@ public sealed class DeadJobHealthTests : DeploymentTestBase
     [Fact]
     public async Task The_workers_are_degraded_until_their_dead_jobs_are_decided()
     {
-        var deployment = await StartAsync(builder => builder.AddJobType(
+        var deployment = await StartAsync(builder => builder.AddJobType<Report>(
             (Report job) => { throw new InvalidOperationException("broken"); },
             new() { Retry = RetryPlan.None }));
         var jobs = Cluster.Client.Jobs("report");
