@@ -153,6 +153,18 @@ public sealed class RecoveryFlowTests
     }
 
     [Fact]
+    public void The_routes_that_a_backup_reads_know_of_their_loss()
+    {
+        var cluster = new LostMajority().Cluster;
+        Assert.Empty(cluster[1].Core.Routes.Losses.TimesMs);
+
+        cluster.Recover();
+        cluster.Run(3_000);
+
+        Assert.Single(cluster[1].Core.Routes.Losses.TimesMs);
+    }
+
+    [Fact]
     public void A_node_whose_routes_are_newer_than_the_survivor_follows_the_recovered_system_group()
     {
         var other = RouteKey.Of("shop", "other");

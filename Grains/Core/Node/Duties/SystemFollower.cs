@@ -90,6 +90,12 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
             node.Routes.Follow(machine.Routes);
         }
 
+        // A loss can be recorded without a new revision.
+        if (machine.Routes.Revision == node.Routes.Revision)
+        {
+            node.Routes.Losses = machine.Routes.Losses;
+        }
+
         node.Engine.TryFollow(machine.Level);
     }
 
