@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -34,7 +33,7 @@ internal static partial class ShellCommand
         var (previous, looksLikeOption) = ("", false);
         foreach (var word in command.Format.Split(' '))
         {
-            var value = word.StartsWith('{') ? Convert.ToString(values.Dequeue(), CultureInfo.InvariantCulture) : null;
+            var value = word.StartsWith('{') ? FormattableString.Invariant($"{values.Dequeue()}") : null;
             var text = value is null ? word : isWindows ? QuoteForWindows(value) : Quote(value);
             var isArgument = value is not null && !previous.StartsWith("--", StringComparison.Ordinal);
             if (value is ['-', ..] && !isArgument)

@@ -1,5 +1,4 @@
 using System.Collections.ObjectModel;
-using TimeMachine.Client;
 
 namespace TimeMachine.Orleans;
 

@@ -9,7 +9,7 @@ public sealed class DeadJobHealthTests : DeploymentTestBase
     {
         var deployment = await StartAsync(builder => builder.AddJobType<Report>(
             (Report job) => { throw new InvalidOperationException("broken"); },
-            new() { Retry = RetryPlan.None }));
+            new() { Retries = RetryPlan.None }));
         var jobs = Cluster.Client.Jobs("report");
         await jobs.CreateAsync(new() { Id = "a", Route = "report", Meta = "{}", Delay = TimeSpan.Zero });
         HealthCheckResult result = default;

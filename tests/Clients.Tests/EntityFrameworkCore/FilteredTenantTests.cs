@@ -39,8 +39,8 @@ public sealed class FilteredTenantTests
         {
             model.AddTimeMachineOutbox();
             var entries = model.Entity<OutboxEntry>().ToTable("Outbox");
-            entries.Property<string?>("Tenant");
-            entries.HasQueryFilter(entry => Tenant == null || EF.Property<string?>(entry, "Tenant") == Tenant);
+            entries.Property<string?>(nameof(Tenant));
+            entries.HasQueryFilter(entry => Tenant == null || EF.Property<string?>(entry, nameof(Tenant)) == Tenant);
         }
     }
 }

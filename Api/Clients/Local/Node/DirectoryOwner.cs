@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 using System.Text;
-using TimeMachine.Grains.Messages;
 
 namespace TimeMachine.Local;
 

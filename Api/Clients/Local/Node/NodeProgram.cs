@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using TimeMachine.Grains.Messages;
 
 namespace TimeMachine.Local;
 
