@@ -290,9 +290,16 @@ internal sealed class RoutesGrain(
             return await AskAsync(id, command with { RequestId = IdOfTry(0) });
         }
 
-        for (var tries = 0; tries < EditTriesMax && await systemGroup.RoutesAsync() is { } routes; tries++)
+        for (var tries = 0; tries < EditTriesMax; tries++)
         {
-            var stored = routes.TryGet(command.Route.Key, out var found) ? found : null;
+            // A starting node has no routes yet. The first try then only creates the route, and waits for the node.
+            var routes = await systemGroup.RoutesAsync();
+            if (routes is null && (tries > 0 || command.IfMatch is not null))
+            {
+                break;
+            }
+
+            var stored = routes is not null && routes.TryGet(command.Route.Key, out var found) ? found : null;
             var mayApply = stored is { IsDeleting: false } && !(command.IfMatch < stored.Revision);
             if (mayApply && RouteOrigins.Check(edit, stored!) is { } refusal)
             {
