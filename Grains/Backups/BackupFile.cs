@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Backups;
 
@@ -43,6 +44,10 @@ public sealed class BackupFile
 
     /// <summary>Whether the lists are filled that a restore needs. They grow with the number of jobs.</summary>
     private bool IsIndexed { get; init; }
+
+    /// <summary>Returns whether a version is as far above those of this backup as a restore puts it.</summary>
+    public bool IsFarBelow(long version) =>
+        new CommandNumber(version).Index.Value >= Offset + JobRestore.VersionsApart;
 
     /// <summary>Reads all of a file, and checks that it is complete and unchanged.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>

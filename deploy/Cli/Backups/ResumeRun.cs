@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using TimeMachine.Core.Node;
-using TimeMachine.Core.Primitives;
 
 namespace TimeMachine.Cli.Backups;
 
@@ -61,7 +59,7 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
 
         // A restore, a fill and a repair give their routes versions far above those of the backup.
         var version = route.GetProperty("version").GetInt64();
-        if (new CommandNumber(version).Index.Value < file.Offset + JobRestore.VersionsApart)
+        if (!file.IsFarBelow(version))
         {
             var command = session.Suggest($"tm route resume {db} {id}");
             session.Note($"Route {db}/{id} was paused after the backup, so it stays paused. To resume it: {command}");

@@ -8,6 +8,21 @@ internal static class BackupCommands
     {
         var database = new Option<string>("--db") { Description = "Only this database", HelpName = "database" };
         var source = new Argument<string>("file") { Description = "The backup" };
+        return Symbols.Group(
+            "backup",
+            "Back up a running cluster, and restore it",
+            CreateBackup(session, database),
+            Restore(session, source, database),
+            session.Command(
+                "resume",
+                "Resume the routes that were active in the backup, and that a restore or a repair has paused",
+                [source, database],
+                () => new RestoreRun(session, new(session.Get(source), session.Get(database))).ResumeAsync()),
+            Move(session));
+    }
+
+    private static Command Restore(Session session, Argument<string> source, Option<string> database)
+    {
         var overdue = new Option<string>("--overdue")
         {
             Description = "Send all overdue jobs, none, or those due after a time such as -2h. Without it, tm asks",
@@ -44,26 +59,16 @@ internal static class BackupCommands
             Description = "Restores everything, even beyond the limits of a database. An empty cluster always does",
         };
         var dryRun = new Symbols(session).DryRun;
-        return Symbols.Group(
-            "backup",
-            "Back up a running cluster, and restore it",
-            CreateBackup(session, database),
-            session.Command(
-                "restore",
-                "Restore a backup. Existing records stay as they are, and restored routes are paused",
-                [
-                    source, database, fill, overdue, merge, replaceRoutes, cancelled, stayedPaused, stayedStopped,
-                    ignoreLimits, dryRun,
-                ],
-                () => session.Get(fill)
-                    ? new RestoreRun(session, Options()).FillAsync()
-                    : new RestoreRun(session, Options()).RunAsync()),
-            session.Command(
-                "resume",
-                "Resume the routes that were active in the backup, and that a restore or a repair has paused",
-                [source, database],
-                () => new RestoreRun(session, Options()).ResumeAsync()),
-            Move(session));
+        return session.Command(
+            "restore",
+            "Restore a backup. Existing records stay as they are, and restored routes are paused",
+            [
+                source, database, fill, overdue, merge, replaceRoutes, cancelled, stayedPaused, stayedStopped,
+                ignoreLimits, dryRun,
+            ],
+            () => session.Get(fill)
+                ? new RestoreRun(session, Options()).FillAsync()
+                : new RestoreRun(session, Options()).RunAsync());
 
         RestoreOptions Options() => new(session.Get(source), session.Get(database))
         {

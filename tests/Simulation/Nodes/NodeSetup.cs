@@ -71,17 +71,7 @@ public sealed class NodeSetup(
         for (var address = 1; address <= run.Swarm.NodeCount; address++)
         {
             var node = new SimNode(run, plan, observer) { Versions = versions };
-            var host = run.AddNode(address, node);
-            var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
-            node.Attach(host, hasFiles
-                ? new FileRowDisk(stored, world.Seed + (ulong)address)
-                : new MemoryRowDisk(stored, node.Meter, node.Reads));
-            if (hasFiles)
-            {
-                node.Host.CheckpointDisk.IsFixed = true;
-                node.Host.LogDisk.UseFiles(world.Seed + (ulong)address + 1_000);
-            }
-
+            AddToRun(run, node, address);
             nodes.Add(node);
             if (address <= run.Swarm.InitialNodeCount)
             {
@@ -128,6 +118,20 @@ public sealed class NodeSetup(
 
     /// <summary>Returns whether a seed's run has pull routes and workers.</summary>
     internal bool HasWorkers(ulong seed) => hasWorkers || seed % 4 == 2;
+
+    private void AddToRun(SimRun run, SimNode node, int address)
+    {
+        var host = run.AddNode(address, node);
+        var stored = new StoredReplicas(host, run.Swarm.FirstSnapshotKey);
+        node.Attach(host, hasFiles
+            ? new FileRowDisk(stored, run.World.Seed + (ulong)address)
+            : new MemoryRowDisk(stored, node.Meter, node.Reads));
+        if (hasFiles)
+        {
+            node.Host.CheckpointDisk.IsFixed = true;
+            node.Host.LogDisk.UseFiles(run.World.Seed + (ulong)address + 1_000);
+        }
+    }
 
     private static bool HasLevel(List<SimNode> nodes, FeatureLevel level) =>
         nodes.Exists(node => node.Core?.Engine.Level >= level);
