@@ -71,6 +71,7 @@ public sealed partial class SettingsDocumentTests
     private static string Shown(object? value) => value switch
     {
         IList or Api.SignInOptions or Api.LinkOptions or "" => "",
+        null => "none",
         bool flag => flag ? "true" : "false",
         int number => number.ToString("N0", CultureInfo.InvariantCulture),
         string text => text,
