@@ -26,6 +26,9 @@ public sealed class BackupFile
     /// <summary>The only database in the backup; null if it has all.</summary>
     public string? Database { get; private set; }
 
+    /// <summary>The fingerprint of the cluster that was backed up; null if the file lacks it.</summary>
+    public string? Cluster { get; private set; }
+
     /// <summary>The parts that a partial backup lacks; null if the backup is complete.</summary>
     public BackupGaps? Gaps { get; private set; }
 
@@ -76,6 +79,28 @@ public sealed class BackupFile
     /// <summary>Reads the data of the pages of some kind.</summary>
     public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)
         .Where(line => _kindByLine.GetValueOrDefault(line.Number) == kind).Select(static line => line.TextOf("data"));
+
+    /// <summary>Returns false if no page has a record of the database. Only a node can judge a page of a newer form.
+    /// </summary>
+    public async Task<bool> MayHaveAsync(string database)
+    {
+        foreach (var kind in (string[])["routes", "databases", "schedules", "jobs"])
+        {
+            await foreach (var data in PagesAsync(kind))
+            {
+                _ = BackupPage.TryRead(Convert.FromBase64String(data), out var page);
+                if (page is null || page.CountJobs(database) > 0
+                    || page.Routes.Any(route => route.Key.Database == database)
+                    || page.Databases.Any(record => record.Name == database)
+                    || page.Schedules.Any(schedule => schedule.Key.Database == database))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
 
     private async Task CheckLinesAsync(CancellationToken token)
     {
@@ -132,6 +157,7 @@ public sealed class BackupFile
         (BegunAt, Database) = line.NumberOf("format") == BackupWriter.Format
             ? (line.TimeOf("begun_at"), line.TextOrNullOf("db"))
             : throw line.Refusal("format", $"{BackupWriter.Format}");
+        Cluster = line.Has("cluster") ? line.TextOrNullOf("cluster") : null;
     }
 
     private void Add(BackupLine line)

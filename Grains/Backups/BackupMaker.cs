@@ -17,6 +17,9 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
     /// <summary>The only database that the source reads; null for all.</summary>
     public string? Database { get; init; }
 
+    /// <summary>The fingerprint of the cluster; null if it is unknown.</summary>
+    public string? Cluster { get; init; }
+
     /// <summary>How long the read of one page is repeated. The default outlasts the restart of a node.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
 
@@ -39,6 +42,7 @@ public sealed class BackupMaker(IBackupSource source, TimeProvider time)
             ["format"] = BackupWriter.Format,
             ["begun_at"] = Now(),
             ["db"] = Database,
+            ["cluster"] = Cluster,
         });
         var pages = new IntactPages(source, Patience, time);
         var counts = BackupPageLine.Kinds.ToDictionary(static kind => kind, static _ => 0L);

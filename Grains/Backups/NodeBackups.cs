@@ -89,7 +89,8 @@ internal sealed partial class NodeBackups(
     {
         try
         {
-            return await Series.AddAsync(held, new BackupMaker(cluster, time), now, stopping);
+            var maker = new BackupMaker(cluster, time) { Cluster = ClusterFingerprint.Of(options) };
+            return await Series.AddAsync(held, maker, now, stopping);
         }
         catch
         {

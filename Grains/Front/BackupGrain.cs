@@ -84,6 +84,7 @@ internal sealed class BackupGrain(
         var restore = new JobRestore
         {
             Case = CaseOf(page),
+            MayHaveOtherRoutes = !page.IsNewCluster,
             Now = new UnixMs(node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds()),
             ExpireBefore = new UnixMs(page.ExpireBeforeMs ?? 0),
             ReplacesCancelled = page.RestoresCancelled,

@@ -98,6 +98,7 @@ internal sealed class BackupRun(Session session, string? database)
             var maker = new BackupMaker(source, TimeProvider.System)
             {
                 Database = database,
+                Cluster = await source.FindFingerprintAsync(session.Token),
                 Patience = session.Patience,
                 OnProgress = report,
             };

@@ -31,6 +31,19 @@ internal sealed class BackupSource(TimeMachineClient client, string? database) :
         _ => PageFailure.Final,
     };
 
+    /// <summary>Returns null if the cluster cannot describe itself now, because a backup does not need that.</summary>
+    public async Task<string?> FindFingerprintAsync(CancellationToken token)
+    {
+        try
+        {
+            return (await client.GetClusterAsync(token)).Fingerprint;
+        }
+        catch (TimeMachineException failure) when (failure.Error.IsTransient || failure.Error.Status == 403)
+        {
+            return null;
+        }
+    }
+
     public async Task<ClusterLayout?> FindLayoutAsync(CancellationToken token)
     {
         try

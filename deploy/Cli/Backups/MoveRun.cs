@@ -1,8 +1,9 @@
 namespace TimeMachine.Cli.Backups;
 
 /// <summary>Moves the contents of a local node to a cluster.</summary>
-/// <remarks>The directory is renamed first, so that no application runs its jobs again. Its name shows how far the move
-/// has come, so the command can be repeated after an interruption, but not after its success.</remarks>
+/// <remarks>The directory is renamed first, so that no application runs its jobs again. Its name and its
+/// <see cref="MoveState"/> show how far the move has come, so the command can be repeated after an interruption, but
+/// not after its success.</remarks>
 internal sealed class MoveRun(Session session, string directory, bool mayMerge)
 {
     private readonly string _path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
@@ -13,6 +14,8 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
 
     private string Backup => Path.Combine(Moving, "move.backup");
 
+    private string StateFile => Path.Combine(Moving, "move.json");
+
     public async Task<int> RunAsync()
     {
         if (Path.Exists(Moved))
@@ -22,38 +25,63 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
 
         if (!Directory.Exists(Moving))
         {
-            await BeginAsync();
+            new LocalDirectory(_path).CheckUsed();
         }
 
-        if (!File.Exists(Backup))
+        var client = await session.PatientClientAsync();
+        var cluster = (await client.GetClusterAsync(session.Token)).Fingerprint
+            ?? throw new InvalidDataException("The cluster is too old for a move. Upgrade all its nodes first.");
+        var state = MoveState.Read(StateFile);
+        if (state is null)
         {
-            await BackUpAsync();
+            await BeginAsync(client);
+        }
+        else if (state.Cluster != cluster)
+        {
+            throw new InvalidDataException(
+                $"This move has begun with another cluster than the one at {session.Target.Urls[0]}. Repeat it with "
+                + $"the cluster whose fingerprint is {state.Cluster}. Only if that is gone, delete '{StateFile}'.");
         }
 
-        await RestoreAsync();
+        try
+        {
+            await TransferAsync(client, cluster, state);
+        }
+        catch
+        {
+            session.Note($"The move is incomplete, and the node waits in '{Moving}'. Repeat the command.");
+            throw;
+        }
+
         Directory.Move(Moving, Moved);
         session.Note($"The node is moved. Set the application's Urls and ApiKey, and start it. Delete '{Moved}' once "
             + "you no longer need it or its encryption.key.");
         return ExitStatus.Done;
     }
 
-    private async Task BeginAsync()
+    private async Task BeginAsync(TimeMachineClient client)
     {
-        var node = new LocalDirectory(_path);
-        node.CheckUsed();
-        if (await RestoreTarget.HasDatabasesAsync(session, await session.PatientClientAsync()) && !mayMerge)
+        if (await RestoreTarget.HasDatabasesAsync(session, client) && !mayMerge)
         {
             throw new InvalidDataException(
                 $"The cluster at {session.Target.Urls[0]} is not empty. If it is the right one, add --merge. Its own "
                 + "routes, schedules and jobs then stay in place of those with the same ids.");
         }
 
-        if (node.HasHolder)
+        if (!Directory.Exists(Moving))
         {
-            throw new InvalidDataException("The node is running. Stop the application, so that no job runs twice.");
+            if (new LocalDirectory(_path).HasHolder)
+            {
+                throw new InvalidDataException("The node is running. Stop the application, so that no job runs twice.");
+            }
+
+            Directory.Move(_path, Moving);
         }
 
-        Directory.Move(_path, Moving);
+        if (!File.Exists(Backup))
+        {
+            await BackUpAsync();
+        }
     }
 
     /// <summary>The cluster has nothing yet, so after a failure the application gets its directory back.</summary>
@@ -80,9 +108,21 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
         }
     }
 
-    private async Task RestoreAsync()
+    private async Task TransferAsync(TimeMachineClient client, string cluster, MoveState? state)
     {
-        try
+        await using var content = BackupDirectory.OpenFile(Backup);
+        var file = await BackupFile.CheckAsync(content, Backup);
+        var routes = file.ActiveRoutesOf(database: null);
+        if (state is null)
+        {
+            var existing = await ReadPausesAsync(client, routes);
+            var missing = routes.Select(PathOf).Where(path => !existing.ContainsKey(path));
+            state = new(cluster, IsRestored: false, missing.ToDictionary(static path => path, static _ => 0L));
+            state.Write(StateFile);
+        }
+
+        // Once a route is resumed, a missing job may have run. So a complete restore is never repeated.
+        if (!state.IsRestored)
         {
             var options = new RestoreOptions(Backup, Database: null)
             {
@@ -91,12 +131,55 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
                 HasStayedStopped = true,
                 IgnoresLimits = true,
             };
-            await new RestoreRun(session, options).MoveAsync();
+            await new RestoreRun(session, options).MoveAsync(file);
+            var own = state.Routes;
+            var written = await ReadPausesAsync(client, routes.Where(route => own.ContainsKey(PathOf(route))));
+            state = new(cluster, IsRestored: true, written);
+            state.Write(StateFile);
         }
-        catch
+
+        await ResumeAsync(client, routes, state);
+    }
+
+    private async Task ResumeAsync(
+        TimeMachineClient client, IReadOnlyList<(string Db, string Id)> routes, MoveState state)
+    {
+        var pauses = await ReadPausesAsync(client, routes);
+        foreach (var (db, id) in routes.Where(route => pauses.GetValueOrDefault(PathOf(route)) > 0))
         {
-            session.Note($"The move is incomplete, and the node waits in '{Moving}'. Repeat the command.");
-            throw;
+            var path = PathOf((db, id));
+            if (pauses[path] == state.Routes.GetValueOrDefault(path))
+            {
+                await client.Routes(db).ResumeAsync(id, session.Token);
+            }
+            else
+            {
+                var command = session.Suggest($"tm route resume {db} {id}");
+                session.Note($"Route {db}/{id} was paused in the cluster, so its jobs wait. To resume it: {command}");
+            }
         }
+    }
+
+    private static string PathOf((string Db, string Id) route) => RestPath.Of("route", route.Db, route.Id);
+
+    /// <returns>For the path of each route that exists: its version if it is paused, and otherwise 0.</returns>
+    private async Task<Dictionary<string, long>> ReadPausesAsync(
+        TimeMachineClient client, IEnumerable<(string Db, string Id)> routes)
+    {
+        var pauses = new Dictionary<string, long>();
+        foreach (var path in routes.Select(PathOf))
+        {
+            try
+            {
+                var route = await session.SendAsync(new(HttpMethod.Get, path), client);
+                pauses[path] = route.GetProperty("paused").GetBoolean() ? route.GetProperty("version").GetInt64() : 0;
+            }
+            catch (TimeMachineException refusal) when (refusal.Error.Status == 404)
+            {
+                continue;
+            }
+        }
+
+        return pauses;
     }
 }

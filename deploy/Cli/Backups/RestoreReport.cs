@@ -82,6 +82,40 @@ internal sealed class RestoreReport(Session session, string? database)
         "paused",
         ResumeCommandOf);
 
+    /// <summary>A repeated restore finds what the interrupted one has written, and only reports it as different.
+    /// </summary>
+    public async Task NoteStillPausedAsync(TimeMachineClient client)
+    {
+        var title = "These were paused already, by an operator or by an interrupted restore. Check them, then:";
+        foreach (var record in RecordsOf("different"))
+        {
+            if (await IsPausedAsync(client, record))
+            {
+                session.Note(title);
+                session.Note($"  {Output.Printable(ResumeCommandOf(record))}");
+                title = null;
+            }
+        }
+    }
+
+    private async Task<bool> IsPausedAsync(TimeMachineClient client, JsonElement record)
+    {
+        var (db, id) = (record.GetProperty("db").GetString()!, record.GetProperty("id").GetString()!);
+        var isSchedule = record.TryGetProperty("collection", out var collection);
+        var path = isSchedule ? RestPath.Of("schedule", db, collection.GetString()!, id) : RestPath.Of("route", db, id);
+        try
+        {
+            var present = await session.SendAsync(new(HttpMethod.Get, path), client);
+            return isSchedule
+                ? present.GetProperty("state").ValueEquals("paused")
+                : present.GetProperty("paused").GetBoolean();
+        }
+        catch (TimeMachineException refusal) when (refusal.Error.Status == 404)
+        {
+            return false;
+        }
+    }
+
     private static string NameOf(JsonElement record) => record.TryGetProperty("collection", out var collection)
         ? $"schedule {record.GetProperty("db")}/{collection}/{record.GetProperty("id")}"
         : $"route {record.GetProperty("db")}/{record.GetProperty("id")}";

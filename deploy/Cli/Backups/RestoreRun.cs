@@ -35,19 +35,14 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         else
         {
             _report.NotePaused();
+            await _report.NoteStillPausedAsync(await session.PatientClientAsync());
         }
 
         return ExitStatus.Done;
     }
 
-    /// <summary>Restores the backup of stopped nodes, and resumes its routes.</summary>
-    public async Task MoveAsync()
-    {
-        await using var content = BackupDirectory.OpenFile(options.Path);
-        var file = await CheckAsync(content);
-        await RestoreAsync(file);
-        await new ResumeRun(session, file, database: null).ResumeAsync();
-    }
+    /// <summary>Restores the checked backup of stopped nodes. Its routes stay paused.</summary>
+    public Task MoveAsync(BackupFile file) => RestoreAsync(file);
 
     /// <summary>Checks the file, and restores only what was lost.</summary>
     public async Task<int> FillAsync()
@@ -80,6 +75,11 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     /// <returns>Whether the cluster was new.</returns>
     private async Task<bool> RestoreAsync(BackupFile file)
     {
+        if (options.Database is { } name && !await file.MayHaveAsync(name))
+        {
+            throw new InvalidDataException($"The backup contains no database '{name}'.");
+        }
+
         var client = await session.PatientClientAsync();
         var pages = new PageSender(session, client, file, "/restore");
         var target = new RestoreTarget(session, client, file);
@@ -106,15 +106,11 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         }
 
         await (isNew ? target.MarkAsync() : Task.CompletedTask);
-        var recordCount = await SendAsync(pages, fields, "databases") + await SendAsync(pages, fields, "routes")
-            + await SendAsync(pages, _silentRoutes.AddedTo(fields), "jobs")
-            + await SendAsync(pages, fields, "schedules");
+        await SendAsync(pages, fields, "databases");
+        await SendAsync(pages, fields, "routes");
+        await SendAsync(pages, _silentRoutes.AddedTo(fields), "jobs");
+        await SendAsync(pages, fields, "schedules");
         await (isNew ? target.UnmarkAsync() : Task.CompletedTask);
-        if (recordCount == 0 && options.Database is { } name)
-        {
-            throw new InvalidDataException($"The backup contains no database '{name}'.");
-        }
-
         WriteResult();
         return isNew;
     }
@@ -152,8 +148,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         return RestoreOptions.ExpireBefore(options.Overdue ?? Input.ReadLine(session), _nowMs);
     }
 
-    /// <returns>The number of records that the cluster has written or skipped.</returns>
-    private async Task<long> SendAsync(PageSender pages, JsonObject fields, string kind)
+    private async Task SendAsync(PageSender pages, JsonObject fields, string kind)
     {
         var total = kind == "jobs" && options.Database is null ? pages.File.JobCount : (long?)null;
         await Progress.ShowAsync(session, kind, total, report => pages.SendAllAsync(kind, fields, response =>
@@ -161,7 +156,6 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             report(_report.Add(kind, response));
             _silentRoutes.Add(response);
         }));
-        return _report.CountOf(kind) + _report.CountOf($"skipped_{kind}");
     }
 
     private void WriteResult()

@@ -20,11 +20,12 @@ internal sealed class RestoreTarget(Session session, TimeMachineClient client, B
 
     public Task UnmarkAsync() => session.SendAsync(new(HttpMethod.Delete, _markPath), client);
 
-    /// <summary>A database vanishes with its last route, so a cluster without databases may have been in use too.
-    /// </summary>
+    /// <summary>A database vanishes with its last route, so a cluster without databases may have been in use too:
+    /// it is the one that was backed up, or has changed since.</summary>
     public async Task<bool> IsInUseAsync(PageSender pages)
     {
-        if (await HasDatabasesAsync(session, client))
+        if (await HasDatabasesAsync(session, client)
+            || (file.Cluster is { } source && source == (await client.GetClusterAsync(session.Token)).Fingerprint))
         {
             return true;
         }

@@ -24,7 +24,7 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
     }
 
     /// <returns>The number of routes that are active now, and of those that are gone.</returns>
-    public async Task<(int ResumedCount, int RefusedCount)> ResumeAsync()
+    private async Task<(int ResumedCount, int RefusedCount)> ResumeAsync()
     {
         var client = await session.PatientClientAsync();
         if (await new RestoreTarget(session, client, file).IsMarkedAsync())
@@ -57,7 +57,8 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
             return true;
         }
 
-        // A restore, a fill and a repair give their routes versions far above those of the backup.
+        // A restore, a fill and a repair give their routes versions far above those of the backup. So does a pause
+        // that follows them, which is why each resumed route is named.
         var version = route.GetProperty("version").GetInt64();
         if (!file.IsFarBelow(version))
         {
@@ -67,6 +68,7 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
         }
 
         await client.Routes(db).ResumeAsync(id, session.Token);
+        session.Note($"Route {db}/{id} is resumed.");
         return true;
     }
 }

@@ -45,6 +45,56 @@ public sealed class NewClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_new_key_does_not_make_the_cluster_of_the_backup_new()
+    {
+        await _tm.OutputAsync($"backup create {Backup}");
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        await _tm.OutputAsync("route delete shop work");
+        await _tm.OutputAsync("key create later --scope read:shop");
+
+        var restore = await _tm.RunAsync($"backup restore {Backup}");
+
+        Assert.Contains("has been in use", restore.Errors);
+    }
+
+    [Fact]
+    public async Task A_wrong_database_leaves_the_cluster_new()
+    {
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var tm = new TmShell(new Uri(_place.Url));
+
+        foreach (var name in (string[])["shpo", "sohp", "hsop"])
+        {
+            Assert.Contains("contains no database", (await tm.RunAsync($"backup restore {Backup} --db {name}")).Errors);
+        }
+
+        await tm.OutputAsync($"backup restore {Backup}");
+        Assert.Equal("scheduled", (string?)(await ReadAsync(tm, "job get shop orders a"))["state"]);
+    }
+
+    [Fact]
+    public async Task A_repeated_restore_of_a_used_cluster_names_what_the_first_one_has_paused()
+    {
+        await _tm.OutputAsync("schedule set shop reports nightly --route work --cron @yearly");
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new EndsAfterRoutes() };
+        using var tm = new TmShell(new Uri(_place.Url));
+        await tm.OutputAsync("route set other work --pull");
+
+        var interrupted = await broken.RunAsync($"backup restore {Backup} --merge");
+        var second = await tm.RunAsync($"backup restore {Backup} --merge");
+        var third = await tm.RunAsync($"backup restore {Backup} --merge");
+
+        Assert.Equal((1, 0, 0), (interrupted.Status, second.Status, third.Status));
+        Assert.Contains("tm route resume shop work", second.Errors);
+        Assert.Contains("tm schedule resume shop reports nightly", third.Errors);
+    }
+
+    [Fact]
     public async Task An_interrupted_restore_of_a_new_cluster_goes_on_and_cannot_be_resumed_before()
     {
         await _tm.OutputAsync($"backup create {Backup}");

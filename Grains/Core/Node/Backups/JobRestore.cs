@@ -34,6 +34,10 @@ public sealed record JobRestore
 
     public required RestoreCase Case { get; init; }
 
+    /// <summary>Whether the cluster may have routes that come from elsewhere, so that their numbers say nothing about
+    /// the jobs of the backup.</summary>
+    public bool MayHaveOtherRoutes { get; init; }
+
     /// <summary>The time of the restore. Unfinished jobs that are due by then count as attempted.</summary>
     public required UnixMs Now { get; init; }
 
@@ -215,10 +219,11 @@ public sealed record JobRestore
     };
 
     /// <summary>A job dies if its route was created after it. That must not count for a route that the backup has never
-    /// known. A restored route has the backup's creation number, and a higher revision.</summary>
+    /// known. A restored route has the backup's creation number, and a higher revision. An earlier
+    /// restore leaves the same numbers, so they prove nothing in a cluster with other routes.</summary>
     private CommandNumber RouteRevisionOf(JobRow row) =>
         Routes.TryGet(row.Route, out var route) && route.Created > row.RouteRevision
-        && (route.Created.Index > Numbered || route.Revision.Index < NumbersFrom)
+        && (MayHaveOtherRoutes || route.Created.Index > Numbered || route.Revision.Index < NumbersFrom)
             ? route.Created
             : row.RouteRevision;
 

@@ -1,0 +1,108 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using TimeMachine.Client;
+using TimeMachine.Silo.Tests.Cli;
+using TimeMachine.Silo.Tests.Hosting;
+
+namespace TimeMachine.Silo.Tests.Local;
+
+/// <summary>A move that follows another one, or an interrupted run of its own.</summary>
+[Extended]
+public sealed class RepeatedMoveTests : IAsyncLifetime
+{
+    private readonly NodePlace _place = new();
+    private RunningNode _cluster = null!;
+    private TmShell _tm = null!;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = new RunningNode(_place);
+        _tm = new TmShell(new Uri(_place.Url));
+        await _cluster.WaitForNewestLevelAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _tm.Dispose();
+        _place.Dispose();
+    }
+
+    [Fact]
+    public async Task A_second_node_keeps_its_jobs_and_leaves_the_pause_of_the_cluster()
+    {
+        // The routes of the first node are younger than the job of the second, but within its offsets.
+        var first = await CreateNodeAsync("first", changesBefore: 20, changesAfter: 100);
+        var second = await CreateNodeAsync("second", changesBefore: 0, changesAfter: 60);
+        await _tm.OutputAsync($"backup move {first}");
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        await _tm.OutputAsync("route pause shop work");
+
+        var move = await _tm.RunAsync($"backup move {second} --merge");
+
+        Assert.Equal((0, true), (move.Status, await IsPausedAsync()));
+        Assert.Contains("tm route resume shop work", move.Errors);
+        await _tm.OutputAsync("route resume shop work");
+        var pulled = await _cluster.Probe.SendAsync(HttpMethod.Post, "/route/shop/work/pull", """{"wait_ms":20000}""");
+        Assert.Contains("\"id\":\"second\"", pulled.Text);
+    }
+
+    [Fact]
+    public async Task A_repeat_refuses_another_cluster_and_writes_no_job_again()
+    {
+        var data = await CreateNodeAsync("only", changesBefore: 0, changesAfter: 0);
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new RefusesResume() };
+        using var place = new NodePlace();
+        await using var other = new RunningNode(place);
+        await other.WaitForNewestLevelAsync();
+        using var elsewhere = new TmShell(new Uri(place.Url));
+        var interrupted = await broken.RunAsync($"backup move {data}");
+        await _tm.OutputAsync("job get shop orders only");
+
+        // A delete leaves as little of a job as the end of its retention.
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        var astray = await elsewhere.RunAsync($"backup move {data}");
+        await _tm.OutputAsync($"backup move {data}");
+
+        Assert.Contains("The move is incomplete", interrupted.Errors);
+        Assert.Contains("another cluster", astray.Errors);
+        Assert.Equal(1, (await _tm.RunAsync("job get shop orders only")).Status);
+        Assert.False(await IsPausedAsync());
+    }
+
+    private async Task<bool> IsPausedAsync() =>
+        (bool)JsonNode.Parse(await _tm.OutputAsync("route get shop work -o json"))!["paused"]!;
+
+    /// <summary>Creates a route with one due job, between changes of other routes that raise the offsets.</summary>
+    private async Task<string> CreateNodeAsync(string name, int changesBefore, int changesAfter)
+    {
+        var data = Path.Combine(_tm.Directory, name);
+        await using var local = new LocalApplication(data);
+        await ChangeAsync("before", changesBefore);
+        await local.Client.Routes("shop").PutAsync("work", RouteSpec.ForWorkers, cancellationToken: Token);
+        await local.Client.Jobs("orders", "shop").CreateAsync(
+            new() { Id = name, Route = "work", Delay = TimeSpan.Zero, Meta = "42" }, cancellationToken: Token);
+        await ChangeAsync("after", changesAfter);
+        return data;
+
+        async Task ChangeAsync(string prefix, int count)
+        {
+            for (var number = 0; number < count; number++)
+            {
+                await local.Client.Routes(name)
+                    .PutAsync($"{prefix}-{number}", RouteSpec.ForWorkers, cancellationToken: Token);
+            }
+        }
+    }
+
+    private sealed class RefusesResume() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token) =>
+            request.RequestUri!.AbsolutePath.EndsWith("/resume", StringComparison.Ordinal)
+                ? new(HttpStatusCode.BadRequest) { Content = new StringContent("""{"error":"No.","code":"E001"}""") }
+                : await base.SendAsync(request, token);
+    }
+}
