@@ -60,7 +60,9 @@ public sealed partial class MoveToClusterTests : IDisposable
     {
         await using var local = new LocalApplication(Data);
         await local.StartAsync();
-        await _tm.OutputAsync($"route set shop work --pull --local {Data}");
+
+        // The node starts in the background, and only the application's client waits for it.
+        await local.Client.Routes("shop").PutAsync("work", RouteSpec.ForWorkers, cancellationToken: Token);
         foreach (var options in (string[])["plain", "suspended --pause-with-route true"])
         {
             await _tm.OutputAsync(
