@@ -1,8 +1,12 @@
 // A handler that was told to stop, and then just returns, may have left its work unfinished.
 import { Done } from '../handler.js';
 
-/** Node reads one of these whenever a signal is passed to it. */
+/** Node reads one of these whenever a signal is passed to it, except in AbortSignal.any. */
 const members = ['aborted', 'reason', 'throwIfAborted', 'addEventListener'] as const;
+
+/** AbortSignal.any reads this internal field instead of `aborted`. No public member shows that use of a signal. */
+const abortedField = Object.getOwnPropertySymbols(new AbortController().signal)
+  .find((field) => field.description === 'kAborted');
 
 /** The signal of one attempt. It knows whether a return after its abort is a success. */
 export class StopSignal {
@@ -21,11 +25,15 @@ export class StopSignal {
       };
       Object.defineProperty(this.signal, name, { get, configurable: true });
     }
+    if (abortedField) this.#watchField(abortedField);
   }
 
   abort(reason: Error): void {
     this.#reason ??= reason;
+    // The abort itself reads the internal field, which is no use by the handler.
+    const wasUsed = this.#isUsed;
     this.#abort.abort(reason);
+    this.#isUsed = wasUsed;
   }
 
   /** Passes the handler's result on, or throws if it is no success. Its middleware then sees a failure too. */
@@ -38,6 +46,15 @@ export class StopSignal {
   /** Throws if the return of the outermost middleware is no success: it may have skipped the handler or its error. */
   checkMiddleware(result: unknown): void {
     if (result !== Done && !this.#hasHandlerFinished) this.#throwIfStopped();
+  }
+
+  #watchField(field: symbol): void {
+    let value: unknown = Reflect.get(this.signal, field);
+    const get = (): unknown => {
+      this.#isUsed = true;
+      return value;
+    };
+    Object.defineProperty(this.signal, field, { get, set: (next: unknown) => (value = next) });
   }
 
   #throwIfStopped(): void {
