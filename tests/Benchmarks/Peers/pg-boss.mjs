@@ -21,7 +21,7 @@ const pollMs = 50;
  */
 export async function startPgBoss(run) {
   const version = packageVersion('pg-boss');
-  const { default: PgBoss } = await import('pg-boss');
+  const { PgBoss } = await import('pg-boss');
   const serverVersion = await startPostgres(run);
   const boss = new PgBoss({ host, port: run.port, user, database: 'postgres', max: 32 });
   await boss.start();
@@ -30,7 +30,7 @@ export async function startPgBoss(run) {
     note: `pg-boss ${version} ran on one PostgreSQL ${serverVersion} with synchronous commits and 32 connections.`,
     create: (job, delayMs) => boss.send(name, job.meta, { id: job.id, startAfter: new Date(Date.now() + delayMs) }),
     backlog: {
-      store: (jobs) => boss.insert(jobs.map((job) => ({ name, id: job.id, data: job.meta }))),
+      store: (jobs) => boss.insert(name, jobs.map((job) => ({ id: job.id, data: job.meta }))),
       work: (count) => work(boss, count),
     },
     timers: timersOf(boss),
@@ -58,7 +58,7 @@ async function startPostgres({ port, directory }) {
 
 /**
  * Fetches batches without a pause, because the polling interval of `boss.work` would limit the rate.
- * @param {import('pg-boss')} boss
+ * @param {import('pg-boss').PgBoss} boss
  * @param {number} count
  */
 async function work(boss, count) {
@@ -68,7 +68,7 @@ async function work(boss, count) {
   let left = count;
   await Promise.all(Array.from({ length: workerCount }, async () => {
     while (left > 0) {
-      const jobs = await boss.fetch(name, { batchSize, priority: false });
+      const jobs = await boss.fetch(name, { batchSize });
       left -= jobs.length;
       if (jobs.length > 0) await boss.complete(name, jobs.map((job) => job.id));
     }
@@ -77,25 +77,24 @@ async function work(boss, count) {
 }
 
 /**
- * @param {import('pg-boss')} boss
+ * @param {import('pg-boss').PgBoss} boss
  * @returns {Timers}
  */
 function timersOf(boss) {
-  // This version has no call that moves a job. One update is cheaper than deleting the job and sending it again.
-  const move = "UPDATE pgboss.job SET start_after = $3 WHERE name = $1 AND id = $2 AND state = 'created' RETURNING 1";
   return {
     store: (timers) => boss.insert(
-      timers.map(({ id, meta }) => ({ name, id, data: meta, startAfter: new Date(meta.due) })),
+      name,
+      timers.map(({ id, meta }) => ({ id, data: meta, startAfter: new Date(meta.due) })),
     ),
     prepare: () => boss.getDb().executeSql('ANALYZE', []),
     cancel: (id) => boss.cancel(name, id),
     move: async (id, delayMs) => {
-      const { rows } = await boss.getDb().executeSql(move, [name, id, new Date(Date.now() + delayMs)]);
-      if (rows.length !== 1) throw new Error(`The job ${id} was not moved.`);
+      const { updated } = await boss.update(name, undefined, { id, startAfter: new Date(Date.now() + delayMs) });
+      if (updated !== 1) throw new Error(`The job ${id} was not moved.`);
     },
     work: async (handle, signal) => {
       while (!signal.aborted) {
-        const jobs = await boss.fetch(name, { batchSize, priority: false });
+        const jobs = await boss.fetch(name, { batchSize });
         jobs.forEach((job) => handle(job.data));
         if (jobs.length > 0) await boss.complete(name, jobs.map((job) => job.id));
         if (jobs.length < batchSize) await setTimeout(pollMs);
