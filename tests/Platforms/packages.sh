@@ -104,8 +104,8 @@ install_scripts() (
     cp "$root"/docs/samples/clients/worker.{ts,py} .
     echo '{"type":"module"}' > package.json
     npm install --prefer-offline --no-audit --no-fund "$2"
-    "$clients/TypeScript/node_modules/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2022 \
-        --typeRoots "$clients/TypeScript/node_modules/@types" worker.ts
+    "$clients/TypeScript/node_modules/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2025 \
+        --types node --typeRoots "$clients/TypeScript/node_modules/@types" worker.ts
     "$python" -m pip install --quiet --no-index --no-build-isolation --root-user-action ignore --target python "$3"
     cmp "$root/LICENSE" node_modules/time-machine-client/LICENSE
     cmp "$root/LICENSE" python/*.dist-info/licenses/LICENSE

@@ -44,7 +44,7 @@ const code = [
 ].join('\n');
 
 execFileSync(
-  'openapi-typescript',
+  'generator/node_modules/.bin/openapi-typescript',
   [source, '--default-non-nullable', 'false', '--output', 'src/schema.ts', ...options],
   { stdio: 'inherit' },
 );

@@ -58,7 +58,7 @@ public sealed class ScriptSampleTests(OperationsNode node) : IClassFixture<Opera
             ln -s '{Packages}/TypeScript' node_modules/time-machine-client
             ln -s '{Packages}/TypeScript/node_modules/@types' node_modules
             node '{Packages}/TypeScript/node_modules/typescript/bin/tsc' --strict --skipLibCheck --module nodenext \
-                --target es2022 --types node sample.mts
+                --target es2025 --types node sample.mts
             exec node sample.mjs
             """;
     }

@@ -94,7 +94,8 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
             npm pack '{{TypeScript}}' --ignore-scripts
             tar -xf time-machine-client-*.tgz -C node_modules/time-machine-client --strip-components 1
             ln -s '{{TypeScript}}'/node_modules/* node_modules
-            node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2022 *.ts
+            node node_modules/typescript/bin/tsc --strict --skipLibCheck --module nodenext --target es2025 \
+                --types node *.ts
             """);
 
         await AssertShopWorksAsync("node shop.js");

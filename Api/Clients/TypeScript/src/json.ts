@@ -1,11 +1,6 @@
-import { parse } from 'lossless-json';
 import { lossOf } from './losses.js';
 
 const metaBytesMax = 256 * 1_024;
-
-/** Stands for a bigint during serialization, because Node 20 has no JSON.rawJSON. */
-const mark = `bigint${Math.random().toString(36).slice(2)}${Math.random().toString(36).slice(2)}:`;
-const marked = new RegExp(`"${mark}(-?\\d+)"`, 'g');
 
 /** An object or an array that is being written, and its name in the one around it. */
 interface Level {
@@ -15,9 +10,9 @@ interface Level {
 
 /** Parses JSON. An integer beyond Number.MAX_SAFE_INTEGER becomes a bigint, so that it keeps its digits. */
 export function parseExact(text: string): unknown {
-  // The built-in parser is faster, and exact for shorter integers.
+  // Parsing without a reviver is faster, and exact for shorter integers.
   if (!/(?:^|[:,[])\s*-?\d{16}/.test(text)) return JSON.parse(text);
-  return parse(text, null, { parseNumber: numberOf, onDuplicateKey: ({ newValue }) => newValue });
+  return JSON.parse(text, (_, value, { source }) => (typeof value === 'number' ? numberOf(source!) : value));
 }
 
 /**
@@ -28,7 +23,7 @@ export function parseExact(text: string): unknown {
 export function stringifyExact(value: unknown): string | undefined {
   const levels: Level[] = [];
   let metaBytesMin = 0;
-  const json = JSON.stringify(value, function (this: Record<string, unknown>, key: string, part: unknown): unknown {
+  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, part: unknown): unknown {
     while (levels.length > 0 && levels.at(-1)?.holder !== this) levels.pop();
     const isItem = Array.isArray(this);
     const name = isItem ? `[${key}]` : `.${key}`;
@@ -43,9 +38,8 @@ export function stringifyExact(value: unknown): string | undefined {
     }
 
     if (typeof part === 'object' && part !== null) levels.push({ holder: part, name });
-    return typeof part === 'bigint' ? mark + part.toString() : part;
-  }) as string | undefined;
-  return json?.replace(marked, '$1');
+    return typeof part === 'bigint' ? JSON.rawJSON(part.toString()) : part;
+  });
 }
 
 /** Returns a copy of a response whose method json() keeps the digits of large integers. */

@@ -40,7 +40,8 @@ export class LaneCheck {
       this.add(collection);
       throw new TypeError(
         `A job with the id '${id}' ${isInLane ? 'is' : 'may be'} in a lane of '${collection}'. `
-        + "Pass the lane's key, as in { id, lane }. For a job without a lane, pass { id, lane: null }.");
+        + "Pass the lane's key, as in { id, lane }. For a job without a lane, pass { id, lane: null }.",
+        { cause: error });
     }
   }
 

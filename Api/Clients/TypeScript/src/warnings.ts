@@ -19,7 +19,7 @@ export class Warnings {
     this.#logged.add(text);
     if (this.#logged.size > textsMax) this.#logged.delete(this.#logged.values().next().value!);
     // The change was made, so a failure of the logger must not fail the call. An async function rejects instead.
-    new Promise((resolve) => resolve(this.onWarning(text))).catch(() => print(`${text} onWarning has failed.`));
+    Promise.try(() => this.onWarning(text)).catch(() => print(`${text} onWarning has failed.`));
   }
 }
 

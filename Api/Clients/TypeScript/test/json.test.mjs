@@ -95,6 +95,12 @@ test('each read keeps the digits of an integer', async () => {
   assert.deepEqual((await pages.search({}).next()).value.meta, exact);
 });
 
+test('a repeated key has its last value, and a string of digits stays a string', async () => {
+  const meta = '{"order":1,"order":1234567890123456789,"text":"1234567890123456789"}';
+  const [client] = connect(`{"id":"a","version":1,"meta":${meta}}`);
+  assert.deepEqual((await client.get('c', 'a')).meta, { order: 1234567890123456789n, text: '1234567890123456789' });
+});
+
 test('a worker gets the digits of an integer, and cannot report a progress that JSON would destroy', async (t) => {
   const node = new FakeNode();
   const jobs = JSON.stringify({ jobs: [jobOf('a', { meta: 'id' })], protocol: 2 });

@@ -66,7 +66,7 @@ test('a worker runs without its thread and without OpenTelemetry', async (t) => 
   for (const name of ['dist', 'package.json']) cpSync(join(root, name), join(directory, name), { recursive: true });
   rmSync(join(directory, 'dist/lease-thread.js'));
   mkdirSync(join(directory, 'node_modules'));
-  for (const name of ['lossless-json', 'openapi-fetch', 'standardwebhooks']) {
+  for (const name of ['openapi-fetch', 'standardwebhooks']) {
     symlinkSync(join(root, 'node_modules', name), join(directory, 'node_modules', name), 'junction');
   }
   const node = new FakeNode();

@@ -20,7 +20,7 @@ export class Log {
   write(text: string, error?: unknown, job?: JobContext): void {
     if (!this.onError) return this.#print(text, error, job);
     // An async function rejects instead of throwing.
-    new Promise((resolve) => resolve(this.onError?.(text, error, job))).catch((own: unknown) => {
+    Promise.try(() => this.onError?.(text, error, job)).catch((own: unknown) => {
       this.#print(`${text} onError has failed too: ${describe(own).message}`, error, job);
     });
   }
