@@ -29,7 +29,7 @@ internal sealed class TestIssuer(Process process, string url) : IAsyncDisposable
     {
         var folder = Path.Combine(repositoryRoot, "tests", "Issuer");
         var isInstalled = Directory.Exists(Path.Combine(folder, "node_modules"));
-        Suite.Require(isInstalled, "The issuer needs Node 20 or newer, and: npm ci --prefix tests/Issuer");
+        Suite.Require(isInstalled, "The issuer needs Node.js 26 or newer, and: npm ci --prefix tests/Issuer");
         var process = Process.Start(new ProcessStartInfo("node", [Path.Combine(folder, "main.mjs")])
         {
             RedirectStandardInput = true,
