@@ -36,6 +36,13 @@ require() {
     has "$1" || { echo "FAILED: $1 is missing and could not be installed. Install the package ${*:2}."; return 1; }
 }
 
+# The packages of Debian and Ubuntu are too old, so this installs nothing.
+require_node() {
+    has node && has npm && (($(node --print 'parseInt(process.versions.node)') >= 26)) && return
+    echo 'FAILED: Node.js 26 or newer is needed, with npm. Install it from https://nodejs.org.'
+    return 1
+}
+
 # Installs the packages of a directory's lock file, unless they were installed after its last change.
 npm_install() {
     [ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] ||
@@ -78,7 +85,7 @@ install_python_linters() {
 install_linters() {
     require git git
     require shellcheck shellcheck
-    require npm nodejs npm
+    require_node
     install_python_linters
     # The type check of a new file needs the packages that it imports.
     local lock
@@ -109,7 +116,7 @@ install_rabbitmq() { require "${RABBITMQ_PROGRAM:-/usr/lib/rabbitmq/bin/rabbitmq
 install_clients() {
     require python3 python3
     python3 -c 'import setuptools' 2> /dev/null || apt_install python3-setuptools
-    require npm nodejs npm
+    require_node
     npm_install Api/Clients/TypeScript
 }
 

@@ -24,7 +24,7 @@ jobs:
           global-json-file: global.json
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.12"
@@ -74,8 +74,7 @@ jobs:
           dotnet-version: 10.0.x
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          # Trusted publishing needs npm 11.5.1 or newer.
-          node-version: 24
+          node-version: 26
       - run: sha256sum --check SHA256SUMS && echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
       - name: Sign in to NuGet
         id: nuget

@@ -24,7 +24,7 @@ run() {
 
 measure() { run "$@" --silo "$silo"; }
 
-require npm nodejs npm
+require_node
 require redis-server redis-server
 require etcd etcd-server
 [ -d /usr/lib/postgresql ] || apt_install postgresql
