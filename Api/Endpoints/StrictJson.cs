@@ -21,6 +21,9 @@ internal static class StrictJson
     /// <summary>More JSON tokens than the longest valid list has.</summary>
     private const int ListTokensMax = 20_480;
 
+    /// <summary>More fields than any type has, so an unknown or repeated one is among the first so many.</summary>
+    private const int NamesMax = 1_024;
+
     /// <summary>Removes a byte order mark, as RFC 8259 allows. Editors on Windows write one.</summary>
     public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> body) =>
         body is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : body;
@@ -39,7 +42,10 @@ internal static class StrictJson
     public static object? Read(ReadOnlySpan<byte> json, Type type, out ErrorReply? refusal)
     {
         json = WithoutMark(json);
-        refusal = CheckEncoding(json) ?? (type == typeof(JobSpecRequest) ? null : CheckLists(json));
+        refusal = CheckEncoding(json)
+            ?? (type == typeof(JobSpecRequest)
+                ? JsonLengths.CheckJob(json)
+                : CheckLists(json) ?? JsonLengths.CheckTokens(json));
         if (refusal is not null)
         {
             return null;
@@ -224,7 +230,7 @@ internal static class StrictJson
         try
         {
             reader.Read();
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            while (names.Count < NamesMax && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
                 names.Add(MetaRules.HasHalfPair(reader.ValueSpan) ? null : reader.GetString());
                 reader.Skip();

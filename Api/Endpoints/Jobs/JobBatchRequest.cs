@@ -26,6 +26,11 @@ internal sealed class JobBatchRequest(int count) : IJsonBody<JobBatchRequest>
         {
             var job = StrictJson.Read(body[places[i]], typeof(JobSpecRequest), out batch._refusals[i]);
             batch._jobs[i] = (JobSpecRequest?)job;
+            if (ReferenceEquals(batch._refusals[i], JsonLengths.LongToken))
+            {
+                refusal = JsonLengths.LongToken;
+                return null;
+            }
         }
 
         return batch;

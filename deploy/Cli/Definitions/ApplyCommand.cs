@@ -33,7 +33,7 @@ internal static class ApplyCommand
         DefinitionSet Read()
         {
             using var file = new TextFile(session, session.Get(path), encoding);
-            return new DefinitionFile(file, problems).Read();
+            return new DefinitionFile(file, problems, new DefinitionBudget(session.Terminal.MemoryBytes)).Read();
         }
     }
 }

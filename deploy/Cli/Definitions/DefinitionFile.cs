@@ -5,10 +5,10 @@ namespace TimeMachine.Cli.Definitions;
 
 /// <summary>Reads the file of <c>tm apply</c>: the tree that <c>tm export</c> writes, or the output of a list.
 /// </summary>
-internal sealed class DefinitionFile(TextFile file, Problems problems)
+internal sealed class DefinitionFile(TextFile file, Problems problems, DefinitionBudget budget)
 {
     private static readonly PutBody[] Bodies = [PutBody.Route, PutBody.Schedule, PutBody.Database];
-    private readonly DefinitionSet _set = new(problems);
+    private readonly DefinitionSet _set = new(problems, budget);
 
     public DefinitionSet Read()
     {
@@ -17,7 +17,7 @@ internal sealed class DefinitionFile(TextFile file, Problems problems)
         var table = start.Length == 0 ? throw new InvalidDataException("The file is empty.")
             : isJson || HasTree() ? null
             : CsvTable.Find(file, FieldOf);
-        using var reader = file.Read(TextFile.DocumentMebiCharsMax);
+        using var reader = file.ReadDocument();
         var entries = isJson ? new JsonEntries(reader).ReadAll()
             : table is null ? ReadYaml(reader.ReadToEnd())
             : table.Read(reader, table.ColumnsOf(FieldOf, "Is this a list of routes, schedules or databases?"));
@@ -43,11 +43,11 @@ internal sealed class DefinitionFile(TextFile file, Problems problems)
         return reader.Lines().Any(static line => line.Text.StartsWith("databases:", StringComparison.Ordinal));
     }
 
-    private static IEnumerable<Entry> ReadYaml(string text) => Output.IsTableHeader(text)
+    private IEnumerable<Entry> ReadYaml(string text) => Output.IsTableHeader(text)
         ? throw new InvalidDataException(Output.TableAdvice)
-        : new YamlInput(text).ReadDocuments().Where(static json => json != "null")
+        : new YamlInput(text, file.Limits).ReadDocuments().Where(static json => json != "null")
             .SelectMany(static json =>
-                json[0] == '[' ? JsonText.Parse(json).EnumerateArray().ToList() : [JsonText.Parse(json)])
+                json[0] == '[' ? JsonText.Parse(json).EnumerateArray().AsEnumerable() : [JsonText.Parse(json)])
             .Select(static (item, index) => new Entry(
                 $"item {index + 1}", item.ValueKind == JsonValueKind.Object ? JsonText.FieldsOf($"{item}") : []));
 
@@ -97,6 +97,7 @@ internal sealed class DefinitionFile(TextFile file, Problems problems)
 
     private void ReadScope(Scope scope, string json)
     {
+        budget.Add(scope.Path);
         _set.Scopes.Add(scope);
         foreach (var (id, fields) in MapOf($"{scope.Word}s of {string.Join('/', scope.Names)}", json))
         {

@@ -33,43 +33,44 @@ internal sealed class ExportCommand(Session session)
 
         var names = session.Get(_databases) is { Length: > 0 } given ? given : await session
             .ListAsync("/database", "databases").Select(static one => $"{one.GetProperty("db")}").ToArrayAsync();
-        var databases = new Dictionary<string, string>();
-        foreach (var name in names)
+
+        // The cluster lists schedules unsorted. And nothing is printed before all is read, because 'tm apply --prune'
+        // would delete what a partial export lacks.
+        using var spool = new Spool();
+        var databases = new List<(string, JsonTree)>();
+        foreach (var name in names.Distinct())
         {
-            databases[name] = await ReadAsync(name);
+            databases.Add((name, await ReadAsync(name, spool)));
         }
 
-        var root = JsonText.Parse(Join(new() { ["databases"] = Join(databases, depth: 1) }, depth: 0));
-        if (session.Output.IsTable)
-        {
-            await session.Terminal.Out.WriteAsync(YamlOutput.TextOf(root));
-        }
-        else
-        {
-            session.Output.WriteObject(root);
-        }
-
+        session.Output.WriteTree(new JsonTree([("databases", new JsonTree(databases))]));
         return ExitStatus.Done;
     }
 
-    private async Task<string> ReadAsync(string database)
+    private async Task<JsonTree> ReadAsync(string database, Spool spool)
     {
-        var routes = await new Scope(Kind.Route, database).ReadAsync(session);
-        var collections = (await new Scope(Kind.Schedule, database).ReadAsync(session))
-            .GroupBy(static one => one.Scope.Collection!).ToDictionary(all => all.Key, all => JsonOf(all, depth: 4));
-        foreach (var route in routes.Where(static route => Array.Exists(Definition.Credentials, route.Shows)))
-        {
-            session.Note(
-                $"{route.Name} is exported without {string.Join(", ", Definition.Credentials.Where(route.Shows))}.");
-        }
-
-        session.Note(routes.Count + collections.Count == 0 ? $"{database} has no routes and no schedules." : null);
-        var settings = (await new Scope(Kind.Database, database).ReadAsync(session)).Single().Fields;
-        var parts = settings.Where(static field => Definition.Keeping.Contains(field.Key) && field.Value != "false")
-            .ToDictionary();
-        (parts["routes"], parts["schedules"]) = (JsonOf(routes, depth: 3), Join(collections, depth: 3));
-        return Join(parts, depth: 2);
+        var routes = await ReadAsync(new Scope(Kind.Route, database), spool, depth: 4);
+        var schedules = await ReadAsync(new Scope(Kind.Schedule, database), spool, depth: 5);
+        routes.ForEach(route => session.Note(route.Note));
+        session.Note(routes.Count + schedules.Count == 0 ? $"{database} has no routes and no schedules." : null);
+        var settings = (await new Scope(Kind.Database, database).ReadAsync(session)).Single().Fields
+            .Where(static field => Definition.Keeping.Contains(field.Key) && field.Value != "false");
+        var collections = schedules.GroupBy(static one => one.Collection!).Select(static all => (all.Key, TreeOf(all)));
+        return new JsonTree(
+            [.. JsonTree.Of(settings).Fields, ("routes", TreeOf(routes)), ("schedules", new JsonTree(collections))]);
     }
+
+    private ValueTask<List<Item>> ReadAsync(Scope scope, Spool spool, int depth) => scope.ListAsync(session)
+        .Select(one => new Item(
+            one.Scope.Collection,
+            one.Id,
+            spool.Add(string.Concat(JsonTree.Of(FieldsOf(one)).Pieces(depth))),
+            NoteOf(one)))
+        .OrderBy(static item => $"{item.Collection}/{item.Id}", StringComparer.Ordinal).ToListAsync();
+
+    private static string? NoteOf(Definition one) => Array.Exists(Definition.Credentials, one.Shows)
+        ? $"{one.Name} is exported without {string.Join(", ", Definition.Credentials.Where(one.Shows))}."
+        : null;
 
     /// <summary>A field has its default if the result is the same without it.</summary>
     private static Dictionary<string, string> FieldsOf(Definition definition)
@@ -105,14 +106,9 @@ internal sealed class ExportCommand(Session session)
             definition.Scope.Body.Predict(definition.Id, JsonText.ObjectOf(some), isNew: false, out _);
     }
 
-    private static string JsonOf(IEnumerable<Definition> all, int depth) =>
-        Join(all.ToDictionary(one => one.Id, one => Join(FieldsOf(one), depth + 1)), depth);
+    private static JsonTree TreeOf(IEnumerable<Item> items) =>
+        new(items.Select(static item => (item.Id, JsonTree.Of(item.ReadJson))));
 
-    /// <summary>Writes an indented object. The serializer would also indent each meta, and so change it.</summary>
-    private static string Join(Dictionary<string, string> fields, int depth)
-    {
-        var indent = "\n" + new string(' ', 2 * depth);
-        var lines = fields.Select(field => $"{indent}  {JsonText.Quote(field.Key)}: {field.Value}");
-        return fields.Count == 0 ? "{}" : $"{{{string.Join(',', lines)}{indent}}}";
-    }
+    /// <summary>The part of a route or schedule that stays in memory.</summary>
+    private sealed record Item(string? Collection, string Id, Func<string> ReadJson, string? Note);
 }

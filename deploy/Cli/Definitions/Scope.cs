@@ -15,11 +15,11 @@ internal sealed record Scope(Kind Kind, string Database, string? Collection = nu
         Kind == Kind.Route ? PutBody.Route : Kind == Kind.Schedule ? PutBody.Schedule : PutBody.Database;
 
     /// <summary>Reads what the cluster has, ordered by id. Schedules without a collection are those of all.</summary>
-    public async Task<List<Definition>> ReadAsync(Session session)
-    {
-        var items = Kind == Kind.Database
-            ? [await session.SendAsync(new(HttpMethod.Get, Path))]
-            : await session.ListAsync(Path, Word + "s").ToListAsync();
-        return [.. items.Select(Definition.Of).OrderBy(static one => one.Name, StringComparer.Ordinal)];
-    }
+    public async Task<List<Definition>> ReadAsync(Session session) => Kind == Kind.Database
+        ? [Definition.Of(await session.SendAsync(new(HttpMethod.Get, Path)))]
+        : await ListAsync(session).OrderBy(static one => one.Name, StringComparer.Ordinal).ToListAsync();
+
+    /// <summary>Reads the routes or schedules page by page, in the cluster's order.</summary>
+    public IAsyncEnumerable<Definition> ListAsync(Session session) =>
+        session.ListAsync(Path, Word + "s").Select(static item => Definition.Of(item));
 }

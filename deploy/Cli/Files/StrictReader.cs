@@ -10,7 +10,6 @@ namespace TimeMachine.Cli.Files;
 internal sealed class StrictReader(Stream stream, Encoding fallback, string advice) : TextReader
 {
     private const int BlockBytes = 16 * 1024;
-    private const int Mebi = 1024 * 1024;
     private static readonly Encoding Utf16 = new UnicodeEncoding(false, true, true);
     private static readonly Encoding Utf16BigEndian = new UnicodeEncoding(true, true, true);
 
@@ -34,6 +33,9 @@ internal sealed class StrictReader(Stream stream, Encoding fallback, string advi
 
     /// <summary>The longest record, in units of 2^20 characters. A longer one ends the reading.</summary>
     public int RecordMebiCharsMax { get; init; }
+
+    /// <summary>What the user can do about a longer record.</summary>
+    public string LengthAdvice { get; init; } = "A closing quote or bracket may be missing.";
 
     /// <summary>Starts counting the length of a record. Without a call, the whole text is one record.</summary>
     public void BeginRecord(int line) => (_recordChars, _recordLine) = (0, line);
@@ -62,10 +64,10 @@ internal sealed class StrictReader(Stream stream, Encoding fallback, string advi
             return false;
         }
 
-        if (_recordChars > RecordMebiCharsMax * Mebi)
+        if (_recordChars > RecordMebiCharsMax * FileLimits.Mebi)
         {
             throw new InvalidDataException($"line {_recordLine}: The entry that begins here is longer than "
-                + $"{RecordMebiCharsMax} MiB. A closing quote or bracket may be missing.");
+                + $"{RecordMebiCharsMax} MiB. {LengthAdvice}");
         }
 
         var block = _bytes.AsSpan(0, stream.ReadAtLeast(_bytes, BlockBytes, throwOnEndOfStream: false));

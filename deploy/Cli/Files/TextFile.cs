@@ -10,9 +10,6 @@ internal sealed class TextFile : IDisposable
     /// <summary>The limit of a job, a row or a line.</summary>
     public const int RecordMebiCharsMax = 4;
 
-    /// <summary>The limit of a file that is held in memory as a whole.</summary>
-    public const int DocumentMebiCharsMax = 64;
-
     private const int PipeBytesInMemoryMax = 1024 * 1024;
 
     private readonly FileStream? _file;
@@ -23,6 +20,7 @@ internal sealed class TextFile : IDisposable
     /// <exception cref="FormatException">The file does not exist.</exception>
     public TextFile(Session session, string path, Option<Encoding?>? encoding = null)
     {
+        Limits = new FileLimits(session.Terminal.MemoryBytes);
         _encoding = (encoding is null ? null : session.Get(encoding)) ?? Input.Utf8;
         _advice = "Save it as UTF-8." + (encoding is null
             ? ""
@@ -33,6 +31,8 @@ internal sealed class TextFile : IDisposable
         _bytes = _file is { CanSeek: true } ? _file : new FileBufferingReadStream(
             _file ?? session.Terminal.InBytes, PipeBytesInMemoryMax, bufferLimit: null, Path.GetTempPath);
     }
+
+    public FileLimits Limits { get; }
 
     public static Argument<string> PathArgument() =>
         new("file") { Description = "The file, or - for the standard input" };
@@ -45,15 +45,26 @@ internal sealed class TextFile : IDisposable
     };
 
     /// <summary>Reads from the start. An earlier reader must no longer be used.</summary>
-    public StrictReader Read(int recordMebiCharsMax = RecordMebiCharsMax)
+    public StrictReader Read()
     {
         _bytes.Position = 0;
-        return new StrictReader(_bytes, _encoding, _advice) { RecordMebiCharsMax = recordMebiCharsMax };
+        return new StrictReader(_bytes, _encoding, _advice) { RecordMebiCharsMax = RecordMebiCharsMax };
+    }
+
+    /// <summary>Like <see cref="Read"/>, for a file whose whole text may be one record.</summary>
+    public StrictReader ReadDocument()
+    {
+        _bytes.Position = 0;
+        return new StrictReader(_bytes, _encoding, _advice)
+        {
+            RecordMebiCharsMax = Limits.MebiCharsMax,
+            LengthAdvice = Limits.Advice,
+        };
     }
 
     public string ReadAll()
     {
-        using var reader = Read(DocumentMebiCharsMax);
+        using var reader = ReadDocument();
         return reader.ReadToEnd();
     }
 

@@ -5,14 +5,14 @@ using YamlDotNet.Core.Events;
 namespace TimeMachine.Cli.Files;
 
 /// <summary>Converts YAML 1.2 to JSON. Numbers keep their digits, and <c>no</c> and dates stay text.</summary>
-internal sealed partial class YamlInput(string text)
+internal sealed partial class YamlInput(string text, FileLimits limits)
 {
     private const string Quote = "Put a value in quotes if it begins with * or @, or contains a colon and a space.";
-    private const long AliasCharsMax = TextFile.DocumentMebiCharsMax * 1024L * 1024;
 
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, string> _anchors = [];
-    private long _aliasChars;
+    private readonly long _charsMax = (long)limits.MebiCharsMax * FileLimits.Mebi;
+    private long _expandedChars = text.Length;
     private long _anchorChars;
 
     /// <summary>Returns the JSON of each document.</summary>
@@ -45,10 +45,11 @@ internal sealed partial class YamlInput(string text)
         {
             var value = _anchors.GetValueOrDefault(alias.Value)
                 ?? throw Refuse(alias.Start, $"In YAML, * refers to an earlier anchor, but there is none. {Quote}");
-            _aliasChars += value.Length;
-            return _aliasChars <= AliasCharsMax
+            _expandedChars += value.Length;
+            return _expandedChars <= _charsMax
                 ? value
-                : throw Refuse(alias.Start, $"The aliases repeat more than {TextFile.DocumentMebiCharsMax} MiB.");
+                : throw Refuse(
+                    alias.Start, $"The aliases make the file longer than {limits.MebiCharsMax} MiB. {limits.Advice}");
         }
 
         var node = _parser.Consume<NodeEvent>();
@@ -68,9 +69,9 @@ internal sealed partial class YamlInput(string text)
 
         _anchors[node.Anchor] = json;
         _anchorChars += node.Anchor.IsEmpty ? 0 : json.Length;
-        return _anchorChars <= 2 * AliasCharsMax
+        return _anchorChars <= 2 * _charsMax
             ? json
-            : throw Refuse(node.Start, $"The anchors hold more than {2 * TextFile.DocumentMebiCharsMax} MiB.");
+            : throw Refuse(node.Start, $"The anchors hold more than {2 * limits.MebiCharsMax} MiB. {limits.Advice}");
     }
 
     private string ReadSequence(int depth)

@@ -8,16 +8,32 @@ namespace TimeMachine.Cli.Files;
 /// <summary>Converts JSON to YAML. Text is quoted unless every version of YAML reads it as text.</summary>
 internal static partial class YamlOutput
 {
-    public static string TextOf(JsonElement value)
-    {
-        using var text = new StringWriter();
-        ParsingEvent[] events =
-            [new StreamStart(), new DocumentStart(), .. EventsOf(value), new DocumentEnd(true), new StreamEnd()];
-        Array.ForEach(events, new Emitter(text).Emit);
+    private const int PieceChars = 16 * 1024;
 
-        // Invisible characters are only inside double quotes, where YAML has the escapes of JSON.
-        return PrintableText.Escape(text.ToString());
+    /// <summary>Returns the document in pieces, so that it is never in memory as a whole.</summary>
+    public static IEnumerable<string> PiecesOf(JsonTree tree)
+    {
+        using var writer = new StringWriter();
+        var text = writer.GetStringBuilder();
+        var emitter = new Emitter(writer);
+        emitter.Emit(new StreamStart());
+        emitter.Emit(new DocumentStart());
+        foreach (var next in EventsOf(tree).Concat([new DocumentEnd(true), new StreamEnd()]))
+        {
+            emitter.Emit(next);
+            if (text.Length >= PieceChars || next is StreamEnd)
+            {
+                // Invisible characters are only inside double quotes, where YAML has the escapes of JSON.
+                yield return PrintableText.Escape(text.ToString());
+                text.Clear();
+            }
+        }
     }
+
+    private static IEnumerable<ParsingEvent> EventsOf(JsonTree tree) => tree.Leaf is { } leaf
+        ? EventsOf(JsonText.Parse(leaf()))
+        : tree.Fields.SelectMany(static field => EventsOf(field.Value).Prepend(ScalarOf(field.Name)))
+            .Prepend(new MappingStart()).Append(new MappingEnd());
 
     private static IEnumerable<ParsingEvent> EventsOf(JsonElement value) => value.ValueKind switch
     {

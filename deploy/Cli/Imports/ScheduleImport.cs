@@ -52,7 +52,7 @@ internal sealed class ScheduleImport(Session session)
         var scope = new Scope(Kind.Schedule, session.Get(_shared.Database), session.Get(_collection));
         var lines = Input.Wait(session, () => Read(scope));
         var current = (await scope.ReadAsync(session)).ToList();
-        var set = new DefinitionSet(_problems) { Scopes = { scope } };
+        var set = new DefinitionSet(_problems, new(session.Terminal.MemoryBytes)) { Scopes = { scope } };
         foreach (var same in lines.GroupBy(static line => line.Id))
         {
             AddNumbered(set, [.. same], current.FindAll(one => one.Id.StartsWith(same.Key, StringComparison.Ordinal)));
@@ -98,7 +98,8 @@ internal sealed class ScheduleImport(Session session)
         }
 
         var crontab = new Crontab(session.Get(_zone), session.Get(_kind) is { } kind ? kind == "system" : null);
-        var (lines, chars) = (new List<Definition>(), 0L);
+        var lines = new List<Definition>();
+        var budget = new DefinitionBudget(session.Terminal.MemoryBytes);
         var alert = Field.Nest(Field.Read(session, _alert)).GetValueOrDefault("alert");
         using var reader = file.Read();
         foreach (var (number, line) in reader.Lines())
@@ -114,7 +115,12 @@ internal sealed class ScheduleImport(Session session)
 
                 entry.Fields.Remove("id", out var id);
                 lines.Add(new Definition(scope, JsonText.TextOf(id!), entry.Fields, entry.Place));
-                chars = DefinitionSet.AddSize(chars, lines[^1]);
+                budget.Add(lines[^1]);
+            }
+            else
+            {
+                // It may be a variable, which the crontab keeps.
+                budget.Add(line);
             }
         }
 

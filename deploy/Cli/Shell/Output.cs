@@ -77,6 +77,17 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
         new TextTable([.. rows]).WriteTo(terminal.Out);
     }
 
+    /// <summary>Prints a document piece by piece: as YAML for people, or else as JSON.</summary>
+    public void WriteTree(JsonTree tree)
+    {
+        var pieces = IsTable ? YamlOutput.PiecesOf(tree) : tree.Pieces(depth: 0).Select(PrintableText.Escape)
+            .Select(piece => format == Json ? piece : InOneLine(piece)).Append(terminal.Out.NewLine);
+        foreach (var piece in pieces)
+        {
+            terminal.Out.Write(piece);
+        }
+    }
+
     /// <summary>Prints a list. <see cref="Cells.Find"/> describes the names of columns.</summary>
     /// <returns>The number of items.</returns>
     public Task<int> WriteListAsync(IAsyncEnumerable<JsonElement> items, params string[] columns) =>
@@ -98,8 +109,10 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
 
     private static string JsonOf(JsonElement value) => PrintableText.Escape(value.GetRawText());
 
+    private static string LineOf(JsonElement value) => InOneLine(JsonOf(value));
+
     // JSON has line breaks only between its tokens.
-    private static string LineOf(JsonElement value) => JsonOf(value).Replace('\r', ' ').Replace('\n', ' ');
+    private static string InOneLine(string json) => json.Replace('\r', ' ').Replace('\n', ' ');
 
     private string NameOf(string path) => terminal.Width is null ? path : Words.OfField(path);
 

@@ -24,6 +24,9 @@ internal sealed record Terminal(TextReader In, TextWriter Out, TextWriter Error,
     /// <summary>Canceled when a signal ends the process at once. Its callbacks run before that.</summary>
     public CancellationToken Aborted { get; init; }
 
+    /// <summary>The memory that the heap may take. In a container, it is three quarters of the limit.</summary>
+    public long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
     public TimeProvider RetryClock { get; init; } = TimeProvider.System;
 
     public static Terminal OfProcess() => new(

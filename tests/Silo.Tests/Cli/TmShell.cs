@@ -23,6 +23,8 @@ internal sealed partial class TmShell : IDisposable
     /// <summary>The width of the terminal; null for a pipe.</summary>
     public int? Width { get; set; }
 
+    public long MemoryBytes { get; set; } = 4L << 30;
+
     /// <summary>With a fake clock, <c>--retry-for</c> keeps its default.</summary>
     public TimeProvider? RetryClock { get; init; }
 
@@ -43,6 +45,7 @@ internal sealed partial class TmShell : IDisposable
             IsInteractive = typed is not null,
             Handler = Handler,
             Width = Width,
+            MemoryBytes = MemoryBytes,
             RetryClock = RetryClock ?? TimeProvider.System,
         };
         var token = interrupt?.Token ?? TestContext.Current.CancellationToken;

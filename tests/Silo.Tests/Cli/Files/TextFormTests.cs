@@ -1,4 +1,3 @@
-using System.Text.Json;
 using TimeMachine.Cli.Files;
 using TimeMachine.Cli.Imports;
 using TimeMachine.Cli.Shell;
@@ -53,7 +52,8 @@ public sealed class TextFormTests
             var text = string.Concat(random.GetItems(parts, random.Next(5)));
             var json = $"{{{JsonText.Quote(text)}:[{JsonText.Quote(text)},1.50,null,{{}},[]]}}";
 
-            Assert.Equal([json], new YamlInput(YamlOutput.TextOf(JsonElement.Parse(json))).ReadDocuments());
+            var yaml = string.Concat(YamlOutput.PiecesOf(JsonTree.Of(() => json)));
+            Assert.Equal([json], new YamlInput(yaml, new FileLimits(long.MaxValue)).ReadDocuments());
             Assert.Equal(text, Formulas.Restore(Formulas.Disarm(text)));
             Assert.DoesNotMatch("(^|[;\t\r\n])[ \"]*[-=+@]", Formulas.Disarm(text));
         }
