@@ -49,7 +49,7 @@ npm_install() {
         npm ci --ignore-scripts --no-audit --no-fund --prefix "$1"
 }
 
-has_sdk() { has dotnet && dotnet --list-sdks | grep -q '^10\.'; }
+has_sdk() { has dotnet && dotnet --list-sdks | grep -q '^11\.'; }
 
 install_sdk() {
     # https://learn.microsoft.com/dotnet/core/tools/dotnet-install-script; else the distribution's package.
@@ -57,9 +57,9 @@ install_sdk() {
     script=$(mktemp)
     if curl -fsSL --retry 3 -o "$script" https://dot.net/v1/dotnet-install.sh; then
         export DOTNET_ROOT="$HOME/.dotnet" PATH="$HOME/.dotnet:$PATH"
-        bash "$script" --channel 10.0 --install-dir "$DOTNET_ROOT"
+        bash "$script" --channel 11.0 --install-dir "$DOTNET_ROOT"
     else
-        apt_install dotnet-sdk-10.0
+        apt_install dotnet-sdk-11.0
     fi
     # The SDK asks for ICU, which a bare machine lacks. Our programs do not depend on a culture.
     export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1

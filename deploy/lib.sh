@@ -84,7 +84,7 @@ usage() {
 }
 
 need_dotnet() {
-    command -v dotnet > /dev/null || fail 'dotnet is not found: install the .NET 10 SDK'
+    command -v dotnet > /dev/null || fail 'dotnet is not found: install the .NET 11 SDK'
 }
 
 need_count() {

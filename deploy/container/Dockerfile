@@ -2,8 +2,8 @@
 #   docker build -f deploy/container/Dockerfile -t time-machine .
 # deploy/release/oci.sh builds an image with the same programs and settings, without a container engine.
 
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG BASE_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
+ARG BASE_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:11.0
 
 FROM $SDK_IMAGE AS build
 WORKDIR /source

@@ -13,7 +13,7 @@
 # GITHUB_REPOSITORY, such as owner/name, is the project's address. With it, the readmes of the packages link to the tag
 # vVERSION there, and the chart names the image that the workflow publishes.
 #
-# It runs on Debian or Ubuntu, and needs the .NET 10 SDK, npm, zip, Helm, Syft, and Python with build, setuptools and
+# It runs on Debian or Ubuntu, and needs the .NET 11 SDK, npm, zip, Helm, Syft, and Python with build, setuptools and
 # wheel. PYTHON and SYFT name other programs than python3 and syft.
 
 set -euo pipefail

@@ -53,7 +53,7 @@ expect() {
 }
 
 mkdir app older
-echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net10.0</TargetFramework>
+echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings></PropertyGroup></Project>" > app/Hello.csproj
 cp "$root/docs/samples/clients/FirstJob.cs" app
 echo "<configuration><packageSources><add key='ours' value='$packages' /><add key='older' value='older' />

@@ -26,7 +26,7 @@ install_dotnet() (
     use_cache "$work/$1"
     echo "<configuration><packageSources><clear /><add key='ours' value='../packages' />
         <add key='others' value='$restored' /></packageSources></configuration>" > nuget.config
-    echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net10.0</TargetFramework>
+    echo "<Project Sdk='Microsoft.NET.Sdk.Web'><PropertyGroup><TargetFramework>net11.0</TargetFramework>
         <ImplicitUsings>enable</ImplicitUsings></PropertyGroup><ItemGroup>
         $(printf "<PackageReference Include='TimeMachine.%s' Version='$version' />" "${@:2}")
         </ItemGroup></Project>" > Worker.csproj
@@ -47,7 +47,7 @@ new_project() {
 
 # new_tests APPLICATION DOCUMENT_PATH PACKAGE/VERSION...
 new_tests() {
-    new_project xunit "$1Tests" Microsoft.AspNetCore.Mvc.Testing/10.0.0 "${@:3}"
+    new_project xunit "$1Tests" Microsoft.AspNetCore.Mvc.Testing/11.0.0 "${@:3}"
     sed -i "s|</Project>|<ItemGroup><ProjectReference Include='../$1/$1.csproj' /></ItemGroup>&|" "$1Tests"/*.csproj
     sed "s|DOCUMENT_PATH|$2|" "$root/tests/Platforms/TemplateTests.cs" > "$1Tests/UnitTest1.cs"
 }
@@ -70,7 +70,7 @@ install_beside_templates() (
     new_project webapi Web "${ours[@]}"
     new_tests Web /openapi/v1.json "${ours[@]}"
     # An application need not have the newest patches. The design package needs one exact version of Roslyn.
-    new_project worker Service "${ours[@]}" Microsoft.EntityFrameworkCore.{Relational,Design}/10.0.12
+    new_project worker Service "${ours[@]}" Microsoft.EntityFrameworkCore.{Relational,Design}/11.0.0
     # This application has older major versions of a node's libraries. A downgrade of them would fail the restore.
     local older=(Swashbuckle.AspNetCore/6.9.0 Npgsql/8.0.7)
     new_project webapi Swagger "TimeMachine.Client/$version" "${older[@]}"
@@ -80,7 +80,7 @@ install_beside_templates() (
     new_tests Swagger /swagger/v1/swagger.json "TimeMachine.Testing/$version" "${older[@]}"
 
     # The build of this application starts it, to write its OpenAPI document.
-    new_project webapi Inspected "TimeMachine.Local/$version" Microsoft.Extensions.ApiDescription.Server/10.0.0
+    new_project webapi Inspected "TimeMachine.Local/$version" Microsoft.Extensions.ApiDescription.Server/11.0.0
     cp "$root/docs/samples/clients/Inspected.cs" Inspected/Program.cs
 
     printf '<Project Path="%s" />\n' ./*/*.csproj | sed '1i <Solution>' | sed '$a </Solution>' > all.slnx

@@ -524,7 +524,7 @@ def build_program(source: Path, libraries: list[Path], directory: Path) -> list[
     references = "".join(f'<Reference Include="{library}" />' for library in libraries)
     (directory / "Record.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
         <PropertyGroup>
-          <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+          <OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
         </PropertyGroup>
         <ItemGroup><FrameworkReference Include="Microsoft.AspNetCore.App" />{references}</ItemGroup>
         </Project>""")

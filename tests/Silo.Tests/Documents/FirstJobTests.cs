@@ -104,7 +104,7 @@ public sealed class FirstJobTests(TutorialNode node) : IClassFixture<TutorialNod
         cp '{Repository.Root}/docs/samples/clients/Carts.cs' Program.cs
         echo '<Project Sdk="Microsoft.NET.Sdk.Web">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>

@@ -147,12 +147,12 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
     private async Task BuildAsync(string name, string sdk, string ours, string? other = null) => await RunAsync($$"""
         echo '<Project Sdk="Microsoft.NET.Sdk.{{sdk}}">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>
             <PackageReference Include="TimeMachine.{{ours}}" Version="*-*" />
-            {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"10.*\" />")}}
+            {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"11.*\" />")}}
           </ItemGroup>
         </Project>' > {{name}}.csproj
         dotnet build {{name}}.csproj --packages cache -o out --disable-build-servers \

@@ -100,7 +100,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (Win32Exception error)
         {
-            throw new IOException($"The node needs .NET 10 with ASP.NET Core. {error.Message}", error);
+            throw new IOException($"The node needs .NET 11 with ASP.NET Core. {error.Message}", error);
         }
     }
 
