@@ -42,7 +42,7 @@ internal static class Tm
         if (ProblemsOf(parsed, args) is { Count: > 0 } problems)
         {
             problems.ForEach(problem => terminal.Error.WriteLine(Output.Printable(problem)));
-            await terminal.Error.WriteLineAsync($"See '{NameOf(parsed.CommandResult)} --help'.");
+            await terminal.Error.WriteLineAsync($"See '{NameOf(parsed.CommandResult)} --help'.", CancellationToken.None);
             return ExitStatus.Usage;
         }
 

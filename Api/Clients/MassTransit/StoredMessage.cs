@@ -15,7 +15,7 @@ internal sealed record StoredMessage
     /// <summary>The registration names this contract, so that <c>UseJson</c> does not change the stored form.
     /// </summary>
     public static JsonTypeInfo<StoredMessage> Json { get; } =
-        (JsonTypeInfo<StoredMessage>)JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredMessage));
+        JsonSerializerOptions.Web.GetTypeInfo<StoredMessage>();
 
     public required Uri Destination { get; init; }
 

@@ -27,7 +27,7 @@ public static class GrainJobs
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
-        var json = (JsonTypeInfo<GrainJob<T>>)JsonSerializerOptions.Web.GetTypeInfo(typeof(GrainJob<T>));
+        var json = JsonSerializerOptions.Web.GetTypeInfo<GrainJob<T>>();
         var losses = TypeLosses.Find(json);
         builder.Add(new JobType<GrainJob<T>>(collection, options.Route, json, options.Tags)
         {

@@ -145,8 +145,9 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
 
         victim.Kill();
         var watch = Stopwatch.StartNew();
-        var hasStarted = await Task.WhenAny(again, Task.Delay(RecoveryMsMax)) == again;
-        var waitedMs = hasStarted ? watch.Elapsed.TotalMilliseconds : double.PositiveInfinity;
+        await ((Task)again).WaitAsync(TimeSpan.FromMilliseconds(RecoveryMsMax))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var waitedMs = again.IsCompleted ? watch.Elapsed.TotalMilliseconds : double.PositiveInfinity;
         result.AddUnbounded(Rows.ApplicationKill, waitedMs);
         if (store is NodeStore && !hasStarted)
         {

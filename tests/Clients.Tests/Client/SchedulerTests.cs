@@ -158,14 +158,15 @@ public sealed class SchedulerTests : IAsyncLifetime
     [InlineData("Urls", "localhost:8001", "Write it like http://localhost:8001")]
     [InlineData("RetryFor", "30", "Write a duration like 00:00:30")]
     [InlineData("Database", "..", "not the name of a database")]
-    public void A_bad_setting_is_named(string name, string value, string problem)
+    public async Task A_bad_setting_is_named(string name, string value, string problem)
     {
         var settings = new Dictionary<string, string?> { ["Urls"] = "http://a, http://b", [name] = value };
         var services = new ServiceCollection();
         services.AddTimeMachine(new ConfigurationBuilder().AddInMemoryCollection(settings).Build());
         using var provider = services.BuildServiceProvider();
 
-        var failure = Assert.ThrowsAny<Exception>(provider.GetRequiredService<IStartupValidator>().Validate);
+        var failure = await Assert.ThrowsAnyAsync<Exception>(
+            () => provider.GetRequiredService<IAsyncStartupValidator>().ValidateAsync());
 
         Assert.Contains(problem, failure.Message, StringComparison.Ordinal);
     }

@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-
 namespace TimeMachine.Clients.Tests.Deployments;
 
 /// <summary>A schedule only looks as if nobody wanted it any more.</summary>

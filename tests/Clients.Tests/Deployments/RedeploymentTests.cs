@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Extensions.Hosting;
 
 namespace TimeMachine.Clients.Tests.Deployments;

@@ -19,7 +19,7 @@ public sealed partial class MissingMemberTests
     [Fact]
     public void Where_Native_AOT_hides_the_fields_a_private_setter_shows_in_the_value()
     {
-        var contract = JsonSerializerOptions.Web.GetTypeInfo(typeof(Charge));
+        var contract = JsonSerializerOptions.Web.GetTypeInfo<Charge>();
 
         var losses = ValueLosses.Find(new Charge().With(1999), new Charge(), contract, areFieldsHidden: true);
 

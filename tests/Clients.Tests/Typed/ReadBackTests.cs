@@ -60,7 +60,7 @@ public sealed class ReadBackTests
         ["a list with spare room"] = Member(new List<int>(capacity: 100) { 1 }),
         ["a queue"] = Member(new Queue<int>(Numbers)),
         ["bytes"] = Member(new Positional<ReadOnlyMemory<byte>>(new byte[] { 1, 2 }, 7)),
-        ["raw JSON"] = Member(JsonDocument.Parse("""{ "a": 1.0 }""").RootElement),
+        ["raw JSON"] = Member(JsonElement.Parse("""{ "a": 1.0 }""")),
         ["a node"] = Member(new JsonObject { ["a"] = 1 }),
         ["an address"] = Member(new Uri("https://shop.example/a b#c")),
         ["a derived type"] = Member<Shape>(new Book([1])),

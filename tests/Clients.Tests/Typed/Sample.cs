@@ -81,7 +81,7 @@ internal sealed class Sample<T>(T data, bool isLossy) : Sample(typeof(T), data!,
         ?? new JsonSerializerOptions(JsonSerializerOptions.Default)
         {
             PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        }.GetTypeInfo(typeof(T)));
+        }.GetTypeInfo<T>());
 
     public override void AddJob(TimeMachineBuilder builder, string collection, bool usesContract) =>
         (usesContract ? builder.AddJob(collection, "work", Contract) : builder.AddJob<T>(collection, "work"))

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using TimeMachine.Chaos.Tests;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Documents;

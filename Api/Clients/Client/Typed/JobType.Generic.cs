@@ -163,7 +163,7 @@ public sealed class JobType<T> : JobType
             : new(Json, report);
 
     private static JsonTypeInfo<T> ContractIn(JsonSerializerOptions options) =>
-        (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        options.GetTypeInfo<T>();
 
     private static JsonException MetaIsNull() => new($"The data is null, and not a {typeof(T).Name}.");
 }

@@ -56,7 +56,7 @@ public sealed partial class TimeMachineBuilder
     {
         Services.AddSingleton(new DefaultContract(typeof(T)));
         var options = Registered<JobJson>().FirstOrDefault()?.Options ?? JsonSerializerOptions.Web;
-        return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        return options.GetTypeInfo<T>();
     }
 }
 

@@ -19,7 +19,7 @@ internal sealed class ReportPace(TimeProvider time, Func<bool> hasSpareSlots)
                 && hasSpareSlots())
             {
                 _hurry = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                _turn = Task.WhenAny(_hurry.Task, Task.Delay(left, time));
+                _turn = WaitForTurnAsync(_hurry.Task, left);
             }
 
             return _turn;
@@ -45,4 +45,7 @@ internal sealed class ReportPace(TimeProvider time, Func<bool> hasSpareSlots)
             }
         }
     }
+
+    private async Task WaitForTurnAsync(Task hurry, TimeSpan left) =>
+        await hurry.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

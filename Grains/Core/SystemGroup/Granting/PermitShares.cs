@@ -31,7 +31,7 @@ internal static class PermitShares
     }
 
     /// <summary>Raises all targets evenly until all demands are met, or less than one unit each is left.</summary>
-    private static int GiveEqually(int limit, Span<ShareWish> wishes)
+    private static int GiveEqually(int limit, ReadOnlySpan<ShareWish> wishes)
     {
         var level = 0;
         var given = 0;
@@ -68,7 +68,7 @@ internal static class PermitShares
 
     /// <summary>Gives the remainder to the holders that hold most, so that few units move. If the limit is less than
     /// the number of holders that want a unit, gives one unit each in order of rank.</summary>
-    private static int GiveRemainder(int left, Span<ShareWish> wishes, bool isByRank)
+    private static int GiveRemainder(int left, ReadOnlySpan<ShareWish> wishes, bool isByRank)
     {
         for (var given = 0; given < left; given++)
         {
@@ -98,7 +98,7 @@ internal static class PermitShares
 
     /// <summary>Lets holders keep units beyond their demand, most recent user first. A unit moves only when another
     /// holder needs it.</summary>
-    private static int KeepHeld(int left, Span<ShareWish> wishes, bool onlyBusy)
+    private static int KeepHeld(int left, ReadOnlySpan<ShareWish> wishes, bool onlyBusy)
     {
         var kept = 0;
         while (kept < left)
@@ -126,7 +126,7 @@ internal static class PermitShares
         return kept;
     }
 
-    private static long CountSpare(Span<ShareWish> wishes)
+    private static long CountSpare(ReadOnlySpan<ShareWish> wishes)
     {
         var spare = 0L;
         foreach (var wish in wishes)
@@ -137,7 +137,7 @@ internal static class PermitShares
         return spare;
     }
 
-    private static int CountUnmet(Span<ShareWish> wishes)
+    private static int CountUnmet(ReadOnlySpan<ShareWish> wishes)
     {
         var unmet = 0;
         foreach (var wish in wishes)

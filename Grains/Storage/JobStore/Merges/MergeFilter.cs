@@ -42,7 +42,7 @@ internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter
 
     public bool CanSkipPart(in Memory<byte> firstKey) => false;
 
-    private bool IsGarbage(ReadOnlySpan<byte> key, Memory<byte> value)
+    private bool IsGarbage(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value)
     {
         if (value.IsEmpty)
         {

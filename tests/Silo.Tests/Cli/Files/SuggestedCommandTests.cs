@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using TimeMachine.Silo.Tests.Documents;
 using static System.StringComparison;
 
