@@ -42,7 +42,8 @@ internal static class Tm
         if (ProblemsOf(parsed, args) is { Count: > 0 } problems)
         {
             problems.ForEach(problem => terminal.Error.WriteLine(Output.Printable(problem)));
-            await terminal.Error.WriteLineAsync($"See '{NameOf(parsed.CommandResult)} --help'.", CancellationToken.None);
+            await terminal.Error.WriteLineAsync(
+                $"See '{NameOf(parsed.CommandResult)} --help'.", CancellationToken.None);
             return ExitStatus.Usage;
         }
 

@@ -147,7 +147,8 @@ internal sealed class ProductRound(IStore store, TimerOptions options, WorkloadR
         var watch = Stopwatch.StartNew();
         await ((Task)again).WaitAsync(TimeSpan.FromMilliseconds(RecoveryMsMax))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var waitedMs = again.IsCompleted ? watch.Elapsed.TotalMilliseconds : double.PositiveInfinity;
+        var hasStarted = again.IsCompleted;
+        var waitedMs = hasStarted ? watch.Elapsed.TotalMilliseconds : double.PositiveInfinity;
         result.AddUnbounded(Rows.ApplicationKill, waitedMs);
         if (store is NodeStore && !hasStarted)
         {

@@ -1,5 +1,7 @@
 namespace TimeMachine.Core.SystemGroup;
 
+#pragma warning disable CA1517 // The analyzer misses the writes to the fields of a span's elements.
+
 /// <summary>Divides a limit by max-min fairness, in whole units: small demands are met in full, and larger ones get
 /// equal shares. Units that no holder wants stay with their current holder, or remain free.</summary>
 internal static class PermitShares
@@ -31,7 +33,7 @@ internal static class PermitShares
     }
 
     /// <summary>Raises all targets evenly until all demands are met, or less than one unit each is left.</summary>
-    private static int GiveEqually(int limit, ReadOnlySpan<ShareWish> wishes)
+    private static int GiveEqually(int limit, Span<ShareWish> wishes)
     {
         var level = 0;
         var given = 0;
@@ -68,7 +70,7 @@ internal static class PermitShares
 
     /// <summary>Gives the remainder to the holders that hold most, so that few units move. If the limit is less than
     /// the number of holders that want a unit, gives one unit each in order of rank.</summary>
-    private static int GiveRemainder(int left, ReadOnlySpan<ShareWish> wishes, bool isByRank)
+    private static int GiveRemainder(int left, Span<ShareWish> wishes, bool isByRank)
     {
         for (var given = 0; given < left; given++)
         {
@@ -98,7 +100,7 @@ internal static class PermitShares
 
     /// <summary>Lets holders keep units beyond their demand, most recent user first. A unit moves only when another
     /// holder needs it.</summary>
-    private static int KeepHeld(int left, ReadOnlySpan<ShareWish> wishes, bool onlyBusy)
+    private static int KeepHeld(int left, Span<ShareWish> wishes, bool onlyBusy)
     {
         var kept = 0;
         while (kept < left)
