@@ -69,6 +69,11 @@ internal static class ApiProcess
             // The process was stopped while it searched for the cluster. During a try, Orleans throws the try's error.
             return status;
         }
+        catch (Exception) when (status == Failed)
+        {
+            // The host throws the error of a failed service again when it has stopped.
+            return Failed;
+        }
         catch (AggregateException error) when (error.InnerExceptions.OfType<IOException>().Any())
         {
             // The server cannot listen. The host has logged the reason.

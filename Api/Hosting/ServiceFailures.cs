@@ -1,7 +1,7 @@
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Reports a background service that has failed. The host then stops as if it had been asked to, so the
-/// process would exit with status 0, and a supervisor would not restart it.</summary>
+/// <summary>Reports a background service that has failed, before the host stops. The host itself reports it only
+/// afterwards, and not at all if the service was canceled.</summary>
 public static class ServiceFailures
 {
     /// <summary>Calls <paramref name="onFailure"/> for each failed service when the host begins to stop.</summary>

@@ -31,6 +31,13 @@ internal sealed class AnsweredNodes : HttpMessageHandler
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (request.Method == HttpMethod.Get)
+        {
+            // A health check counts the dead jobs.
+            var none = JsonContent.Create(new { total = 0, states = new { }, exact = true });
+            return new HttpResponseMessage { Content = none };
+        }
+
         var body = (await request.Content!.ReadFromJsonAsync<JsonNode>(cancellationToken))!;
         var open = new OpenRequest(request.RequestUri!.Host, request.Headers.Contains("Time-Machine-Receipts"), body)
         {

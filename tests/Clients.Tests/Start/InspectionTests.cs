@@ -56,7 +56,8 @@ public sealed class InspectionTests
         var app = builder.Build();
         app.MapGet("/hello", () => "hello");
 
-        await app.RunAsync().WaitAsync(StartingApplication.Patience);
+        // The tool catches this, as it does each exception of a program that has started.
+        await Assert.ThrowsAsync<TimeMachineException>(() => app.RunAsync().WaitAsync(StartingApplication.Patience));
 
         Assert.Single(app.Services.GetRequiredService<EndpointDataSource>().Endpoints);
     }

@@ -18,7 +18,6 @@ public sealed class ReadBackTests
     {
         ["a parameter with another name"] = Job(new Refund(42)),
         ["a read-only collection"] = Member(new ReadOnlyCollection<string>(["ada"])),
-        ["a read-only set"] = Member<IReadOnlySet<int>>(new HashSet<int> { 1 }),
         ["a bag"] = Member(new ConcurrentBag<int> { 1 }),
         ["an object of Json.NET"] = Member(JObject.Parse("""{"order":42}""")),
         ["an array of Json.NET"] = Member(new JArray(1, 2)),
@@ -50,6 +49,7 @@ public sealed class ReadBackTests
         ["times"] = Member<DateTime[]>([Noon, Noon.ToLocalTime(), Noon.ToUniversalTime(), DateTime.MaxValue]),
         ["numbers"] = Member(new Positional<decimal?>(1.50m, 7)),
         ["a set"] = Member(new SortedSet<int>(Numbers, Comparer<int>.Create((a, b) => b - a))),
+        ["a read-only set"] = Member<IReadOnlySet<int>>(new HashSet<int> { 1 }),
         ["a set of objects"] = Member(Numbers.Select(number => new Positive(number + 1)).ToImmutableHashSet()),
         ["a set as a list"] = Member<IReadOnlyCollection<int>>(Numbers.ToHashSet()),
         ["a dictionary"] = Member(new ConcurrentDictionary<int, int>(Numbers.ToDictionary(n => n * 31), null)),

@@ -10,7 +10,6 @@ internal static class TestHandshake
     {
         using var wire = new TestWire();
         var log = new LoggedLines();
-        var refused = new RefusedLinks(log, TimeProvider.System);
         var isServed = false;
         var server = new MutualTls(called).AsServerAsync(
             wire.Near,
@@ -19,9 +18,9 @@ internal static class TestHandshake
                 isServed = true;
                 return Task.CompletedTask;
             },
-            refused);
+            new RefusedLinks(log, TimeProvider.System));
         var client = new MutualTls(caller).AsClientAsync(
-            wire.Far, async link => await link.Transport.Input.ReadAsync(), refused);
+            wire.Far, async link => await link.Transport.Input.ReadAsync(), new RefusedLinks(log, TimeProvider.System));
         await server;
         await wire.CutAsync();
         await Record.ExceptionAsync(() => client);
