@@ -14,7 +14,8 @@ public sealed partial class LogFloodTests
     /// <summary>Five lines at once, and one for each minute that a test may take.</summary>
     private const int LinesMax = 10;
 
-    /// <summary>Kestrel logs an error with a stack trace for a trailer that is not text.</summary>
+    /// <summary>A request with a trailer that is not text. At the level Information, ASP.NET Core logs each request.
+    /// </summary>
     private static readonly byte[] BadTrailer = Encoding.Latin1.GetBytes(
         "GET /livez HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\nX: \xff\xfe\r\n\r\n");
 
@@ -35,7 +36,7 @@ public sealed partial class LogFloodTests
         await node.StatusAsync();
 
         var counts = Event().Matches(node.Output).CountBy(line => line.Value).ToDictionary();
-        Assert.InRange(counts["Microsoft.AspNetCore.Server.Kestrel[67]"], 1, LinesMax);
+        Assert.InRange(counts["Microsoft.AspNetCore.Hosting.Diagnostics[1]"], 1, LinesMax);
         Assert.DoesNotContain(counts, count => count.Value >= RequestCount / 2);
     }
 
@@ -43,15 +44,18 @@ public sealed partial class LogFloodTests
     public async Task The_separate_REST_process_logs_few_lines_for_many_bad_requests()
     {
         using var place = new NodePlace();
-        await using var api = new RunningApi(place, Path.Combine(place.Path, "cluster.db"), tls: null);
+        await using var api = new RunningApi(
+            place,
+            Path.Combine(place.Path, "cluster.db"),
+            tls: null,
+            "--Logging:LogLevel:Microsoft.AspNetCore=Information");
         await api.Probe.WaitForAsync("/livez", () => false);
-        var before = ErrorCount();
 
         await FloodAsync(place.Ports[2]);
 
-        Assert.InRange(ErrorCount() - before, 1, LinesMax);
-
-        int ErrorCount() => api.Log.All.Split('\n').Count(line => line.StartsWith("Error", StringComparison.Ordinal));
+        var lines = api.Log.All.Split('\n');
+        Assert.InRange(lines.Count(line => line.Contains("Request starting", StringComparison.Ordinal)), 1, LinesMax);
+        Assert.InRange(lines.Count(line => line.StartsWith("Error", StringComparison.Ordinal)), 0, LinesMax);
     }
 
     private static async Task FloodAsync(int port)

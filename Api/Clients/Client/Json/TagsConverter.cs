@@ -10,10 +10,10 @@ internal sealed class TagsConverter : JsonConverter<IReadOnlyDictionary<string, 
     /// in Orleans.</summary>
     private static readonly ConditionalWeakTable<object, object?> Stored = [];
 
-    /// <summary>Notes that tags are in their stored form, and returns them.</summary>
+    /// <summary>Notes that tags are in their stored form, unless a value has another form. Returns them.</summary>
     public static IReadOnlyDictionary<string, string> MarkStored(IReadOnlyDictionary<string, string> tags)
     {
-        if (tags.Values.Any(static value => value.Contains('%')))
+        if (tags.Values.Any(static value => value.Contains('%')) && tags.Values.All(TagValues.IsStoredForm))
         {
             Stored.TryAdd(tags, null);
         }
