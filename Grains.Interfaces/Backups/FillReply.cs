@@ -28,9 +28,9 @@ public sealed record FillReply : Reply
     public IReadOnlyList<PausedRecord> PausedAgain { get; init; } = [];
 }
 
-/// <summary>A route or a schedule in the reply to a restore or a fill.</summary>
+/// <summary>A route, a schedule or a lane in the reply to a restore or a fill.</summary>
 /// <param name="Database">Its database.</param>
-/// <param name="Collection">The collection of a schedule; null for a route.</param>
+/// <param name="Collection">The collection of a schedule or a lane; null for a route.</param>
 /// <param name="Id">Its id.</param>
 [GenerateSerializer]
 [Immutable]

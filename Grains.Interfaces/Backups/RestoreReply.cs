@@ -39,4 +39,12 @@ public sealed record RestoreReply : Reply
     /// none, or if it has created a key. It shows that a cluster without databases has been in use.</summary>
     [Id(7)]
     public long ChangedOffset { get; init; }
+
+    /// <summary>In a cluster that is in use: the lanes that have got the limits of the backup.</summary>
+    [Id(8)]
+    public IReadOnlyList<PausedRecord>? RestoredLanes { get; init; }
+
+    /// <summary>The existing lanes whose limits differ from the backup. They stay as they are.</summary>
+    [Id(9)]
+    public IReadOnlyList<PausedRecord>? DifferentLanes { get; init; }
 }

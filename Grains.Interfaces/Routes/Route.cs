@@ -125,4 +125,9 @@ public sealed record Route
     /// </summary>
     [Id(28)]
     public long? ClosesAtMs { get; init; }
+
+    /// <summary>Whether a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since.
+    /// </summary>
+    [Id(29)]
+    public bool IsPausedByRestore { get; init; }
 }

@@ -44,6 +44,15 @@ public sealed class BackupDirectory(string path, string series)
         throw new FormatException($"'{file}' is a directory. Name one of its backups:{string.Concat(lines)}");
     }
 
+    /// <summary>Replaces a small file that belongs to a backup, at once and durably.</summary>
+    public static void ReplaceFile(string file, ReadOnlySpan<byte> content)
+    {
+        using var draft = new BackupDraft(file);
+        draft.Stream.Write(content);
+        draft.Commit(file);
+        DiskNames.TrySync(Path.GetDirectoryName(file)!);
+    }
+
     /// <summary>Takes the lock that each change of the series needs. Returns null if another process has it.</summary>
     public SeriesLock? TryLock() => SeriesLock.TryTake(Path.Combine(path, $".{series}.lock"));
 

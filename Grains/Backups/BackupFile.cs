@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Grains.Backups;
@@ -48,10 +49,6 @@ public sealed class BackupFile
     /// <summary>Whether the lists are filled that a restore needs. They grow with the number of jobs.</summary>
     private bool IsIndexed { get; init; }
 
-    /// <summary>Returns whether a version is as far above those of this backup as a restore puts it.</summary>
-    public bool IsFarBelow(long version) =>
-        new CommandNumber(version).Index.Value >= Offset + JobRestore.VersionsApart;
-
     /// <summary>Reads all of a file, and checks that it is complete and unchanged.</summary>
     /// <exception cref="InvalidDataException">It is not.</exception>
     public static async Task<BackupFile> CheckAsync(Stream content, string path)
@@ -80,6 +77,22 @@ public sealed class BackupFile
     public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)
         .Where(line => _kindByLine.GetValueOrDefault(line.Number) == kind).Select(static line => line.TextOf("data"));
 
+    /// <summary>Like <see cref="PagesAsync"/>, but each job shows whether it had lost its route. A node gets one page
+    /// at a time, so it cannot know that.</summary>
+    public async IAsyncEnumerable<string> PagesToRestoreAsync(string kind)
+    {
+        var creations = kind == "jobs" && Gaps is not { LacksSystemGroup: true } ? await ReadCreationsAsync() : null;
+        await foreach (var data in PagesAsync(kind))
+        {
+            var marked = creations is null ? null : PageOf(data)?.EncodeWithOrphans(creations);
+            yield return marked is null ? data : Convert.ToBase64String(marked);
+        }
+    }
+
+    /// <summary>Reads the names of all routes, or only of the active ones if a page has a newer form.</summary>
+    public async Task<List<(string Db, string Id)>> ReadRoutesAsync() =>
+        [.. (await ReadCreationsAsync())?.Keys.Select(static key => (key.Database, key.Id)) ?? _activeRoutes];
+
     /// <summary>Returns false if no page has a record of the database. Only a node can judge a page of a newer form.
     /// </summary>
     public async Task<bool> MayHaveAsync(string database)
@@ -88,7 +101,7 @@ public sealed class BackupFile
         {
             await foreach (var data in PagesAsync(kind))
             {
-                _ = BackupPage.TryRead(Convert.FromBase64String(data), out var page);
+                var page = PageOf(data);
                 if (page is null || page.CountJobs(database) > 0
                     || page.Routes.Any(route => route.Key.Database == database)
                     || page.Databases.Any(record => record.Name == database)
@@ -100,6 +113,29 @@ public sealed class BackupFile
         }
 
         return false;
+    }
+
+    private static BackupPage? PageOf(string data)
+    {
+        _ = BackupPage.TryRead(Convert.FromBase64String(data), out var page);
+        return page;
+    }
+
+    /// <returns>Null if a page has a newer form.</returns>
+    private async Task<Dictionary<RouteKey, CommandNumber>?> ReadCreationsAsync()
+    {
+        var creations = new Dictionary<RouteKey, CommandNumber>();
+        await foreach (var data in PagesAsync("routes"))
+        {
+            if (PageOf(data) is not { } page)
+            {
+                return null;
+            }
+
+            page.Routes.ToList().ForEach(route => creations[route.Key] = route.Created);
+        }
+
+        return creations;
     }
 
     private async Task CheckLinesAsync(CancellationToken token)

@@ -15,17 +15,19 @@ public sealed class BackupFolder(string folder, string note)
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Creates the directory if it was never used, and otherwise checks that it is the same.</summary>
+    /// <summary>Creates the directory if it was never used, or if a disk has been mounted over the one that was used.
+    /// Otherwise it checks that the directory is the same.</summary>
     public void Ensure()
     {
         var noted = ReadNote();
-        if (noted.FirstOrDefault() != folder)
+        var notedMountPoint = noted.ElementAtOrDefault(1) ?? "";
+        if (noted.FirstOrDefault() != folder || (notedMountPoint != "" && IsAbove(notedMountPoint, FindMountPoint())))
         {
             CreateIfMissing();
             return;
         }
 
-        var problem = FindProblem(notedMountPoint: noted.ElementAtOrDefault(1) ?? "");
+        var problem = FindProblem(notedMountPoint);
         if (problem is not null && !File.Exists(Path.Combine(folder, Consent)))
         {
             throw new IOException(
@@ -66,6 +68,9 @@ public sealed class BackupFolder(string folder, string note)
             : WithoutLinks(resolved.ResolveLinkTarget(returnFinalTarget: true)!.FullName);
     }
 
+    private static bool IsAbove(string mountPoint, string other) =>
+        mountPoint != other && other.StartsWith(mountPoint, StringComparison.Ordinal);
+
     private string[] ReadNote() => File.Exists(note) ? File.ReadAllLines(note) : [];
 
     private string? FindProblem(string notedMountPoint)
@@ -75,9 +80,7 @@ public sealed class BackupFolder(string folder, string note)
             return "has disappeared";
         }
 
-        var mountPoint = FindMountPoint();
-        var isAbove = mountPoint != notedMountPoint && notedMountPoint.StartsWith(mountPoint, StringComparison.Ordinal);
-        return isAbove || !Directory.EnumerateFiles(folder, ".*.lock").Any()
+        return IsAbove(FindMountPoint(), notedMountPoint) || !Directory.EnumerateFiles(folder, ".*.lock").Any()
             ? "is not the directory that had the earlier backups"
             : null;
     }

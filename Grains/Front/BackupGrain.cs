@@ -171,7 +171,7 @@ internal sealed class BackupGrain(
                 break;
             }
 
-            page.Add(route);
+            page.Add(route with { IsPausedByRestore = false });
             bytes += RouteCodec.BytesOf(route);
         }
 

@@ -118,7 +118,7 @@ internal sealed class FillGrain(
     {
         BackupKind.Jobs => WriteJobsAsync(fill.RequestsForLanes(page), fill.RequestsForJobs(page), page.HasLanes),
         BackupKind.Schedules => WriteSchedulesAsync(fill.SchedulesOf(page), fill.RequestsForSchedules(page)),
-        _ => WriteCatalogAsync(fill, fill.CommandsFor(page)),
+        _ => WriteCatalogAsync(fill, fill.CommandsFor(page, systemGroup.Level)),
     };
 
     private async Task<FillReply> WriteJobsAsync(List<FillVNode> lanes, List<FillVNode> blocks, bool inTurn)

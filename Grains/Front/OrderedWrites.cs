@@ -10,22 +10,28 @@ internal static class OrderedWrites
 {
     /// <summary>Sends the calls for each vnode and database one after the other. A lane's job may begin as soon as it
     /// is written, so the jobs that precede it must be there.</summary>
-    /// <returns>The answers, up to the first round with an error.</returns>
+    /// <returns>The answers, in the order of the calls. After a round with an error, the remaining calls are not sent,
+    /// and get that error.</returns>
     public static async Task<JobAnswer[]> AskInTurnAsync(this IVNodes vnodes, IReadOnlyList<KeyedCall> calls)
     {
-        var rounds = calls.GroupBy(call => (ShardMap.VNodeOf(call.Key, vnodes.Count), call.Key.Database))
+        var rounds = Enumerable.Range(0, calls.Count)
+            .GroupBy(at => (ShardMap.VNodeOf(calls[at].Key, vnodes.Count), calls[at].Key.Database))
             .SelectMany(static place => place.Index())
             .GroupBy(static each => each.Index, static each => each.Item);
-        var answers = new List<JobAnswer>(calls.Count);
+        var answers = new JobAnswer[calls.Count];
+        JobAnswer? failure = null;
         foreach (var round in rounds)
         {
-            answers.AddRange(await vnodes.AskAllAsync([.. round]));
-            if (answers.Exists(static answer => !answer.IsOk))
+            var got = failure is { } unsent
+                ? [.. round.Select(_ => unsent)]
+                : await vnodes.AskAllAsync([.. round.Select(at => calls[at])]);
+            foreach (var (at, answer) in round.Zip(got))
             {
-                break;
+                answers[at] = answer;
+                failure ??= answer.IsOk ? null : answer with { RestoredCount = 0, UnfinishedCount = 0 };
             }
         }
 
-        return [.. answers];
+        return answers;
     }
 }

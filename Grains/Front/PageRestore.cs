@@ -66,19 +66,56 @@ internal sealed class PageRestore(
             return refusal;
         }
 
-        if (lanes.Count > 0 && await SendAsync(lanes) is { Error: { } error })
+        var ofLanes = lanes.Count > 0 ? await WriteLanesAsync(lanes) : new RestoreReply();
+        if (!ofLanes.IsOk)
         {
-            return new RestoreReply { Error = error };
+            return ofLanes;
         }
 
         var written = await SendAsync(blocks, inTurn: page.HasLanes);
         var restoredCount = written.Answers.Sum(static answer => answer.RestoredCount);
-        return new RestoreReply
+        return ofLanes with
         {
             Error = written.Error,
             RestoredCount = restoredCount,
             InDoubtCount = written.Answers.Where((_, at) => areInDoubt[at]).Sum(static answer => answer.RestoredCount),
             SkippedCount = written.Error is null ? page.CountJobs(restore.Database) - restoredCount : 0,
+        };
+    }
+
+    /// <summary>A vnode keeps no trace of an empty lane whose limits were removed. So in a cluster that is in use, the
+    /// reply names each lane that gets limits.</summary>
+    private async Task<RestoreReply> WriteLanesAsync(IReadOnlyList<ChangeLane> saved)
+    {
+        if (spec.IsNewCluster)
+        {
+            return new RestoreReply { Error = (await SendAsync(saved)).Error };
+        }
+
+        var reads = saved.Select(static lane => new GetLane { Key = lane.Key }).ToList();
+        var (missing, different) = (new List<ChangeLane>(), new List<ChangeLane>());
+        foreach (var (lane, read, answer) in saved.Zip(reads, await vnodes.AskAllAsync(reads)))
+        {
+            if (answer.BodyOf(read) is not { } present)
+            {
+                return new RestoreReply { Error = Replies.ErrorOf(answer) };
+            }
+
+            if (!restore.Decisions.Keeps(present))
+            {
+                missing.Add(lane);
+            }
+            else if (!present.IsFixed || present.Terms != lane.Terms)
+            {
+                different.Add(lane);
+            }
+        }
+
+        return new RestoreReply
+        {
+            Error = missing.Count > 0 ? (await SendAsync(missing)).Error : null,
+            RestoredLanes = NullIfEmpty(missing.Select(static lane => KeptRecords.NameOf(lane.Key))),
+            DifferentLanes = NullIfEmpty(different.Select(static lane => KeptRecords.NameOf(lane.Key))),
         };
     }
 
@@ -182,9 +219,12 @@ internal sealed class PageRestore(
     private RestoreRoute CommandOf(Route route) => new()
     {
         RequestId = newRequestId(),
-        Route = restore.Routes.TryGet(route.Key, out var present) && present.IsStandIn
-            ? route with { Created = Route.CreatedBeforeAll }
-            : route,
+        Route = restore.Decisions.RouteOf(route, systemGroup.Level) with
+        {
+            Created = restore.Routes.TryGet(route.Key, out var present) && present.IsStandIn
+                ? Route.CreatedBeforeAll
+                : route.Created,
+        },
         NumbersFrom = restore.NumbersFrom,
         ChecksLimits = restore.ChecksLimits,
     };

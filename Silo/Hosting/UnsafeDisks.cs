@@ -8,15 +8,10 @@ namespace TimeMachine.Silo.Hosting;
 /// <summary>Finds disks on which acknowledged jobs would not last, without creating anything.</summary>
 internal static class UnsafeDisks
 {
-    private static bool IsDevelopment => Environments.Development.Equals(
-        Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
-            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT"),
-        StringComparison.OrdinalIgnoreCase);
-
     /// <summary>Returns a message if the node has files on a network share or a temporary disk, and must not.</summary>
     public static string? FindRisk(SiloSettings settings)
     {
-        if (settings.Node.AllowUnsafeDisk || IsDevelopment)
+        if (settings.Node.AllowUnsafeDisk || DiskRisk.IsDevelopment(Environment.GetEnvironmentVariable))
         {
             return null;
         }
@@ -28,11 +23,12 @@ internal static class UnsafeDisks
             group $"'{Path.GetFullPath(place.Path)}' ({place.Setting})" by risk into places
             select $"The node's files in {string.Join(" and ", places)} are {places.Key.Place}. {places.Key.Danger} ")
             .ToList();
-        return found.Count == 0
+        var ofJobs = found.Count == 0
             ? null
             : string.Concat(found) + "Put them on a persistent local disk or volume. To keep the jobs that are already "
                 + "stored, copy these files there before the next start. If the jobs need not last, set "
                 + $"TimeMachine:{DiskRisk.Setting} to true, or DOTNET_ENVIRONMENT to Development.";
+        return DiskRisk.Join(ofJobs, FindRiskOfBackups(settings.NodeOptions.Backup.Directory));
     }
 
     /// <summary>Returns a message if a directory that the node must sync is on a file system that cannot do that.
@@ -54,6 +50,10 @@ internal static class UnsafeDisks
                 + "No setting accepts that. Put the node's directories and their parents on a local disk. To keep the "
                 + "jobs that are already stored, copy the directories there before the next start.";
     }
+
+    private static string? FindRiskOfBackups(string directory) => directory.Length == 0
+        ? null
+        : DiskRisk.RefuseBackups(directory, "Backup:Directory", $"set TimeMachine:{DiskRisk.Setting} to true");
 
     private static string? NearestExisting(string? path) =>
         path is null || Directory.Exists(path) ? path : NearestExisting(Path.GetDirectoryName(path));

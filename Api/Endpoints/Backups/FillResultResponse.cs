@@ -21,9 +21,9 @@ internal readonly struct FillResultResponse(FillReply reply)
     public IEnumerable<GroupLossResponse> Losses => reply.Losses.Select(static loss => new GroupLossResponse(loss));
 }
 
-/// <summary>A route or a schedule.</summary>
+/// <summary>A route, a schedule or a lane.</summary>
 /// <param name="Db">The database.</param>
-/// <param name="Collection">The collection of a schedule. Absent for a route.</param>
+/// <param name="Collection">The collection of a schedule or a lane. Absent for a route.</param>
 /// <param name="Id">The id.</param>
 internal sealed record PausedRecordResponse(string Db, string? Collection, string Id)
 {

@@ -28,6 +28,13 @@ internal readonly struct RestoreResultResponse(RestoreReply reply)
     /// </summary>
     public IEnumerable<PausedRecordResponse>? Different => reply.Different?.Select(PausedRecordResponse.Of);
 
+    /// <summary>In a cluster that is in use: the lanes that have got the limits of the backup. Absent if there are
+    /// none.</summary>
+    public IEnumerable<PausedRecordResponse>? RestoredLanes => reply.RestoredLanes?.Select(PausedRecordResponse.Of);
+
+    /// <summary>The existing lanes whose limits differ from the backup, and stay. Absent if there are none.</summary>
+    public IEnumerable<PausedRecordResponse>? DifferentLanes => reply.DifferentLanes?.Select(PausedRecordResponse.Of);
+
     /// <summary>For a request without <c>data</c>: the offset of the last change of the routes, databases and keys.
     /// Absent if there was none, or if it has created a key.</summary>
     public long? ChangedOffset => reply.ChangedOffset > 0 ? reply.ChangedOffset : null;

@@ -60,7 +60,8 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
         var grain = grains.Routes(db);
         var page = await (limit is null && cursor is null ? grain.ListAllAsync() : grain.ListAsync(query));
         var isForOlderTool = OlderTools.HasSent(request);
-        var routes = page.Routes.Select(route => new RouteResponse(route, isForOlderTool));
+        var isForTm = OlderTools.IsTm(request);
+        var routes = page.Routes.Select(route => new RouteResponse(route, isForOlderTool, isForTm));
         return new(new RoutePageResponse(routes, page.Cursor), page.Error);
     }
 

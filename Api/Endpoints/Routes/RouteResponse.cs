@@ -3,7 +3,8 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A route.</summary>
-internal readonly struct RouteResponse(Grains.Interfaces.Route route, bool isForOlderTool = false) : IVersioned
+internal readonly struct RouteResponse(
+    Grains.Interfaces.Route route, bool isForOlderTool = false, bool isListedForTm = false) : IVersioned
 {
     /// <summary>The id of the route.</summary>
     /// <example>hook</example>
@@ -54,6 +55,10 @@ internal readonly struct RouteResponse(Grains.Interfaces.Route route, bool isFor
 
     /// <summary>True if nothing is sent for now.</summary>
     public bool Paused => route.IsPaused;
+
+    /// <summary>True if a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since.
+    /// Otherwise absent.</summary>
+    public bool? PausedByRestore => route.IsPausedByRestore && !isForOlderTool && !isListedForTm ? true : null;
 
     /// <summary>The opening hours. Absent if the route has none.</summary>
     public HoursResponse? Hours => route.Hours is { } hours ? HoursResponse.Of(hours) : null;

@@ -68,6 +68,13 @@ public sealed record Route
     /// <summary>Whether the route is paused: none of its jobs is claimed.</summary>
     public bool IsPaused { get; init; }
 
+    /// <summary>Whether a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since.
+    /// </summary>
+    public bool IsPausedByRestore { get; init; }
+
+    /// <summary>Whether a client has asked for the pause.</summary>
+    public bool IsPausedOnPurpose => IsPaused && !IsPausedByRestore;
+
     /// <summary>When attempts may begin; null for at any time.</summary>
     public WeeklyHours? Hours { get; init; }
 
@@ -109,13 +116,13 @@ public sealed record Route
     /// <summary>Whether sending needs a permit from the system group.</summary>
     public bool IsLimited => Concurrency > 0 || RatePerSecond > 0;
 
-    /// <summary>Compares all fields except <see cref="Revision"/> and <see cref="Created"/>.</summary>
+    /// <summary>Compares all fields except the two revisions and the cause of a pause.</summary>
     public bool HasSameContent(Route other)
     {
         var mine = new ByteWriter();
         var others = new ByteWriter();
-        RouteCodec.Write(mine, this with { Revision = default, Created = default });
-        RouteCodec.Write(others, other with { Revision = default, Created = default });
+        RouteCodec.Write(mine, this with { Revision = default, Created = default, IsPausedByRestore = false });
+        RouteCodec.Write(others, other with { Revision = default, Created = default, IsPausedByRestore = false });
         return mine.Written.SequenceEqual(others.Written);
     }
 

@@ -23,10 +23,13 @@ public static class RouteCodec
     /// <summary>The version of a route with opening hours. They follow the fields of version 4.</summary>
     private const byte HoursVersion = 5;
 
+    /// <summary>Is added to the version of a route that <see cref="Route.IsPausedByRestore"/>.</summary>
+    private const byte RestorePauseFlag = 0x80;
+
     public static void Write(ByteWriter writer, Route route)
     {
         var version = VersionOf(route);
-        writer.U8(version);
+        writer.U8((byte)(version | (route.IsPausedByRestore ? RestorePauseFlag : 0)));
         writer.Bytes(route.Key.Bytes);
         writer.VarI64(route.Revision.Value);
         writer.VarI64(route.Created.Value);
@@ -84,7 +87,8 @@ public static class RouteCodec
     /// <summary>Reads the values of a <see cref="RouteEdit"/>: fields that it does not set may be empty.</summary>
     public static Route? ReadDraft(ref ByteReader reader)
     {
-        var version = reader.U8();
+        var versionAndFlag = reader.U8();
+        var version = versionAndFlag & ~RestorePauseFlag;
         var isKey = RouteKey.TryDecode(reader.Bytes(RouteKey.BytesMax), out var key);
         if (version is < FormatVersion or > HoursVersion || !isKey)
         {
@@ -107,6 +111,7 @@ public static class RouteCodec
             Concurrency = reader.VarInt(RouteLimits.ConcurrencyMax),
             RatePerSecond = reader.VarInt(RouteLimits.RatePerSecondMax),
             IsPaused = reader.Bool(),
+            IsPausedByRestore = (versionAndFlag & RestorePauseFlag) != 0,
             IsDeleting = reader.Bool(),
             IsDeleteForced = reader.Bool(),
             PrefersNew = reader.Bool(),

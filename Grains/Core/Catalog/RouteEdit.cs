@@ -18,7 +18,9 @@ public readonly record struct RouteEdit(Route Values, RouteFields Fields)
         if (old.IsStandIn)
         {
             // The first edit defines the route. It is still older than the jobs that have waited for it.
-            var ofType = Values.IsPull ? old : blank with { Revision = old.Revision, IsPaused = old.IsPaused };
+            var ofType = Values.IsPull
+                ? old
+                : RouteFieldTable.Copy(RouteFields.IsPaused, old, blank) with { Revision = old.Revision };
             old = ofType with { Created = Route.CreatedBeforeAll };
         }
 

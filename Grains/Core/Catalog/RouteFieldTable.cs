@@ -43,6 +43,8 @@ internal static class RouteFieldTable
     /// <summary>Newest first.</summary>
     internal static readonly RouteFeature[] Features =
     [
+        new(FeatureLevel.RestorePauses, RouteFields.None, "A route can show that a restore has paused it",
+            static route => route.IsPausedByRestore),
         new(FeatureLevel.UnlimitedAttempts, RouteFields.None, "Attempts can run without a time limit",
             static route => route.TimeoutMs == RouteLimits.NoTimeoutMs),
         new(FeatureLevel.OpeningHours, RouteFields.Hours, "A route can have hours", static route => route.HasHours),
@@ -73,6 +75,7 @@ internal static class RouteFieldTable
             Concurrency = SourceOf(RouteFields.Concurrency).Concurrency,
             RatePerSecond = SourceOf(RouteFields.RatePerSecond).RatePerSecond,
             IsPaused = SourceOf(RouteFields.IsPaused).IsPaused,
+            IsPausedByRestore = SourceOf(RouteFields.IsPaused).IsPausedByRestore,
             PrefersNew = SourceOf(RouteFields.PrefersNew).PrefersNew,
             Method = SourceOf(RouteFields.Method).Method,
             Authorities = SourceOf(RouteFields.Authorities).Authorities,

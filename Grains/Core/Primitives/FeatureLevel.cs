@@ -246,6 +246,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>The cluster stores more than 1,000 API keys. Below this level further ones are refused.</summary>
     public static readonly FeatureLevel ManyKeys = new(7);
 
+    /// <summary>A route shows that a restore has paused it. Below this level it looks like an operator's pause.
+    /// </summary>
+    public static readonly FeatureLevel RestorePauses = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(7);
 

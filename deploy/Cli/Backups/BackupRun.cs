@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using TimeMachine.Silo.Hosting;
 
 namespace TimeMachine.Cli.Backups;
 
@@ -28,11 +29,16 @@ internal sealed class BackupRun(Session session, string? database)
 
     /// <summary>Adds a backup to a directory, and keeps a number of this cluster's backups.</summary>
     /// <exception cref="FormatException">The directory does not exist.</exception>
-    public async Task<int> RotateAsync(string path, int keptCount)
+    public async Task<int> RotateAsync(string path, int keptCount, bool allowsUnsafeDisk)
     {
         if (!Directory.Exists(path))
         {
             throw new FormatException($"There is no directory '{path}'. With --keep, the argument is a directory.");
+        }
+
+        if (!allowsUnsafeDisk && BackupDisks.FindRisk(path, session.Terminal.Variable) is { } risk)
+        {
+            throw new InvalidDataException(risk);
         }
 
         var folder = FolderAt(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));

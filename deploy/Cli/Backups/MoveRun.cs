@@ -113,10 +113,12 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
         await using var content = BackupDirectory.OpenFile(Backup);
         var file = await BackupFile.CheckAsync(content, Backup);
         var routes = file.ActiveRoutesOf(database: null);
+        var all = await file.ReadRoutesAsync();
+        var isNextInDoubt = state is { IsRestored: false } && await MayHaveForgottenAsync(client, all, state);
         if (state is null)
         {
-            var existing = await ReadPausesAsync(client, routes);
-            var missing = routes.Select(PathOf).Where(path => !existing.ContainsKey(path));
+            var existing = await ReadPausesAsync(client, all);
+            var missing = all.Select(PathOf).Where(path => !existing.ContainsKey(path));
             state = new(cluster, IsRestored: false, missing.ToDictionary(static path => path, static _ => 0L));
             state.Write(StateFile);
         }
@@ -131,7 +133,10 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
                 HasStayedStopped = true,
                 IgnoresLimits = true,
             };
-            await new RestoreRun(session, options).MoveAsync(file);
+            var begun = state;
+            var pages = new MovedPages(
+                begun.PageCount, isNextInDoubt, count => (begun with { PageCount = count }).Write(StateFile));
+            await new RestoreRun(session, options).MoveAsync(file, pages);
             var own = state.Routes;
             var written = await ReadPausesAsync(client, routes.Where(route => own.ContainsKey(PathOf(route))));
             state = new(cluster, IsRestored: true, written);
@@ -139,6 +144,31 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
         }
 
         await ResumeAsync(client, routes, state);
+    }
+
+    /// <summary>Returns whether a job of the interrupted page may have run, and its retention may have ended.</summary>
+    private async Task<bool> MayHaveForgottenAsync(
+        TimeMachineClient client, List<(string Db, string Id)> routes, MoveState state)
+    {
+        var pauses = await ReadPausesAsync(client, routes);
+        var sending = routes.Where(route => pauses.TryGetValue(PathOf(route), out var version)
+            && (version == 0 || !state.Routes.ContainsKey(PathOf(route))));
+        foreach (var db in sending.Select(static route => route.Db).Distinct())
+        {
+            var database = await session.SendAsync(new(HttpMethod.Get, RestPath.Of("database", db)), client);
+            var elapsedMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() - state.SavedAtMs;
+            var retentions = database.GetProperty("effective").EnumerateObject()
+                .Where(static limit => limit.Name is "finished_retention_ms" or "dead_retention_ms")
+                .Where(static limit => limit.Value.ValueKind == JsonValueKind.Number);
+
+            // The rest of the command takes time too, and a clock that was set back proves nothing.
+            if (elapsedMs < 0 || retentions.Any(limit => elapsedMs >= limit.Value.GetInt64() / 2))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private async Task ResumeAsync(

@@ -20,7 +20,7 @@ internal sealed class PageSender(Session session, TimeMachineClient client, Back
     /// <param name="fields">The other fields of each request.</param>
     /// <param name="onResponse">Gets each response, from any thread.</param>
     public Task SendAllAsync(string kind, JsonObject fields, Action<JsonElement> onResponse) => Parallel.ForEachAsync(
-        file.PagesAsync(kind),
+        file.PagesToRestoreAsync(kind),
         new ParallelOptions { MaxDegreeOfParallelism = PagesAtOnce, CancellationToken = session.Token },
         async (data, _) => onResponse(await SendAsync(fields, data)));
 

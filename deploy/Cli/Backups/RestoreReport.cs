@@ -10,7 +10,8 @@ namespace TimeMachine.Cli.Backups;
 internal sealed class RestoreReport(Session session, string? database)
 {
     private const int NamesShownMax = 50;
-    private static readonly string[] Lists = ["paused", "paused_again", "different"];
+    private static readonly string[] Lists =
+        ["paused", "paused_again", "different", "restored_lanes", "different_lanes"];
 
     private readonly ConcurrentDictionary<string, long> _counts = new();
     private readonly ConcurrentQueue<(string List, JsonElement Record)> _records = new();
@@ -61,6 +62,11 @@ internal sealed class RestoreReport(Session session, string? database)
     {
         Note("These differ from the backup, and stay as they are:", "different", NameOf);
         Note("These were created again without their pause, so they are paused again:", "paused_again", NameOf);
+        Note(
+            "The limits of these lanes differ from the backup, and stay as they are:",
+            "different_lanes",
+            static lane => $"lane {lane.GetProperty("db")}/{lane.GetProperty("collection")}/{lane.GetProperty("id")}");
+        Note("These lanes have the limits of the backup again. To remove them:", "restored_lanes", ResetCommandOf);
     }
 
     public void NoteDoubts()
@@ -127,6 +133,9 @@ internal sealed class RestoreReport(Session session, string? database)
             ? session.Suggest($"tm schedule resume {db} {collection} {id}")
             : session.Suggest($"tm route resume {db} {id}");
     }
+
+    private string ResetCommandOf(JsonElement lane) => session.Suggest(
+        $"tm lane reset {lane.GetProperty("db")} {lane.GetProperty("collection")} {lane.GetProperty("id")}");
 
     private List<JsonElement> RecordsOf(string list) =>
         [.. _records.Where(one => one.List == list).Select(static one => one.Record)];

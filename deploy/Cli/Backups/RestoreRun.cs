@@ -42,7 +42,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     }
 
     /// <summary>Restores the checked backup of stopped nodes. Its routes stay paused.</summary>
-    public Task MoveAsync(BackupFile file) => RestoreAsync(file);
+    public Task MoveAsync(BackupFile file, MovedPages moved) => RestoreAsync(file, moved);
 
     /// <summary>Checks the file, and restores only what was lost.</summary>
     public async Task<int> FillAsync()
@@ -73,7 +73,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
     }
 
     /// <returns>Whether the cluster was new.</returns>
-    private async Task<bool> RestoreAsync(BackupFile file)
+    private async Task<bool> RestoreAsync(BackupFile file, MovedPages? moved = null)
     {
         if (options.Database is { } name && !await file.MayHaveAsync(name))
         {
@@ -108,7 +108,8 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         await (isNew ? target.MarkAsync() : Task.CompletedTask);
         await SendAsync(pages, fields, "databases");
         await SendAsync(pages, fields, "routes");
-        await SendAsync(pages, _silentRoutes.AddedTo(fields), "jobs");
+        var ofJobs = _silentRoutes.AddedTo(fields);
+        await (moved is null ? SendAsync(pages, ofJobs, "jobs") : MoveJobsAsync(pages, ofJobs, moved));
         await SendAsync(pages, fields, "schedules");
         await (isNew ? target.UnmarkAsync() : Task.CompletedTask);
         WriteResult();
@@ -157,6 +158,22 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             _silentRoutes.Add(response);
         }));
     }
+
+    /// <summary>Sends one page at a time, so that an interruption leaves only one with an unknown outcome.</summary>
+    private Task MoveJobsAsync(PageSender pages, JsonObject fields, MovedPages moved) =>
+        Progress.ShowAsync(session, "jobs", moved.WrittenCount == 0 ? pages.File.JobCount : null, async report =>
+        {
+            var inDoubt = fields.DeepClone().AsObject();
+            inDoubt["new_cluster"] = false;
+            inDoubt["stayed_stopped"] = false;
+            var count = moved.WrittenCount;
+            await foreach (var data in pages.File.PagesToRestoreAsync("jobs").Skip(count))
+            {
+                var isInDoubt = moved.IsNextInDoubt && count == moved.WrittenCount;
+                report(_report.Add("jobs", await pages.SendAsync(isInDoubt ? inDoubt : fields, data)));
+                moved.OnWritten(++count);
+            }
+        });
 
     private void WriteResult()
     {

@@ -19,11 +19,12 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
 
         var (resumedCount, refusedCount) = await ResumeAsync();
         session.Output.WriteResult(
-            $"resumed: {resumedCount} routes", Output.ElementOf(new JsonObject { ["routes"] = resumedCount }));
+            $"resumed: {Plural.Of(resumedCount, "route")}",
+            Output.ElementOf(new JsonObject { ["routes"] = resumedCount }));
         return refusedCount == 0 ? ExitStatus.Done : ExitStatus.Refused;
     }
 
-    /// <returns>The number of routes that are active now, and of those that are gone.</returns>
+    /// <returns>The number of routes that were resumed, and of those that are gone.</returns>
     private async Task<(int ResumedCount, int RefusedCount)> ResumeAsync()
     {
         var client = await session.PatientClientAsync();
@@ -54,16 +55,14 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
         var route = await session.SendAsync(new(HttpMethod.Get, RestPath.Of("route", db, id)), client);
         if (!route.GetProperty("paused").GetBoolean())
         {
-            return true;
+            return false;
         }
 
-        // A restore, a fill and a repair give their routes versions far above those of the backup. So does a pause
-        // that follows them, which is why each resumed route is named.
-        var version = route.GetProperty("version").GetInt64();
-        if (!file.IsFarBelow(version))
+        if (!route.TryGetProperty("paused_by_restore", out _))
         {
             var command = session.Suggest($"tm route resume {db} {id}");
-            session.Note($"Route {db}/{id} was paused after the backup, so it stays paused. To resume it: {command}");
+            session.Note($"Route {db}/{id} stays paused, because an operator may have paused it. "
+                + $"To resume it: {command}");
             return false;
         }
 

@@ -109,18 +109,22 @@ internal static class BackupCommands
         var keep = Values.Count(
             "--keep", "Add a file to the directory, and keep this many backups of this cluster", 0, 1, 10_000);
         keep.DefaultValueFactory = null;
+        var unsafeDisk = new Option<bool>("--allow-unsafe-disk")
+        {
+            Description = "With --keep, accepts a directory that a restart can delete, such as one on a tmpfs",
+        };
         return session.Command(
             "create",
             "Write the jobs, routes, keys and limits to a file\n\nThe file is replaced only when the new one is "
                 + "complete.\nIf a vnode cannot be read, the rest is saved under a name that ends in .partial, and the "
                 + "command fails.\n"
                 + "If routes have secrets or headers, also keep the output of 'tm node encryption-key'.",
-            [target, database, keep],
+            [target, database, keep, unsafeDisk],
             () =>
             {
                 var run = new BackupRun(session, session.Get(database));
                 return session.Get(keep) is > 0 and var count
-                    ? run.RotateAsync(session.Get(target), count)
+                    ? run.RotateAsync(session.Get(target), count, session.Get(unsafeDisk))
                     : run.RunAsync(session.Get(target));
             });
     }

@@ -177,6 +177,7 @@ public sealed partial class LevelGateTests
         Route: Key Revision Created WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs
           BackoffMaxMs Concurrency RatePerSecond IsPaused IsDeleting IsDeleteForced PrefersNew Method Headers
           Authorities ClientCertificate Secrets OnDead=1 LeaseMs=3 KeepsResponses=3 KeepsDelivered=3 Hours=4
+          IsPausedByRestore=7
         WeeklyHours: Zone Ranges ClosedDays
         WeeklyRange: Days FromMinute ToMinute
         RouteFields: None WebhookUrl Mode TimeoutMs AttemptsMax RetryForMs BackoffInitialMs BackoffMaxMs

@@ -154,6 +154,8 @@ public sealed partial class LevelGateTests
         ["RecordOutcome.KeepsDelivered"] = new RecordOutcome { KeepsDelivered = true }.LevelNeeded,
         ["RecordOutcome.OpenedAt"] = new RecordOutcome { OpenedAt = new UnixMs(1) }.LevelNeeded,
         ["RecordOutcome.ClosedMs"] = new RecordOutcome { ClosedMs = 1 }.LevelNeeded,
+        ["Route.IsPausedByRestore"] =
+            new RestoreRoute { Route = NodeWorld.ARoute() with { IsPausedByRestore = true } }.LevelNeeded,
         ["Route.Hours"] =
             new RestoreRoute { Route = NodeWorld.ARoute() with { Hours = new() { Ranges = [] } } }.LevelNeeded,
         ["RouteFields.Hours"] =

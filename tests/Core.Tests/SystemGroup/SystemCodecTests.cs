@@ -89,6 +89,17 @@ public sealed class SystemCodecTests
     }
 
     [Fact]
+    public void A_route_that_a_restore_has_paused_has_128_added_to_its_version()
+    {
+        var put = APut with { Route = ARoute() with { IsPausedByRestore = true } };
+        var golden = GoldenPut.Replace("F96201", "F96281", StringComparison.Ordinal);
+
+        Assert.Equal(golden, Convert.ToHexString(SystemCommandCodec.Encode(put)));
+        Assert.Equal(ErrorCode.None, SystemCommandCodec.TryDecode(Convert.FromHexString(golden), out var read));
+        Assert.True(Assert.IsType<PutRoute>(read[0]).Route.IsPausedByRestore);
+    }
+
+    [Fact]
     public void What_was_written_is_read_again()
     {
         Assert.Equal(Enum.GetValues<SystemCommandKind>(), AllKinds.Select(command => command.Kind).Distinct().Order());

@@ -10,6 +10,20 @@ public sealed class BackupDirectoryTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    public void Backups_go_on_when_a_disk_appears_at_their_mount_point()
+    {
+        Suite.Require(Directory.GetLogicalDrives().Contains("/dev/shm"), "It needs a mount at /dev/shm.");
+        var path = "/dev/shm/time-machine-" + Path.GetRandomFileName();
+        var note = Path.Combine(_directory.FullName, "note");
+        File.WriteAllLines(note, [path, "/"]);
+
+        new BackupFolder(path, note).Ensure();
+
+        Assert.True(Directory.Exists(path));
+        Directory.Delete(path);
+    }
+
+    [Fact]
     public void Only_the_oldest_backups_of_the_series_are_deleted()
     {
         string[] kept =

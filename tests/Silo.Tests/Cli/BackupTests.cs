@@ -96,6 +96,24 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
         Assert.Empty(Directory.GetFiles(disk));
     }
 
+    [Theory]
+    [InlineData(null, "", false)]
+    [InlineData(null, "--allow-unsafe-disk", true)]
+    [InlineData("Development", "", true)]
+    public async Task Backups_are_kept_in_memory_only_on_purpose(string? environment, string option, bool isKept)
+    {
+        Suite.Require(Directory.Exists("/dev/shm"), "It needs /dev/shm.");
+        var memory = Directory.CreateDirectory("/dev/shm/time-machine-" + Path.GetRandomFileName());
+        _tm.Variables["DOTNET_ENVIRONMENT"] = environment;
+
+        var run = await _tm.RunAsync($"backup create {memory} --keep 1 {option}");
+
+        var fileCount = memory.GetFiles("*.backup").Length;
+        memory.Delete(recursive: true);
+        Assert.Equal((isKept, isKept), (run.Status == 0, fileCount == 1));
+        Assert.Equal(!isKept, run.Errors.Contains("in memory (tmpfs)", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_database_keeps_its_limits()
     {

@@ -17,7 +17,7 @@ public sealed class NewClusterTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _old = new RunningNode(_oldPlace);
+        _old = new RunningNode(_oldPlace, "--Webhooks:AllowLoopback=true");
         _tm = new TmShell(new Uri(_oldPlace.Url));
         await _old.WaitForNewestLevelAsync();
         await _tm.OutputAsync("route set shop work --pull");
@@ -158,6 +158,50 @@ public sealed class NewClusterTests : IAsyncLifetime
         Assert.Equal((state, attemptCount), ((string?)job["state"], (int)job["attempt_count"]!));
         Assert.NotEqual("in_doubt", (string?)job["reason"]);
         Assert.Equal(option == "", restore.Errors.Contains("add --stayed-paused", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_has_just_started_resumes_its_routes_once()
+    {
+        await _tm.OutputAsync("route set hooks hook --webhook-url http://127.0.0.1:9/");
+        await _tm.OutputAsync($"backup create {Backup} --db hooks");
+        await using var node = new RunningNode(_place);
+        using var tm = new TmShell(new Uri(_place.Url));
+        await tm.OutputAsync($"backup restore {Backup}");
+
+        var first = await tm.OutputAsync($"backup resume {Backup}");
+        await tm.OutputAsync("route pause hooks hook");
+        var second = await tm.OutputAsync($"backup resume {Backup}");
+
+        Assert.Equal(("resumed: 1 route", "resumed: 0 routes"), (first.Trim(), second.Trim()));
+        Assert.True((bool)(await ReadAsync(tm, "route get hooks hook"))["paused"]!);
+    }
+
+    [Fact]
+    public async Task The_number_of_jobs_in_doubt_is_that_of_a_search()
+    {
+        await _tm.OutputAsync("route set store work --pull");
+        for (var number = 0; number < 20; number++)
+        {
+            await PutAsync($"shop/orders/b-{number}", "");
+            await PutAsync($"shop/orders/c-{number}", "");
+            await PutAsync($"store/orders/%7B{number}%7Da", ""","lane":{}""");
+            await PutAsync($"store/orders/%7B{number}%7Db", ""","lane":{}""");
+        }
+
+        await _tm.OutputAsync("job cancel shop orders --id-prefix c- --yes");
+        await _tm.OutputAsync($"backup create {Backup}");
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        await _tm.OutputAsync("job delete store orders --all --yes");
+
+        var restore = await _tm.OutputAsync($"backup restore {Backup} --merge");
+
+        Assert.Equal(21, (await ReadAsync(_tm, "job search shop --reason in_doubt")).AsArray().Count);
+        Assert.Equal(40, (await ReadAsync(_tm, "job search store --reason in_doubt")).AsArray().Count);
+        Assert.Contains("81 jobs (61 in doubt)", restore);
+
+        Task PutAsync(string path, string lane) =>
+            _old.Probe.SendAsync(HttpMethod.Put, $"/job/{path}", $$"""{"route":"work","delay_ms":3600000{{lane}}}""");
     }
 
     private static async Task<(string?, bool)> ReadPausesAsync(TmShell tm) => (

@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Silo.Tests.Documents;
 
 namespace TimeMachine.Silo.Tests.Cli;
@@ -111,6 +114,85 @@ public sealed class NewerDecisionTests(TutorialNode node) : IClassFixture<Tutori
         using var probe = new Hosting.NodeProbe(node.Url.ToString());
         var pulled = await probe.SendAsync(HttpMethod.Post, "/route/young/hook/pull", """{"wait_ms":20000}""");
         Assert.Contains("\"id\":\"a\"", pulled.Text);
+    }
+
+    [Fact]
+    public async Task Resuming_a_backup_resumes_and_counts_only_the_routes_that_the_restore_has_paused()
+    {
+        string[] ids = ["active", "paused", "lost", "corrected", "held", "switched", "edited"];
+        await RunAsync([.. ids.Select(static id => $"route set later {id} --pull")]);
+        await RunAsync(["backup create ~/backup --db later", .. ids[2..].Select(id => $"route delete later {id}")]);
+        await RunAsync("backup restore ~/backup --db later", "route pause later paused", "route pause later held");
+        await RunAsync("route resume later switched", "route pause later switched");
+        await RunAsync("route set later corrected --pull --attempts-max 3");
+        await RunAsync("route set later edited --pull --paused true");
+
+        var resume = await _tm.RunAsync("backup resume ~/backup --db later");
+
+        var routes = (await ReadAsync("route list later")).AsArray();
+        var paused = routes.Where(static route => (bool)route!["paused"]!).Select(static route => $"{route!["id"]}");
+        Assert.Equal(["edited", "held", "paused", "switched"], paused);
+        Assert.All(paused, id => Assert.Contains($"tm route resume later {id}", resume.Errors));
+        Assert.Contains("resumed: 2 routes", resume.Output);
+    }
+
+    [Fact]
+    public async Task A_route_that_is_rolled_back_keeps_the_pause_of_its_operator()
+    {
+        await RunAsync("route set back hook --pull", "backup create ~/backup --db back", "route pause back hook");
+
+        await RunAsync("backup restore ~/backup --db back --replace-routes", "backup resume ~/backup --db back");
+
+        Assert.True((bool)(await ReadAsync("route get back hook"))["paused"]!);
+    }
+
+    [Fact]
+    public async Task A_lane_with_jobs_keeps_its_limits_and_each_other_lane_that_gets_limits_is_named()
+    {
+        string[] lanes = ["live", "empty", "same"];
+        using var probe = new Hosting.NodeProbe(node.Url.ToString());
+        await RunAsync(["route set laned hook --pull", .. lanes.Select(id => $"lane set laned c {id} --gap 5s")]);
+        await probe.SendAsync(
+            HttpMethod.Put, "/job/laned/c/%7Blive%7Da", """{"route":"hook","delay_ms":3600000,"lane":{}}""");
+        await RunAsync("backup create ~/backup --db laned", "lane reset laned c live", "lane reset laned c empty");
+
+        var restore = await _tm.RunAsync("backup restore ~/backup --db laned");
+
+        Assert.NotEqual(5_000, (int?)(await ReadAsync("lane get laned c live"))["gap_ms"]);
+        Assert.Equal(5_000, (int?)(await ReadAsync("lane get laned c empty"))["gap_ms"]);
+        Assert.Contains("lane laned/c/live", restore.Errors);
+        Assert.Contains("tm lane reset laned c empty", restore.Errors);
+        Assert.DoesNotContain("same", restore.Errors);
+    }
+
+    [Theory]
+    [InlineData("replaced", true)]
+    [InlineData("dropped", false)]
+    public async Task A_job_that_had_lost_its_route_stays_older_than_the_new_one(string db, bool isBackBeforeBackup)
+    {
+        string[] steps = [$"route set {db} hook --pull", $"backup create ~/backup --db {db}"];
+        await RunAsync(steps[0], $"job create {db} orders --id orphan --route hook --in 1h");
+        await RunAsync($"route delete {db} hook --force");
+        await RunAsync(isBackBeforeBackup ? steps : [steps[1], steps[0]]);
+        await RunAsync($"job delete {db} orders --all --yes");
+
+        await RunAsync($"backup restore ~/backup --db {db} --stayed-stopped");
+
+        await RunAsync(steps[1]);
+        await using var content = File.OpenRead(Path.Combine(_tm.Directory, "backup"));
+        var file = await BackupFile.CheckAsync(content, "backup");
+        var route = Assert.Single((await PagesAsync(file, "routes")).SelectMany(static page => page.Routes));
+        var creations = new Dictionary<RouteKey, Core.Primitives.CommandNumber> { [route.Key] = route.Created };
+        Assert.Single(await PagesAsync(file, "jobs"), page => page.EncodeWithOrphans(creations) is not null);
+    }
+
+    private static async Task<List<BackupPage>> PagesAsync(BackupFile file, string kind) =>
+        await file.PagesAsync(kind).Select(PageOf).ToListAsync(TestContext.Current.CancellationToken);
+
+    private static BackupPage PageOf(string data)
+    {
+        _ = BackupPage.TryRead(Convert.FromBase64String(data), out var page);
+        return page!;
     }
 
     private async Task RunAsync(params string[] lines)

@@ -12,6 +12,9 @@ internal sealed partial class TmShell : IDisposable
     {
         Variables["TIME_MACHINE_PROFILES"] = Path.Combine(Directory, "profiles.json");
         Variables["TIME_MACHINE_URLS"] = cluster?.ToString();
+
+        // The temporary directory may be a tmpfs, or a container's layer.
+        Variables["DOTNET_ENVIRONMENT"] = "Development";
     }
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("time-machine-tm-").FullName;

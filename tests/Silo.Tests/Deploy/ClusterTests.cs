@@ -56,7 +56,7 @@ public sealed class ClusterTests : IDisposable
         AssertSays("resumed: 3 routes", await RunAsync("restore.sh", 0, "--resume", file));
         AssertSays("no active route", await RunAsync("restore.sh", 1, "--resume", file, "--db", "typo"));
         await ShellAsync(0, $"curl -fH @{_data}/key -X DELETE localhost:28001/route/demo/hook?force=true");
-        AssertSays("resumed: 2 routes", await RunAsync("restore.sh", 1, "--resume", file));
+        AssertSays("resumed: 0 routes", await RunAsync("restore.sh", 1, "--resume", file));
         AssertSays("is a pipe", await ShellAsync(1, $"'{Repository.Root}/deploy/restore.sh' <(cat {file}) --merge"));
         AssertSays(EncryptionKey, await RunAsync("backup.sh", 0, "--encryption-key"));
         await File.AppendAllTextAsync(file, "{}");

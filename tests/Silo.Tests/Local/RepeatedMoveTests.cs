@@ -72,6 +72,32 @@ public sealed class RepeatedMoveTests : IAsyncLifetime
         Assert.False(await IsPausedAsync());
     }
 
+    [Theory]
+    [InlineData(true, true, null)]
+    [InlineData(false, true, "unknown")]
+    [InlineData(false, false, "scheduled")]
+    public async Task A_repeated_merge_onto_an_active_route_sends_no_job_that_may_have_run(
+        bool isConfirmed, bool isLate, string? state)
+    {
+        var data = await CreateNodeAsync("only", changesBefore: 0, changesAfter: 0);
+        await _tm.OutputAsync("route set shop work --pull");
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new EndsAfterJob(isConfirmed) };
+        Assert.Equal(1, (await broken.RunAsync($"backup move {data} --merge")).Status);
+        await _tm.OutputAsync("job delete shop orders --all --yes");
+        if (isLate)
+        {
+            var file = Path.Combine(data + ".moving", "move.json");
+            var saved = JsonNode.Parse(await File.ReadAllTextAsync(file, Token))!;
+            saved["saved_at"] = 0;
+            await File.WriteAllTextAsync(file, saved.ToJsonString(), Token);
+        }
+
+        await _tm.OutputAsync($"backup move {data} --merge");
+
+        var jobs = JsonNode.Parse(await _tm.OutputAsync("job list shop orders -o json"))!.AsArray();
+        Assert.Equal(state, (string?)jobs.SingleOrDefault()?["state"]);
+    }
+
     private async Task<bool> IsPausedAsync() =>
         (bool)JsonNode.Parse(await _tm.OutputAsync("route get shop work -o json"))!["paused"]!;
 
@@ -94,6 +120,33 @@ public sealed class RepeatedMoveTests : IAsyncLifetime
                 await local.Client.Routes(name)
                     .PutAsync($"{prefix}-{number}", RouteSpec.ForWorkers, cancellationToken: Token);
             }
+        }
+    }
+
+    /// <summary>Refuses all requests after the page with the job, and may lose the response to that page.</summary>
+    private sealed class EndsAfterJob(bool isConfirmed) : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private volatile bool _hasEnded;
+
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token)
+        {
+            if (!_hasEnded)
+            {
+                var response = await base.SendAsync(request, token);
+                var text = await response.Content.ReadAsStringAsync(token);
+                using var read = new HttpRequestMessage(
+                    HttpMethod.Get, new Uri(request.RequestUri!, "/job/shop/orders/only"));
+                using var job = await base.SendAsync(read, token);
+                _hasEnded = job.IsSuccessStatusCode;
+                if (!_hasEnded || isConfirmed)
+                {
+                    response.Content = new StringContent(text, response.Content.Headers.ContentType);
+                    return response;
+                }
+            }
+
+            return new(HttpStatusCode.BadRequest) { Content = new StringContent("""{"error":"No.","code":"E001"}""") };
         }
     }
 

@@ -41,6 +41,19 @@ public sealed class DiskRefusalTests : IDisposable
     }
 
     [Fact]
+    public async Task Outside_development_backups_in_memory_fail_the_start()
+    {
+        RequireMemoryDisk();
+        using var tm = new Cli.TmShell();
+        string[] settings = [Refusal, $"LocalNode:Directory={tm.Directory}", $"LocalNode:Backup:Directory={_data}"];
+        await using var application = new LocalApplication(tm.Directory, In("Production"), settings);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
+
+        Assert.Contains($"The backups in '{_data}' (Backup:Directory) are in memory (tmpfs)", error.Message);
+    }
+
+    [Fact]
     public async Task In_development_the_node_is_healthy()
     {
         RequireMemoryDisk();

@@ -43,6 +43,15 @@ public sealed class UnsafeDiskTests : IDisposable
         Assert.DoesNotContain(NextRefusal, output);
     }
 
+    [Fact]
+    public async Task Backups_are_refused_on_a_temporary_disk()
+    {
+        var output = await StartAsync(Memory, "--Backup:Directory=a disk/backups");
+
+        Assert.Contains("/a disk/backups' (Backup:Directory) are in memory (tmpfs)", output);
+        Assert.DoesNotContain(NextRefusal, output);
+    }
+
     [Theory]
     [InlineData("TIMEMACHINE_NODE__ALLOWUNSAFEDISK=true")]
     [InlineData("DOTNET_ENVIRONMENT=Development")]

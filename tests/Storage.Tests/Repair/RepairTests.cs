@@ -197,6 +197,7 @@ public sealed class RepairTests : IDisposable
     [Fact]
     public void A_repair_undoes_neither_the_revocation_of_a_key_nor_the_pause_of_a_route()
     {
+        _node.Change(new RaiseLevel { Level = FeatureLevel.Newest, NewestAdmission = CommandNumber.None });
         _node.Change(new CreateKey { ApiKey = new() { Id = "1", Name = "till", Sha256 = new byte[32] } });
         _node.Change(new PauseRoute { Key = LoneNode.Route });
         _node.Checkpoint(GroupId.System);
@@ -209,7 +210,23 @@ public sealed class RepairTests : IDisposable
         var routes = _node.OpenSystem().Routes;
         Assert.Empty(routes.Keys.ByName);
         Assert.Equal(["till"], report.Groups.Single(static group => group.Group.IsSystem).RevokedKeys);
-        Assert.InRange(Assert.Single(routes.List()).Revision.Index.Value, 1, Core.Node.JobRestore.VersionsApart - 1);
+        Assert.True(Assert.Single(routes.List()).IsPausedOnPurpose);
+    }
+
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(7, true)]
+    public void A_route_shows_that_the_repair_has_paused_it_if_all_nodes_can_read_that(ushort level, bool isShown)
+    {
+        _node.Change(new RaiseLevel { Level = new FeatureLevel(level), NewestAdmission = CommandNumber.None });
+        _node.Checkpoint(GroupId.System);
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        _node.Repair();
+
+        var route = Assert.Single(_node.OpenSystem().Routes.List());
+        Assert.Equal((true, isShown), (route.IsPaused, route.IsPausedByRestore));
     }
 
     [Fact]

@@ -23,6 +23,7 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             OpensAt = head.OpensAt,
             ClosesAt = head.ClosesAt,
             GivesUp = head.GivesUp,
+            IsPausedByRestore = head.PausedByRestore ?? false,
         };
     }
 
@@ -37,6 +38,7 @@ internal sealed class StoredRouteConverter : JsonConverter<StoredRoute>
             OpensAt = value.OpensAt,
             ClosesAt = value.ClosesAt,
             GivesUp = value.GivesUp,
+            PausedByRestore = value.IsPausedByRestore ? true : null,
         };
         var json = value.Spec.ToJson();
         foreach (var (name, field) in JsonSerializer.SerializeToNode(head, ClientJson.Default.RouteHead)!.AsObject())

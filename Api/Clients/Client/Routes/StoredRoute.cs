@@ -28,6 +28,10 @@ public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int Se
 
     /// <summary>When a job that always fails becomes dead; null if the node is of 0.3.1 or earlier.</summary>
     public GivingUp? GivesUp { get; init; }
+
+    /// <summary>Whether a restore, a fill or a repair has paused it, and nobody has paused or resumed it since.
+    /// </summary>
+    public bool IsPausedByRestore { get; init; }
 }
 
 /// <summary>When a route gives up on a job whose attempts all fail at once. The pauses are random, so the times are
@@ -72,6 +76,7 @@ internal sealed record RouteHead(
     bool? OpenNow = null,
     DateTimeOffset? OpensAt = null,
     DateTimeOffset? ClosesAt = null,
-    GivingUp? GivesUp = null);
+    GivingUp? GivesUp = null,
+    bool? PausedByRestore = null);
 
 internal sealed record StoredRoutePage(IReadOnlyList<StoredRoute> Routes, string? Cursor);

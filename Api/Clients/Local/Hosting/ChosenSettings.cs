@@ -5,9 +5,10 @@ namespace TimeMachine.Local;
 /// <summary>Reads the settings that an application chooses for its node.</summary>
 internal static class ChosenSettings
 {
+    public const string BackupDirectory = BackupPrefix + "Directory";
+
     private const string Section = LocalNodeService.Section;
     private const string BackupPrefix = "Backup:";
-    private const string BackupDirectory = BackupPrefix + "Directory";
 
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="choice">The node's directory.</param>

@@ -23,6 +23,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly ILogger _log;
     private readonly TestDirectory? _temporary;
     private readonly LocalDirectory _directory;
+    private readonly string? _backups;
     private readonly AbandonedStores _abandoned;
     private readonly NodeSupervisor _supervisor;
     private readonly Lock _gate = new();
@@ -36,6 +37,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _temporary = choice.IsInheritedByTest() ? new TestDirectory(_log) : null;
         _directory = new LocalDirectory(_temporary?.FullPath ?? choice.FullPath);
         var settings = ChosenSettings.Read(services.GetService<IConfiguration>(), choice, _temporary is not null);
+        _backups = settings.GetValueOrDefault(ChosenSettings.BackupDirectory);
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
         _abandoned = new AbandonedStores(choice, _log);
@@ -178,7 +180,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     {
         try
         {
-            var refusal = DiskRefusal.Find(_directory.FullPath, _services)
+            var refusal = DiskRefusal.Find(_directory.FullPath, _backups, _services)
                 ?? await _abandoned.FindBesideNodeAsync(_stop.Token).ConfigureAwait(false);
             if (refusal is not null)
             {

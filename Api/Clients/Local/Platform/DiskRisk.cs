@@ -19,6 +19,10 @@ internal sealed record DiskRisk(string Place, bool IsTemporary)
         ? "A deployment or a restart can delete all jobs."
         : "Locks and syncs are unreliable there, so jobs can be lost or damaged.";
 
+    /// <summary>Returns whether the variables of a process without a host say that its files need not last.</summary>
+    public static bool IsDevelopment(Func<string, string?> variable) => "Development".Equals(
+        variable("DOTNET_ENVIRONMENT") ?? variable("ASPNETCORE_ENVIRONMENT"), StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Examines a directory, which need not exist yet.</summary>
     /// <returns>Null if no risk is known.</returns>
     public static DiskRisk? Find(string directory)
@@ -33,6 +37,23 @@ internal sealed record DiskRisk(string Place, bool IsTemporary)
             return null;
         }
     }
+
+    /// <summary>Returns a message if the backups in a directory would not last. A network share is fine for them.
+    /// </summary>
+    /// <param name="directory">The directory, which need not exist yet.</param>
+    /// <param name="origin">What has named it, such as a setting.</param>
+    /// <param name="consent">How to accept the risk, such as "add an option".</param>
+    public static string? RefuseBackups(string directory, string origin, string consent) =>
+        Find(directory) is { IsTemporary: true } risk
+            ? $"The backups in '{Path.GetFullPath(directory)}' ({origin}) are {risk.Place}, so a deployment or a "
+                + "restart can delete them. Name a directory on a persistent disk or a network share, or mount one "
+                + $"there. Copy the existing backups first. If they need not last, {consent}, or set "
+                + "DOTNET_ENVIRONMENT to Development."
+            : null;
+
+    /// <summary>Joins two refusals, each of which may be null.</summary>
+    public static string? Join(string? first, string? second) =>
+        first is null || second is null ? first ?? second : $"{first} {second}";
 
     /// <summary>No directory of App Service is safe, and on Windows its share looks like a local drive.</summary>
     public static DiskRisk? OfHost(Func<string, string?> variable) =>

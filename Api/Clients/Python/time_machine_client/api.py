@@ -1318,11 +1318,11 @@ class PastAttempt(TypedDict):
 
 
 class PausedRecord(TypedDict):
-    """A route or a schedule."""
+    """A route, a schedule or a lane."""
     db: 'str'
     """The database."""
     collection: NotRequired['str | None']
-    """The collection of a schedule. Absent for a route."""
+    """The collection of a schedule or a lane. Absent for a route."""
     id: 'str'
     """The id."""
 
@@ -1539,6 +1539,10 @@ class RestoreResult(TypedDict):
     without it. Absent if there are none."""
     different: NotRequired['list[PausedRecord] | None']
     """The other existing routes and schedules that differ from the backup. Absent if there are none."""
+    restored_lanes: NotRequired['list[PausedRecord] | None']
+    """In a cluster that is in use: the lanes that have got the limits of the backup. Absent if there are none."""
+    different_lanes: NotRequired['list[PausedRecord] | None']
+    """The existing lanes whose limits differ from the backup, and stay. Absent if there are none."""
     changed_offset: NotRequired['int | None']
     """For a request without `data`: the offset of the last change of the routes, databases and keys. Absent if
     there was none, or if it has created a key."""
@@ -1576,6 +1580,9 @@ class Route(TypedDict):
     """The highest number of requests per second. Absent if there is no limit."""
     paused: 'bool'
     """True if nothing is sent for now."""
+    paused_by_restore: NotRequired['bool | None']
+    """True if a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since.
+    Otherwise absent."""
     hours: NotRequired['Hours | None']
     """The opening hours. Absent if the route has none."""
     open_now: NotRequired['bool | None']
@@ -3932,7 +3939,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /schedule/{db}/{collection}/{id}/backfill": ["created_count", "filled_count", "warning"],
     "POST /route/{db}": ["version", "warning"],
     "GET /route/{db}": ["cursor", "routes"],
-    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "gives_up", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
+    "GET /route/{db}/{id}": ["attempts_max", "authorities", "backoff_initial_ms", "backoff_max_ms", "client_certificate", "closes_at", "concurrency", "db", "deleting", "gives_up", "headers", "hours", "keep_delivered", "keep_responses", "lease_ms", "method", "mode", "on_dead", "open_now", "opens_at", "paused", "paused_by_restore", "prefer_new", "rate_per_s", "retry_for_ms", "secret_count", "timeout_ms", "type", "version", "webhook_url"],
     "PUT /route/{db}/{id}": ["version", "warning"],
     "PATCH /route/{db}/{id}": ["version", "warning"],
     "DELETE /route/{db}/{id}": ["version", "warning"],
@@ -3972,7 +3979,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/recover": ["absent_nodes", "confirmation", "groups", "risks"],
     "GET /backup": ["active_routes", "count", "cursor", "data", "due", "kind", "losses", "offset"],
     "POST /backup/record": ["status"],
-    "POST /restore": ["changed_offset", "different", "in_doubt", "paused", "paused_again", "paused_routes", "restored", "skipped"],
+    "POST /restore": ["changed_offset", "different", "different_lanes", "in_doubt", "paused", "paused_again", "paused_routes", "restored", "restored_lanes", "skipped"],
     "POST /restore/fill": ["filled", "in_doubt", "losses", "paused", "paused_again"],
     "GET /health": ["reason"],
     "GET /livez": ["reason"],

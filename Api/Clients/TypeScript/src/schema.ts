@@ -3580,11 +3580,11 @@ export interface components {
             /** @description Its job. */
             job: components["schemas"]["JobName"];
         };
-        /** @description A route or a schedule. */
+        /** @description A route, a schedule or a lane. */
         PausedRecord: {
             /** @description The database. */
             db: string;
-            /** @description The collection of a schedule. Absent for a route. */
+            /** @description The collection of a schedule or a lane. Absent for a route. */
             collection?: string | null;
             /** @description The id. */
             id: string;
@@ -3881,6 +3881,10 @@ export interface components {
             paused_again?: components["schemas"]["PausedRecord"][] | null;
             /** @description The other existing routes and schedules that differ from the backup. Absent if there are none. */
             different?: components["schemas"]["PausedRecord"][] | null;
+            /** @description In a cluster that is in use: the lanes that have got the limits of the backup. Absent if there are none. */
+            restored_lanes?: components["schemas"]["PausedRecord"][] | null;
+            /** @description The existing lanes whose limits differ from the backup, and stay. Absent if there are none. */
+            different_lanes?: components["schemas"]["PausedRecord"][] | null;
             /**
              * Format: int64
              * @description For a request without `data`: the offset of the last change of the routes, databases and keys. Absent if there was none, or if it has created a key.
@@ -3958,6 +3962,8 @@ export interface components {
             rate_per_s?: number | null;
             /** @description True if nothing is sent for now. */
             paused: boolean;
+            /** @description True if a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since. Otherwise absent. */
+            paused_by_restore?: boolean | null;
             /** @description The opening hours. Absent if the route has none. */
             hours?: components["schemas"]["Hours"] | null;
             /** @description Whether the route is within its hours now, even if it is paused. Absent without hours. */

@@ -1,6 +1,7 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
@@ -89,6 +90,38 @@ public sealed record BackupPage
         Encode(BackupKind.Databases, databases, DatabaseCodec.Write);
 
     public static byte[] Encode(IReadOnlyList<ApiKey> keys) => Encode(BackupKind.Keys, keys, ApiKeyCodec.Write);
+
+    /// <summary>Encodes the page again, with a route revision of none for each job whose route was deleted by force.
+    /// No route sends such a job, whatever its numbers are. Returns null if the page has no such job.</summary>
+    /// <param name="creations">The <see cref="Route.Created"/> of all routes of the backup.</param>
+    public byte[]? EncodeWithOrphans(IReadOnlyDictionary<RouteKey, CommandNumber> creations)
+    {
+        var jobs = new List<StoredJob>(Jobs);
+        if (!jobs.Exists(job => IsOrphan(job.Row) || (job.Row.Successor is { } next && IsOrphan(next))))
+        {
+            return null;
+        }
+
+        var rows = jobs.ConvertAll(job =>
+        {
+            var writer = new ByteWriter();
+            Marked(job.Row).Write(writer);
+            var state = job.IsClaimed ? JobState.Claimed : job.Row.State;
+            return new BackupRow(job.Key, state, job.Row.Due, writer.Written.ToArray());
+        });
+        var lanes = new List<(JobKey Key, LaneTerms Terms)>(FixedLanes)
+            .ConvertAll(static lane => new LaneView(lane.Key, lane.Terms, ParkedCount: 0, HolderCount: 0));
+        return Encode(Kind, rows, WriteJob, VNode, lanes);
+
+        bool IsOrphan(JobRow row) => row.IsUnfinished && row.RouteRevision != RedriveJob.AnyRevision
+            && (!creations.TryGetValue(row.Route, out var created) || row.RouteRevision < created);
+
+        JobRow Marked(JobRow row)
+        {
+            var marked = IsOrphan(row) ? row with { RouteRevision = CommandNumber.None } : row;
+            return row.Successor is { } next ? marked.WithSuccessor(Marked(next)) : marked;
+        }
+    }
 
     /// <summary>Verifies and decodes a page.</summary>
     /// <returns><see cref="ErrorCode.None"/>, <see cref="ErrorCode.UnsupportedFormat"/>, or

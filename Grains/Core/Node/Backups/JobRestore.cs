@@ -220,9 +220,11 @@ public sealed record JobRestore
 
     /// <summary>A job dies if its route was created after it. That must not count for a route that the backup has never
     /// known. A restored route has the backup's creation number, and a higher revision. An earlier
-    /// restore leaves the same numbers, so they prove nothing in a cluster with other routes.</summary>
+    /// restore leaves the same numbers, so they prove nothing in a cluster with other routes. There, only
+    /// <see cref="BackupPage.EncodeWithOrphans"/> shows which jobs had lost their route in the backup.</summary>
     private CommandNumber RouteRevisionOf(JobRow row) =>
-        Routes.TryGet(row.Route, out var route) && route.Created > row.RouteRevision
+        row.RouteRevision != CommandNumber.None
+        && Routes.TryGet(row.Route, out var route) && route.Created > row.RouteRevision
         && (MayHaveOtherRoutes || route.Created.Index > Numbered || route.Revision.Index < NumbersFrom)
             ? route.Created
             : row.RouteRevision;

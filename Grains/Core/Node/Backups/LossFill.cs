@@ -66,10 +66,10 @@ public sealed class LossFill(JobRestore restore, UnixMs begunAt)
 
     /// <summary>Returns the commands for a page's routes and databases. No API key is filled, because the loss may
     /// include its revocation.</summary>
-    public List<FillCatalog> CommandsFor(BackupPage page) =>
+    public List<FillCatalog> CommandsFor(BackupPage page, FeatureLevel level) =>
     [
         .. page.Routes.Where(route => restore.Wants(route.Key.Database))
-            .Select(route => new FillCatalog { Source = Source, Route = route }),
+            .Select(route => new FillCatalog { Source = Source, Route = Decisions.RouteOf(route, level) }),
         .. page.Databases.Where(database => restore.Wants(database.Name))
             .Select(database => new FillCatalog { Source = Source, Database = database }),
     ];

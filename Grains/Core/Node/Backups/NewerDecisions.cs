@@ -1,5 +1,6 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
 
@@ -35,9 +36,22 @@ public readonly record struct NewerDecisions(RestoreCase Case, RouteTable Routes
     public Route? FindKept(RouteKey key) =>
         Routes.TryGet(key, out var route) && route is { IsStandIn: false, IsDeleting: false } ? route : null;
 
+    /// <summary>Returns whether a lane stays as it is. One with jobs does so even without fixed limits, because an
+    /// operator may have removed them. The jobs of stopped nodes enter their lanes before the limits arrive.</summary>
+    public bool Keeps(LaneView lane) =>
+        lane.IsFixed || (Case == RestoreCase.InUse && lane.HolderCount + lane.ParkedCount > 0);
+
     /// <summary>In a new cluster, the paused route holds the job back instead, unless it was resumed.</summary>
     internal bool PutsInDoubt(JobRow saved) => Doubts.CanApplyTo(saved) && Case != RestoreCase.StayedStopped
         && (Case == RestoreCase.InUse || FindKept(saved.Route) is { IsPaused: false });
+
+    /// <summary>Returns a route as a command must write it. It shows that its pause is only the restore's, unless an
+    /// operator has paused it before or after the backup.</summary>
+    public Route RouteOf(Route saved, FeatureLevel level) => saved with
+    {
+        IsPausedByRestore = level >= FeatureLevel.RestorePauses && !saved.IsPaused
+            && FindKept(saved.Key) is not { IsPausedOnPurpose: true },
+    };
 
     /// <summary>Returns a missing schedule as it comes back.</summary>
     internal ScheduleRow ScheduleOf(ScheduleRow saved)

@@ -47,7 +47,8 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
     private static void Replace(SystemStateMachine system, Route route)
     {
         var revision = new CommandNumber(system.Routes.Revision.Value + 1);
-        system.Put(route with { Revision = revision, IsPaused = true });
+        var isOwnPause = !route.IsPausedOnPurpose && system.Level >= FeatureLevel.RestorePauses;
+        system.Put(route with { Revision = revision, IsPaused = true, IsPausedByRestore = isOwnPause });
     }
 
     /// <summary>A lost row or entry may have revoked a key, which must then not work again.</summary>
@@ -70,19 +71,18 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         var highest = revisions.Append(system.Routes.Revision).Append(used.Revision).Max().Index;
         var numbered = system.Applied + system.NumbersAhead;
         var numbersFrom = (highest > numbered ? highest : numbered) + MajorityRecovery.NumbersApart;
-        system.Raise(FeatureLevel.Doubts);
+
+        // The level may be lost. A node that is alone has no older peer, so it need not wait for its next start.
+        var isAlone = !rows.HasGapIn(SystemRows.NodeSpace) && system.Nodes.List().Count() == 1;
+        system.Raise(isAlone && system.Level == FeatureLevel.First ? FeatureLevel.RestorePauses : FeatureLevel.Doubts);
         system.RecordLoss(now);
         var uncertain = system.Routes.List()
             .Where(route => hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))
             .Select(static route => route.IsStandIn ? route : route with { Created = Route.CreatedBeforeAll })
             .ToList();
         uncertain.ForEach(route => result.AddPaused(route.Key.ToString()));
-
-        // 'tm backup resume' recognizes an operator's pause by its low revision, and leaves it.
-        system.Routes.Advance(CommandNumber.At(highest + 1, 0));
-        uncertain.FindAll(static route => route.IsPaused).ForEach(route => Replace(system, route));
         system.Routes.Advance(CommandNumber.At(numbersFrom, 0));
-        uncertain.FindAll(static route => !route.IsPaused).ForEach(route => Replace(system, route));
+        uncertain.ForEach(route => Replace(system, route));
         foreach (var key in used.Keys.Where(key => system.FindRoute(key) is null).Order())
         {
             var standIn = new Route { Key = key, WebhookUrl = "", LeaseMs = LeaseMs, TimeoutMs = TimeoutMs };

@@ -13,7 +13,8 @@ public sealed record FillCatalog : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.FillCatalog;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Doubts;
+    public override FeatureLevel LevelNeeded =>
+        FeatureLevel.Doubts.With(FeatureLevel.RestorePauses, Route is { IsPausedByRestore: true });
 
     public FillSource Source { get; init; }
 

@@ -32,12 +32,12 @@ public abstract record SwitchRoute : SystemCommand
             return new JobAnswer(ErrorCode.RouteDeleted, present.Revision);
         }
 
-        if (present.IsPaused == Pauses)
+        if (present.IsPaused == Pauses && !present.IsPausedByRestore)
         {
             return new JobAnswer(ErrorCode.None, present.Revision);
         }
 
-        system.Put(present with { Revision = number, IsPaused = Pauses });
+        system.Put(present with { Revision = number, IsPaused = Pauses, IsPausedByRestore = false });
         return new JobAnswer(ErrorCode.None, number) { HasChanged = true };
     }
 }
