@@ -163,7 +163,7 @@ public sealed partial class SimNode
             if (raft.Log.TryGet(index, out var entry) && entry.Kind == EntryKind.Commands
                 && CommandBatch.TryDecode(entry.Payload, out var commands) == ErrorCode.None
                 && (CommandBatch.RulesOf(entry.Payload.Span) > LevelMax
-                    || commands.Any(IsUnknown) || commands.Any(IsOfLevel6)
+                    || commands.Any(IsUnknown) || (LevelMax.Value < 6 && commands.Any(IsOfLevel6))
                     || (LevelMax.Value < 5 && commands.Any(IsOfLanes))))
             {
                 _run.World.Violate("unknown-kind", $"node {Id} cannot read entry {entry.Index} of group {raft.Group}");
