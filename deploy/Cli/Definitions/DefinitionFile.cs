@@ -46,10 +46,9 @@ internal sealed class DefinitionFile(TextFile file, Problems problems, Definitio
     private IEnumerable<Entry> ReadYaml(string text) => Output.IsTableHeader(text)
         ? throw new InvalidDataException(Output.TableAdvice)
         : new YamlInput(text, file.Limits).ReadDocuments().Where(static json => json != "null")
-            .SelectMany(static json =>
-                json[0] == '[' ? JsonText.Parse(json).EnumerateArray().AsEnumerable() : [JsonText.Parse(json)])
-            .Select(static (item, index) => new Entry(
-                $"item {index + 1}", item.ValueKind == JsonValueKind.Object ? JsonText.FieldsOf($"{item}") : []));
+            .SelectMany(static json => json[0] == '[' ? JsonText.ItemsOf(json) : [json])
+            .Select(static (item, index) =>
+                new Entry($"item {index + 1}", item[0] == '{' ? JsonText.FieldsOf(item) : []));
 
     private static string? FieldOf(string title) => Bodies
         .SelectMany(static body => body.Fields.Keys.Concat(body.ReadOnlyFields))

@@ -13,7 +13,7 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
     {
         foreach (var scope in file.Scopes.Union(file.Scopes.Select(RoutesOf)))
         {
-            _current[scope] = (await scope.ReadAsync(session)).ToDictionary(static one => one.Id);
+            _current[scope] = (await scope.ReadAsync(session, file)).ToDictionary(static one => one.Id);
         }
 
         var changes = new List<Change>();

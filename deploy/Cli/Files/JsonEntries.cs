@@ -83,7 +83,7 @@ internal sealed class JsonEntries(StrictReader reader)
         }
     }
 
-    private List<Entry> Parse(string json, int line, string item)
+    private IEnumerable<Entry> Parse(string json, int line, string item)
     {
         try
         {
@@ -95,7 +95,7 @@ internal sealed class JsonEntries(StrictReader reader)
             }
 
             return items is not null
-                ? [.. items.Select((one, index) => new Entry($"line {line}, item {index + 1}", JsonText.FieldsOf(one)))]
+                ? items.Select((one, index) => EntryOf($"line {line}, item {index + 1}", one))
                 : [new Entry($"line {line}{item}", fields)];
         }
         catch (JsonException error)
@@ -111,10 +111,22 @@ internal sealed class JsonEntries(StrictReader reader)
     private static IEnumerable<string>? ItemsOfPage(Dictionary<string, string> fields) =>
         fields.Count == 2 && fields.ContainsKey("cursor")
         && fields.Values.FirstOrDefault(static value => value[0] == '[') is { } items
-            ? JsonText.Parse(items).EnumerateArray().Select(static item => item.ValueKind == JsonValueKind.Object
-                ? item.GetRawText()
-                : throw new FormatException("Each item must be a JSON object, in braces."))
+            ? JsonText.ItemsOf(items)
             : null;
+
+    private static Entry EntryOf(string place, string item)
+    {
+        try
+        {
+            return item[0] == '{'
+                ? new Entry(place, JsonText.FieldsOf(item))
+                : Entry.Unreadable(place, "Each item must be a JSON object, in braces.");
+        }
+        catch (FormatException error)
+        {
+            return Entry.Unreadable(place, error.Message);
+        }
+    }
 
     /// <summary>Only finds the end of an object. The parser then checks it. The serializer can read an array in parts
     /// too, but does not report the lines of its items.</summary>

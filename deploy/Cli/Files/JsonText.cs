@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 namespace TimeMachine.Cli.Files;
 
 /// <summary>Takes JSON apart without rewriting its values, so that a meta keeps its bytes.</summary>
+/// <remarks>Only <see cref="Parse"/> builds a document, which takes up to 20 times the memory of its text.</remarks>
 internal static class JsonText
 {
     /// <summary>The depth of a meta, and room for the objects around it.</summary>
@@ -18,8 +19,10 @@ internal static class JsonText
     {
         try
         {
-            JsonDocument.Parse(text, new() { MaxDepth = depthMax }).Dispose();
-            return true;
+            var reader = new Utf8JsonReader(Input.Utf8.GetBytes(text), new() { MaxDepth = depthMax });
+            reader.Read();
+            reader.Skip();
+            return !reader.Read();
         }
         catch (JsonException)
         {
@@ -31,13 +34,13 @@ internal static class JsonText
     /// <exception cref="FormatException">A name is repeated or invalid.</exception>
     public static Dictionary<string, string> FieldsOf(string json)
     {
-        using var document = JsonDocument.Parse(json, Options);
         var fields = new Dictionary<string, string>();
-        foreach (var field in document.RootElement.EnumerateObject())
+        foreach (var field in PartsOf(json, JsonTokenType.StartObject).Chunk(2))
         {
-            if (!fields.TryAdd(Unescape(() => field.Name, "A name " + HalfPair), field.Value.GetRawText()))
+            var name = Unescape(field[0], "A name " + HalfPair);
+            if (!fields.TryAdd(name, field[1]))
             {
-                throw new FormatException($"{Problems.Short(field.Name)} is given twice.");
+                throw new FormatException($"{Problems.Short(name)} is given twice.");
             }
         }
 
@@ -45,15 +48,13 @@ internal static class JsonText
     }
 
     /// <summary>Returns the JSON of each item of an array.</summary>
-    public static IEnumerable<string> ItemsOf(string json) =>
-        Parse(json).EnumerateArray().Select(static item => item.GetRawText());
+    public static IEnumerable<string> ItemsOf(string json) => PartsOf(json, JsonTokenType.StartArray);
 
     /// <summary>Returns the text of a JSON string.</summary>
     /// <exception cref="FormatException">It is another value. The message continues a sentence.</exception>
-    public static string TextOf(string json) =>
-        json[0] != '"' ? throw new FormatException("must be a string. Put it in double quotes.")
-        : json.Contains('\\', StringComparison.Ordinal) ? Unescape(() => Parse(json).GetString()!, HalfPair)
-        : json[1..^1];
+    public static string TextOf(string json) => json[0] == '"'
+        ? Unescape(json, HalfPair)
+        : throw new FormatException("must be a string. Put it in double quotes.");
 
     /// <summary>Writes a JSON string in which letters stay readable.</summary>
     public static string Quote(string text) =>
@@ -82,11 +83,40 @@ internal static class JsonText
         return $"The JSON is not valid at character {column}. {cause}";
     }
 
-    private static string Unescape(Func<string> read, string problem)
+    /// <summary>Returns the JSON of each item of an array, or of the names and values of an object in turn.</summary>
+    private static List<string> PartsOf(string json, JsonTokenType start)
+    {
+        var bytes = Input.Utf8.GetBytes(json);
+        var reader = new Utf8JsonReader(bytes, new() { MaxDepth = DepthMax });
+        if (!reader.Read() || reader.TokenType != start)
+        {
+            throw new InvalidOperationException($"The JSON begins with {reader.TokenType} instead of {start}.");
+        }
+
+        var parts = new List<string>();
+        while (reader.Read() && reader.CurrentDepth > 0)
+        {
+            var first = (int)reader.TokenStartIndex;
+            var isName = reader.TokenType == JsonTokenType.PropertyName;
+            if (!isName)
+            {
+                reader.Skip();
+            }
+
+            var length = isName ? reader.ValueSpan.Length + "\"\"".Length : (int)reader.BytesConsumed - first;
+            parts.Add(Input.Utf8.GetString(bytes, first, length));
+        }
+
+        // This throws if anything follows.
+        reader.Read();
+        return parts;
+    }
+
+    private static string Unescape(string json, string problem)
     {
         try
         {
-            return read();
+            return json.Contains('\\', StringComparison.Ordinal) ? Parse(json).GetString()! : json[1..^1];
         }
         catch (InvalidOperationException error)
         {

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -76,13 +77,13 @@ internal sealed partial class YamlInput(string text, FileLimits limits)
 
     private string ReadSequence(int depth)
     {
-        var items = new List<string>();
+        var json = new StringBuilder("[");
         while (!_parser.TryConsume<SequenceEnd>(out _))
         {
-            items.Add(ReadValue(depth));
+            json.Append(json.Length > 1 ? "," : "").Append(ReadValue(depth));
         }
 
-        return $"[{string.Join(',', items)}]";
+        return json.Append(']').ToString();
     }
 
     private string ReadMapping(int depth)

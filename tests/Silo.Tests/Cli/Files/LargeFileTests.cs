@@ -1,3 +1,5 @@
+using System.Text;
+using TimeMachine.Cli.Files;
 using TimeMachine.Silo.Tests.Documents;
 
 namespace TimeMachine.Silo.Tests.Cli.Files;
@@ -14,6 +16,49 @@ public sealed class LargeFileTests(TutorialNode node) : FileTests(node)
         Tm.MemoryBytes = 64 << 20;
 
         AssertRefused(message, await RunAsync(command, start + string.Concat(Enumerable.Repeat(line, 100_000))));
+    }
+
+    [Fact]
+    public void A_document_is_taken_apart_without_memory_for_each_of_its_values()
+    {
+        var list = $"[{string.Join(',', Enumerable.Repeat('1', 3_000_000))}]";
+        var (json, lists) = ($"{{\"a\":{list}}}", $"[{list}]");
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var parts = (JsonText.IsValid(json), JsonText.FieldsOf(json)["a"], JsonText.ItemsOf(lists).Single());
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8 * json.Length);
+        Assert.Equal((true, list, list), parts);
+    }
+
+    [Fact]
+    public void The_items_of_a_page_are_built_one_at_a_time()
+    {
+        const int ItemCount = 500_000;
+        var page = $"{{\"cursor\":null,\"routes\":[{string.Join(',', Enumerable.Repeat("{}", ItemCount))}]}}";
+        using var bytes = new MemoryStream(Encoding.UTF8.GetBytes(page));
+        using var reader = new StrictReader(bytes, Encoding.UTF8, advice: "") { RecordMebiCharsMax = 4 };
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var first = new JsonEntries(reader).ReadAll().First();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 128 * ItemCount);
+        Assert.Equal("line 1, item 1", first.Place);
+    }
+
+    [Fact]
+    public async Task A_small_file_can_be_applied_to_a_collection_that_would_not_fit_into_the_memory()
+    {
+        const string Start = "databases:\n  $DB:\n    schedules:\n      c:\n";
+        await CreateRouteAsync();
+        AssertDone(await RunAsync("apply", Start + string.Concat(Enumerable.Range(0, 300).Select(static id =>
+            $"        s{id}: {{cron: 0 9 * * *, route: hook, meta: {new string('a', 200_000)}}}\n"))));
+        AssertDone(await RunAsync("apply", Start + "        added: {cron: 0 9 * * *, route: hook}\n"));
+
+        using var tm = Tm.Start("apply ~/file --prune --dry-run", ("DOTNET_GCHeapHardLimit", "0x6000000"));
+
+        Assert.Equal(0, await tm.StatusAsync());
+        Assert.Equal(300, tm.Output.Split("delete schedule").Length - 1);
     }
 
     [Fact]
