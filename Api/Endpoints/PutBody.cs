@@ -57,6 +57,22 @@ public sealed class PutBody
         return problem is null ? JsonSerializer.Serialize(result, result.GetType(), ApiJson.Strict) : null;
     }
 
+    /// <summary>Returns the credentials of which a valid PUT of a route keeps all or a part.</summary>
+    /// <param name="id">The last name in the path.</param>
+    /// <param name="json">The body.</param>
+    public static IEnumerable<string> KeptCredentials(string id, string json)
+    {
+        var route = (RoutePatchRequest)StrictJson.Read(Encoding.UTF8.GetBytes(json), typeof(RoutePatchRequest), out _)!;
+        route.Check(id, out var spec);
+        (string Field, bool IsKept)[] credentials =
+        [
+            ("headers", spec.Headers?.Any(static header => header.Value is null or "") != false),
+            ("secrets", spec.Secrets?.Contains("") != false),
+            ("client_certificate", spec.ClientCertificate is null),
+        ];
+        return credentials.Where(static one => one.IsKept).Select(static one => one.Field);
+    }
+
     private static IEnumerable<string> NamesOf(Type type) => StrictJson.FieldsOf(type).Select(field => field.Name);
 
     private static object PredictSchedule(object body, string id, bool isNew) =>

@@ -7,6 +7,7 @@ namespace TimeMachine.Grains.Interfaces.Validation;
 public static class WebhookUrlRules
 {
     private const string Field = "webhook_url";
+    private const string OtherOrigin = "has another scheme, host or port, which must not get the stored";
     private const int PortMax = 65_535;
 
     private static readonly string Limit =
@@ -48,6 +49,23 @@ public static class WebhookUrlRules
             ? Refuse("must have no user, password or fragment")
             : CheckHost(parsed, out target);
     }
+
+    /// <summary>Returns the error if stored credentials would follow a route to another scheme, host or port;
+    /// otherwise null.</summary>
+    /// <param name="storedUrl">The route's present URL.</param>
+    /// <param name="url">Its new URL.</param>
+    /// <param name="keptFields">The fields with credentials that the change keeps.</param>
+    public static ErrorReply? CheckMove(string storedUrl, string url, IReadOnlyList<string> keptFields) =>
+        keptFields is [] || OriginOf(storedUrl) == OriginOf(url)
+            ? null
+            : Refuse($"{OtherOrigin} {string.Join(" and ", keptFields)}. "
+                + "In the same request, give each value again, or remove it with an empty list or text");
+
+    /// <summary>Returns whether an error's message is one of <see cref="CheckMove"/>.</summary>
+    public static bool IsOfMove(string? message) => message?.Contains(OtherOrigin, StringComparison.Ordinal) == true;
+
+    private static (string Scheme, string Host, int Port)? OriginOf(string url) =>
+        Check(url, out var parsed) is null ? (parsed!.Scheme, parsed.IdnHost.TrimEnd('.'), parsed.Port) : null;
 
     private static ErrorReply? CheckHost(Uri parsed, out Uri? target)
     {

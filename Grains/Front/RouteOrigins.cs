@@ -1,5 +1,4 @@
 using TimeMachine.Core.Catalog;
-using TimeMachine.Grains.Delivery;
 using TimeMachine.Grains.Interfaces.Validation;
 using ErrorReply = TimeMachine.Grains.Interfaces.ErrorReply;
 
@@ -22,12 +21,7 @@ internal static class RouteOrigins
             ("client_certificate", stored.ClientCertificate.Length > 0 && KeepsCertificate(edit)),
         ];
         var carried = credentials.Where(static one => one.IsCarried).Select(static one => one.Field).ToList();
-        return carried.Count == 0 || OriginOf(stored.WebhookUrl) == OriginOf(edit.Values.WebhookUrl)
-            ? null
-            : InvalidField.Because(
-                "webhook_url",
-                $"has another scheme, host or port, which must not get the stored {string.Join(" and ", carried)}. "
-                + "In the same request, give each value again, or remove it with an empty list or text");
+        return WebhookUrlRules.CheckMove(stored.WebhookUrl, edit.Values.WebhookUrl, carried);
     }
 
     private static bool KeepsHeaders(RouteEdit edit) =>
@@ -37,9 +31,4 @@ internal static class RouteOrigins
         !edit.Fields.HasFlag(RouteFields.Secrets) || edit.Values.Secrets.Any(static secret => secret.IsEmpty);
 
     private static bool KeepsCertificate(RouteEdit edit) => !edit.Fields.HasFlag(RouteFields.ClientCertificate);
-
-    private static (string Scheme, string Host, int Port)? OriginOf(string url) =>
-        WebhookUrlRules.Check(url, out var parsed) is null
-            ? (parsed!.Scheme, WebhookTargets.HostOf(parsed), parsed.Port)
-            : null;
 }

@@ -1,5 +1,6 @@
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Cli.Files;
+using TimeMachine.Grains.Interfaces.Validation;
 
 namespace TimeMachine.Cli.Definitions;
 
@@ -85,6 +86,11 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
                 + "no credentials. Add them to the file, or first create the route with them.");
         }
 
+        if (current is not null && change.Affects("webhook_url"))
+        {
+            CheckMove(current, wanted);
+        }
+
         if (change.Affects("hours") && wanted.TextOf("hours", "time_zone") is { } zone && Zones.IdOf(zone) is null)
         {
             throw wanted.Refuse($"hours.time_zone must be a time zone, such as Europe/Berlin, but is '{zone}'.");
@@ -94,6 +100,15 @@ internal sealed class Planner(Session session, DefinitionSet file, Problems prob
         CheckRoute(wanted, wanted.AlertRoute, isRequired: change.Differences.Count > 0);
         CheckRoute(wanted, wanted.OnDead, isRequired: false);
         return change;
+    }
+
+    private static void CheckMove(Definition current, Definition wanted)
+    {
+        var kept = PutBody.KeptCredentials(wanted.Id, JsonText.ObjectOf(wanted.Body)).Where(current.Shows).ToList();
+        if (WebhookUrlRules.CheckMove(current.TextOf("webhook_url")!, wanted.TextOf("webhook_url")!, kept) is { } error)
+        {
+            throw wanted.Refuse(error.Message);
+        }
     }
 
     private void CheckRoute(Definition user, string? id, bool isRequired)

@@ -1,3 +1,5 @@
+using TimeMachine.Grains.Interfaces.Validation;
+
 namespace TimeMachine.Cli.Shell;
 
 /// <summary>Says what to do about an error, in the terms of <c>tm</c>.</summary>
@@ -19,6 +21,9 @@ internal static class Hints
         { Code: "E024" } when session.Credentials.LastToken is not null => "To sign in again, run 'tm login'.",
         { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'. "
             + "If the cluster uses OpenID Connect, give no key, and run 'tm login'.",
+        { Code: "E001" } error when WebhookUrlRules.IsOfMove(error.Message) =>
+            "Give them again with --header, --secret and --client-certificate. "
+            + "To remove them, give --header none, --secret none, and an empty file as --client-certificate.",
         { Code: "E001", Details.Field: { } field } when session.OptionFor(field) is { } option
             && option != $"--{field}" => $"The option {option} sets {field}.",
         { Code: "E002" } => "'tm job list DATABASE COLLECTION' shows the jobs. Finished jobs disappear after a day. "
