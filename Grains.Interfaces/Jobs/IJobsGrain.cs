@@ -87,7 +87,8 @@ public interface IJobsGrain : IGrainWithStringKey
     public Task<LaneReply> GetLaneAsync(string key);
 
     /// <summary>Sets the limits of the lane that <see cref="LaneSpec.Key"/> names. They hold until they are removed,
-    /// whatever its jobs say, and also while it has none. It needs feature level 5.</summary>
+    /// whatever its jobs say, and also while it has none. If you set one limit, the lane keeps the other. With
+    /// neither, it gets one slot and no gap. It needs feature level 5.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("set-lane-limits")]
     public Task<LaneReply> SetLaneLimitsAsync(LaneSpec lane);

@@ -16,8 +16,32 @@ internal sealed class CollectionLanes(CollectionName name, IVNodes vnodes, TimeP
         AskAsync(new LaneSpec { Key = key }, static lane => new GetLane { Key = lane });
 
     /// <inheritdoc cref="IJobsGrain.SetLaneLimitsAsync"/>
-    public Task<LaneReply> SetLimitsAsync(LaneSpec spec) =>
-        AskAsync(spec, lane => ChangeOf(lane, LaneMapper.TermsOf(spec)));
+    public async Task<LaneReply> SetLimitsAsync(LaneSpec spec)
+    {
+        var terms = LaneMapper.TermsOf(spec);
+
+        // Without a named limit, both get their defaults: older clients send their values, but do not name them.
+        if (spec is not null && spec.NamesConcurrency != spec.NamesGap)
+        {
+            var read = await AskAsync(spec, static lane => new GetLane { Key = lane });
+            if (read.Lane?.Lane is not { } present)
+            {
+                return read;
+            }
+
+            if (KeptLimits.WouldDrop(spec, LaneMapper.TermsOf(present)))
+            {
+                if (spec.Concurrency > 1)
+                {
+                    return new LaneReply { Error = KeptLimits.HasGap("concurrency", present.GapMs) };
+                }
+
+                terms = LaneMapper.TermsOf(present);
+            }
+        }
+
+        return await AskAsync(spec!, lane => ChangeOf(lane, terms));
+    }
 
     /// <inheritdoc cref="IJobsGrain.RemoveLaneLimitsAsync"/>
     public Task<LaneReply> RemoveLimitsAsync(string key) =>

@@ -23,11 +23,12 @@ internal sealed class KeptLimits(IVNodes vnodes)
         (present.GapMs > 0 && !given.NamesGap) || (present.Concurrency > 1 && !given.NamesConcurrency);
 
     /// <summary>Returns the error if the job has contradicted its lane's gap; otherwise null.</summary>
-    public static ErrorReply? ErrorOf(in JobAnswer answer) => answer.Body is LaneView { Terms.GapMs: var gapMs }
-        ? InvalidField.Because(
-            "lane.concurrency",
-            $"must be 1 while the lane has a gap of {gapMs} ms. To remove the gap, also set gap_ms to 0")
-        : null;
+    public static ErrorReply? ErrorOf(in JobAnswer answer) =>
+        answer.Body is LaneView { Terms.GapMs: var gapMs } ? HasGap("lane.concurrency", gapMs) : null;
+
+    /// <summary>Returns the refusal of a field that asks for several slots, without naming the lane's gap.</summary>
+    public static ErrorReply HasGap(string field, long gapMs) => InvalidField.Because(
+        field, $"must be 1 while the lane has a gap of {gapMs} ms. To remove the gap, also set gap_ms to 0");
 
     /// <inheritdoc cref="IVNodes.AskAllAsync"/>
     public Task<JobAnswer[]> AskAllAsync(List<Write> writes) => writes.Exists(NeedsRead)

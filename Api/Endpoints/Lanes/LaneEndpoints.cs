@@ -27,7 +27,8 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
 
     /// <summary>Set the limits of a lane</summary>
     /// <remarks>The limits apply at once, and hold until you delete them: no job changes them, and they outlast the
-    /// lane's jobs. It needs feature level 5.</remarks>
+    /// lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap. It
+    /// needs feature level 5.</remarks>
     [Body("""{"concurrency":4}""")]
     [WithoutRead("LaneChange", OwnLimits)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseBytesFull)]

@@ -50,6 +50,35 @@ public sealed class LaneTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("""{"gap_ms":3000}""", """{"concurrency":1}""", 1, 3_000)]
+    [InlineData("""{"gap_ms":3000}""", """{"gap_ms":0}""", 1, 0)]
+    [InlineData("""{"gap_ms":3000}""", """{"concurrency":4,"gap_ms":0}""", 4, 0)]
+    [InlineData("""{"concurrency":4}""", """{"gap_ms":0}""", 4, 0)]
+    [InlineData("""{"concurrency":4}""", """{"concurrency":1}""", 1, 0)]
+    [InlineData("""{"concurrency":4}""", """{"gap_ms":5}""", 1, 5)]
+    [InlineData("""{"concurrency":4}""", "{}", 1, 0)]
+    public async Task Setting_one_limit_keeps_the_other(string first, string next, int slots, int gapMs)
+    {
+        await SendAsync("PUT", Lane, first);
+
+        await SendAsync("PUT", Lane, next);
+
+        Assert.Equal((slots, gapMs), await LimitsAsync());
+    }
+
+    [Fact]
+    public async Task Several_slots_cannot_be_set_without_naming_the_gap_of_the_lanes_jobs()
+    {
+        await PutAsync("{k}a", """{"gap_ms":3000}""");
+
+        var refused = await _host.SendAsync("PUT", Lane, """{"concurrency":4}""");
+
+        Assert.Equal((400, "concurrency"), (refused.Status, refused.Field));
+        Assert.Contains("a gap of 3000 ms. To remove the gap, also set gap_ms to 0", refused.Text, Ordinal);
+        Assert.Equal((1, 3_000), await LimitsAsync());
+    }
+
+    [Theory]
     [InlineData("""{"gap_ms":3000}""", "{}", 1, 3_000)]
     [InlineData("""{"gap_ms":3000}""", """{"concurrency":1}""", 1, 3_000)]
     [InlineData("""{"gap_ms":3000}""", """{"gap_ms":0}""", 1, 0)]

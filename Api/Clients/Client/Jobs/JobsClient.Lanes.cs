@@ -16,7 +16,8 @@ public sealed partial class JobsClient
 
     /// <summary>Sets the limits of a lane, without creating a job. They hold until they are removed, whatever limits
     /// its jobs name. It needs feature level 5.</summary>
-    /// <param name="lane">The key and the limits. A limit that is null gets its default.</param>
+    /// <param name="lane">The key and the limits. If only one limit is null, the lane keeps it. If both are, it gets
+    /// one slot and no gap.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The lane. If the API key lacks the scope <c>read</c>, its counts are zero.</returns>
     public Task<WaitingLane> SetLaneLimitsAsync(JobLane lane, CancellationToken cancellationToken = default)

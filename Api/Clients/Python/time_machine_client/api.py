@@ -1021,10 +1021,11 @@ class LaneChange(TypedDict):
 class LaneLimits(TypedDict):
     """The limits of a lane. Unknown fields are refused."""
     concurrency: NotRequired['int | None']
-    """How many jobs of the lane may run at once. With more than one, there is no order. Default: 1."""
+    """How many jobs of the lane may run at once. With more than one, there is no order. In a lane that has a gap,
+    more than one also needs a `gap_ms` of 0."""
     gap_ms: NotRequired['int | None']
-    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It
-    needs a concurrency of 1. Default: 0."""
+    """The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. A gap
+    sets the concurrency to 1."""
 
 
 class LaneSpec(TypedDict):

@@ -224,7 +224,7 @@ export interface paths {
         get: operations["getLane"];
         /**
          * Set the limits of a lane
-         * @description The limits apply at once, and hold until you delete them: no job changes them, and they outlast the lane's jobs. It needs feature level 5.
+         * @description The limits apply at once, and hold until you delete them: no job changes them, and they outlast the lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap. It needs feature level 5.
          */
         put: operations["putLane"];
         post?: never;
@@ -3077,12 +3077,12 @@ export interface components {
         LaneLimits: {
             /**
              * Format: int64
-             * @description How many jobs of the lane may run at once. With more than one, there is no order. Default: 1.
+             * @description How many jobs of the lane may run at once. With more than one, there is no order. In a lane that has a gap, more than one also needs a `gap_ms` of 0.
              */
             concurrency?: number | null;
             /**
              * Format: int64
-             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. It needs a concurrency of 1. Default: 0.
+             * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. A gap sets the concurrency to 1.
              */
             gap_ms?: number | null;
         };

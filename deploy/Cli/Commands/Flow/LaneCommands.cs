@@ -48,8 +48,8 @@ internal sealed class LaneCommands(Session session)
     {
         Field[] limits =
         [
-            Field.Number("--concurrency", "concurrency", "How many jobs of the lane may run at once. Default: 1"),
-            Field.Duration("--gap", "gap_ms", "The least time from the end of an attempt to the next. Default: 0s"),
+            Field.Number("--concurrency", "concurrency", "How many jobs of the lane may run at once"),
+            Field.Duration("--gap", "gap_ms", "The least time from the end of an attempt to the next"),
         ];
         return session.Command(
             "set",
@@ -58,7 +58,8 @@ internal sealed class LaneCommands(Session session)
 
               tm lane set shop orders customer-7 --concurrency 4
 
-            They hold until 'tm lane reset', even while the lane is empty.
+            They hold until 'tm lane reset', even while the lane is empty. The lane keeps a limit that you leave out.
+            A gap needs a single slot, so it sets the concurrency to 1. To remove it, give --gap 0s.
             """,
             [_shared.Database, _collection, _key, .. limits],
             () => Field.Read(session, limits) is { Count: > 0 } given

@@ -24,7 +24,7 @@ internal sealed class ShopLane(string key, Draws draws)
 
     public LaneSpec DrawLimits() => draws.Pick(_usual) with { NamesLimits = true };
 
-    public LaneSpec DrawFixedLimits() => draws.Pick(Limits) with { Key = key };
+    public LaneSpec DrawFixedLimits() => draws.Pick(Limits) with { Key = key, NamesLimits = true };
 
     public void Note(LimitChangeKind kind, Period request, LaneSpec? limits = null) =>
         Changes.Add(new LimitChange(kind, request, limits));

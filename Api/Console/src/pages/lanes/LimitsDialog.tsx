@@ -12,7 +12,9 @@ export function LimitsDialog({ db, lane }: { db: string; lane?: LaneSummary }) {
       await ok(rest.DELETE("/lane/{db}/{collection}/{key}", { params: { path } }));
       return "The lane has no fixed limits now.";
     }
-    await ok(rest.PUT("/lane/{db}/{collection}/{key}", { params: { path }, body }));
+    // The lane would keep a limit that is not named, but an empty field removes it.
+    const both = { concurrency: 1, gap_ms: 0, ...body };
+    await ok(rest.PUT("/lane/{db}/{collection}/{key}", { params: { path }, body: both }));
     return "The limits are saved.";
   };
   return (
