@@ -1,8 +1,12 @@
+using System.Collections.Immutable;
 using TimeMachine.Api.Access;
+using KeyGroup = System.Collections.Generic.Dictionary<
+    (System.UInt128 Low, System.UInt128 High), TimeMachine.Grains.Interfaces.StoredKey>;
 
 namespace TimeMachine.Api.Hosting;
 
-/// <summary>Provides the stored keys in the separate process. Fetches them on demand, at most once a second.</summary>
+/// <summary>Provides the stored keys in the separate process. Fetches their changes on demand, at most once a second.
+/// </summary>
 internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clock, ILogger<ClusterKeys> log)
     : IKeySource, IDisposable
 {
@@ -48,8 +52,8 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
 
     private StoredKeys Find(Answer answer, byte[] sha256) => new()
     {
-        Keys = answer.ByHash.TryGetValue(KeyRing.KeyOf(sha256), out var key) ? [key] : [],
-        NowMs = answer.Keys.NowMs + (long)clock.GetElapsedTime(answer.AskedAt).TotalMilliseconds,
+        Keys = answer.Groups[sha256[0]].TryGetValue(KeyRing.KeyOf(sha256), out var key) ? [key] : [],
+        NowMs = answer.NowMs + (long)clock.GetElapsedTime(answer.AskedAt).TotalMilliseconds,
     };
 
     private async Task AskAsync()
@@ -57,8 +61,12 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         var askedAt = clock.GetTimestamp();
         try
         {
-            var keys = await grains.Keys().ReadHashesAsync().WaitAsync(Patience, clock);
-            _latest = new Answer(keys.OrThrow(), askedAt);
+            var known = _latest is { Digests.IsDefaultOrEmpty: false } last ? last : null;
+            var read = known is null
+                ? grains.Keys().ReadHashesAsync()
+                : grains.Keys().ReadChangedHashesAsync(known.Digests);
+            var keys = (await read.WaitAsync(Patience, clock)).OrThrow();
+            _latest = new Answer(Merge(known, keys), keys.Digests, keys.NowMs, askedAt);
             _isAway = false;
         }
         // After any failure, the last keys stay valid for a while, and the next request retries.
@@ -73,12 +81,22 @@ internal sealed partial class ClusterKeys(IGrainFactory grains, TimeProvider clo
         }
     }
 
-    private sealed record Answer(StoredKeys Keys, long AskedAt)
+    /// <summary>Replaces the groups whose digests have changed. The cluster never stores a hash twice.</summary>
+    private static KeyGroup[] Merge(Answer? known, StoredKeys reply)
     {
-        /// <summary>The cluster never stores a hash twice.</summary>
-        public Dictionary<(UInt128 Low, UInt128 High), StoredKey> ByHash { get; } =
-            Keys.Keys.ToDictionary(static key => KeyRing.KeyOf(key.Sha256.AsSpan()));
+        var sent = reply.Keys.ToLookup(static key => (int)key.Sha256[0]);
+        var groups = new KeyGroup[byte.MaxValue + 1];
+        for (var group = 0; group < groups.Length; group++)
+        {
+            groups[group] = known is not null && known.Digests[group] == reply.Digests[group]
+                ? known.Groups[group]
+                : sent[group].ToDictionary(static key => KeyRing.KeyOf(key.Sha256.AsSpan()));
+        }
+
+        return groups;
     }
+
+    private sealed record Answer(KeyGroup[] Groups, ImmutableArray<long> Digests, long NowMs, long AskedAt);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The stored API keys cannot be read at the moment.")]
     private partial void LogNotRead(Exception error);

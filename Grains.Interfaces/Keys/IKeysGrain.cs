@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The stored API keys of the REST interface; see <see cref="JobsExtensions.Keys"/>.</summary>
@@ -28,4 +30,10 @@ public interface IKeysGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:10")]
     [Alias("hashes")]
     public Task<StoredKeys> ReadHashesAsync();
+
+    /// <summary>Like <see cref="ReadHashesAsync"/>, but reads only the groups of keys that have changed.</summary>
+    /// <param name="digests">The <see cref="StoredKeys.Digests"/> of the last reply.</param>
+    [ResponseTimeout("00:00:10")]
+    [Alias("changed-hashes")]
+    public Task<StoredKeys> ReadChangedHashesAsync(ImmutableArray<long> digests);
 }

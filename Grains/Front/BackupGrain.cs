@@ -111,26 +111,29 @@ internal sealed class BackupGrain(
 
     private static BackupReply ReadDatabases(RouteTable routes, string? database, BackupCursor position)
     {
-        var records = routes.Databases.List()
-            .Where(record => record.Revision.Value > 0 && (database is null || record.Name == database));
-        var (page, next) = PageOf(records, static record => record.Name, position);
+        var (page, next) = PageOf(
+            after => (database is null ? routes.Databases.List(after) : [routes.Databases.Of(database)])
+                .Where(static record => record.Revision.Value > 0),
+            static record => record.Name,
+            position);
         return ReplyOf("databases", page.Count, BackupPage.Encode(page), routes, next);
     }
 
     /// <summary>A backup of a single database has no keys, because a key may also cover other databases.</summary>
     private static BackupReply ReadKeys(RouteTable routes, string? database, BackupCursor position)
     {
-        IEnumerable<ApiKey> keys = database is null ? routes.Keys.ByName.Values : [];
-        var (page, next) = PageOf(keys, static key => key.Name, position);
+        var (page, next) = PageOf<ApiKey>(
+            after => database is null ? routes.Keys.ByName.After(after).Select(static entry => entry.Value) : [],
+            static key => key.Name,
+            position);
         return ReplyOf("keys", page.Count, BackupPage.Encode(page), routes, next);
     }
 
     private static (List<T> Page, BackupCursor Next) PageOf<T>(
-        IEnumerable<T> records, Func<T, string> nameOf, BackupCursor position)
+        Func<string, IEnumerable<T>> readAfter, Func<T, string> nameOf, BackupCursor position)
     {
         var after = System.Text.Encoding.UTF8.GetString(position.After.Span);
-        var page = records.Where(record => string.CompareOrdinal(nameOf(record), after) > 0)
-            .Take(LongRecordsPerPage).ToList();
+        var page = readAfter(after).Take(LongRecordsPerPage).ToList();
         var next = page.Count == LongRecordsPerPage
             ? position with { After = System.Text.Encoding.UTF8.GetBytes(nameOf(page[^1])) }
             : new BackupCursor(position.VNode + 1, default);

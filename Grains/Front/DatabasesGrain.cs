@@ -57,8 +57,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
             return new DatabasePage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        var rest = databases.List().Where(record => string.CompareOrdinal(record.Name, after) > 0
-            && (!limitsBodies || record.RequestBytesMax is not null));
+        var rest = databases.List(after).Where(record => !limitsBodies || record.RequestBytesMax is not null);
         var (page, cursor) = NameCursor.Cut(rest, query.Limit, static record => record.Name);
         return new DatabasePage
         {

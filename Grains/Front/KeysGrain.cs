@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Orleans.Concurrency;
@@ -108,9 +109,16 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         return new ApiKeyReply { Error = Replies.ErrorOf(answer) };
     }
 
-    public async Task<StoredKeys> ReadHashesAsync() =>
-        await systemGroup.RoutesAsync() is not null && node.ReadKeys() is { } keys
-            ? keys
+    public async Task<StoredKeys> ReadHashesAsync()
+    {
+        // With digests, the caller would use a method that older nodes lack.
+        var all = await ReadChangedHashesAsync([]);
+        return systemGroup.Level < FeatureLevel.KeyChanges ? all with { Digests = [] } : all;
+    }
+
+    public async Task<StoredKeys> ReadChangedHashesAsync(ImmutableArray<long> digests) =>
+        await systemGroup.RoutesAsync() is { Keys: var keys } && node.ClusterTimeMs is { } nowMs
+            ? KeyGroups.FindChanged(keys, digests) with { NowMs = nowMs }
             : new StoredKeys { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
 
     private ErrorReply? ErrorOf(in JobAnswer answer) =>

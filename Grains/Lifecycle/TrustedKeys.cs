@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
@@ -10,7 +9,6 @@ namespace TimeMachine.Grains.Lifecycle;
 internal sealed class TrustedKeys(TimeProvider time)
 {
     private volatile KeyCopy? _keys;
-    private volatile ConvertedKeys? _converted;
 
     /// <summary>Takes the newest sample; null if the system group has never confirmed the keys.</summary>
     public void Update(KeyCopy? keys) => _keys = keys;
@@ -19,15 +17,14 @@ internal sealed class TrustedKeys(TimeProvider time)
     public long? ClusterTimeMs => Trusted()?.NowMs;
 
     /// <inheritdoc cref="Cluster.INode.ReadKeys"/>
-    public StoredKeys? Read() =>
-        Trusted() is var (table, nowMs) ? new StoredKeys { Keys = Convert(table), NowMs = nowMs } : null;
+    public StoredKeys? Read() => Trusted() is var (table, nowMs)
+        ? new StoredKeys { Keys = [.. table.ByName.Values.Select(KeyMapper.StoredOf)], NowMs = nowMs }
+        : null;
 
     /// <inheritdoc cref="Cluster.INode.FindKey"/>
     public StoredKeys? Find(ReadOnlySpan<byte> sha256) => Trusted() is var (table, nowMs)
-        ? new StoredKeys { Keys = table.FindByHash(sha256) is { } key ? [Convert(key)] : [], NowMs = nowMs }
+        ? new StoredKeys { Keys = table.FindByHash(sha256) is { } key ? [KeyMapper.StoredOf(key)] : [], NowMs = nowMs }
         : null;
-
-    private static StoredKey Convert(Core.Catalog.ApiKey key) => new(KeyMapper.RecordOf(key), [.. key.Sha256.Span]);
 
     private (ApiKeyTable Table, long NowMs)? Trusted()
     {
@@ -39,19 +36,4 @@ internal sealed class TrustedKeys(TimeProvider time)
         var sinceMs = (long)time.GetElapsedTime(copy.SampledAt).TotalMilliseconds;
         return copy.AgeMs + sinceMs < ApiKeyLimits.TrustedMs ? (copy.Table, copy.ClusterTimeMs + sinceMs) : null;
     }
-
-    private ImmutableArray<StoredKey> Convert(ApiKeyTable table)
-    {
-        var source = table.ByName;
-        if (_converted is { } known && ReferenceEquals(known.Source, source))
-        {
-            return known.Keys;
-        }
-
-        var converted = new ConvertedKeys(source, [.. source.Values.Select(Convert)]);
-        _converted = converted;
-        return converted.Keys;
-    }
-
-    private sealed record ConvertedKeys(object Source, ImmutableArray<StoredKey> Keys);
 }

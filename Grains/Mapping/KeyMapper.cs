@@ -11,4 +11,6 @@ internal static class KeyMapper
         CreatedAtMs = key.CreatedAt.Value,
         ExpiresAtMs = key.ExpiresAt.Value > 0 ? key.ExpiresAt.Value : null,
     };
+
+    public static Interfaces.StoredKey StoredOf(CoreKey key) => new(RecordOf(key), [.. key.Sha256.Span]);
 }

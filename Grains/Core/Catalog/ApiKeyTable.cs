@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 
 namespace TimeMachine.Core.Catalog;
@@ -8,19 +9,27 @@ namespace TimeMachine.Core.Catalog;
 public sealed class ApiKeyTable
 {
     private static readonly Copy Empty = new(
-        ImmutableSortedDictionary.Create<string, ApiKey>(StringComparer.Ordinal),
+        new NameIndex<ApiKey>(),
         ImmutableSortedDictionary.Create<string, ApiKey>(StringComparer.Ordinal),
         ImmutableSortedDictionary<(UInt128, UInt128), ApiKey>.Empty,
         ImmutableSortedSet<ApiKey>.Empty.WithComparer(Comparer<ApiKey>.Create(CompareExpiry)),
-        MemoryBytes: 0);
+        MemoryBytes: 0,
+        Digest: 0);
 
     private Copy _copy = Empty;
 
     /// <summary>The keys by name. The instance is replaced whenever a key is created or deleted.</summary>
-    public ImmutableSortedDictionary<string, ApiKey> ByName => _copy.ByName;
+    public NameIndex<ApiKey> ByName => _copy.ByName;
+
+    /// <summary>The sum of <see cref="DigestOf"/> over all keys, modulo 2^64.</summary>
+    public long Digest => _copy.Digest;
 
     /// <summary>The memory of the keys; see <see cref="CatalogMemory"/>.</summary>
     public long MemoryBytes => _copy.MemoryBytes;
+
+    /// <summary>Returns a hash that also differs if a key with the same secret was restored.</summary>
+    public static long DigestOf(ApiKey key) =>
+        unchecked((long)XxHash3.HashToUInt64(key.Sha256.Span, key.Revision.Value ^ key.ExpiresAt.Value));
 
     /// <summary>Returns the key with this id, or null.</summary>
     public ApiKey? Find(string id) => _copy.ById.GetValueOrDefault(id);
@@ -49,11 +58,12 @@ public sealed class ApiKeyTable
         var copy = _copy;
         Invariant.Require(!copy.ByName.ContainsKey(key.Name));
         _copy = new Copy(
-            copy.ByName.Add(key.Name, key),
+            copy.ByName.SetItem(key.Name, key),
             copy.ById.SetItem(key.Id, key),
             copy.ByHash.SetItem(HalvesOf(key.Sha256.Span), key),
             key.ExpiresAt.Value > 0 ? copy.Expiring.Add(key) : copy.Expiring,
-            copy.MemoryBytes + CatalogMemory.BytesOf(key));
+            copy.MemoryBytes + CatalogMemory.BytesOf(key),
+            unchecked(copy.Digest + DigestOf(key)));
     }
 
     /// <summary>Removes a key.</summary>
@@ -67,7 +77,8 @@ public sealed class ApiKeyTable
             copy.ById.Remove(key.Id),
             copy.ByHash.Remove(HalvesOf(key.Sha256.Span)),
             copy.Expiring.Remove(key),
-            copy.MemoryBytes - CatalogMemory.BytesOf(key));
+            copy.MemoryBytes - CatalogMemory.BytesOf(key),
+            unchecked(copy.Digest - DigestOf(key)));
     }
 
     internal void Follow(ApiKeyTable other) => _copy = other._copy;
@@ -82,9 +93,10 @@ public sealed class ApiKeyTable
         : one.ExpiresAt.Value.CompareTo(other.ExpiresAt.Value);
 
     private sealed record Copy(
-        ImmutableSortedDictionary<string, ApiKey> ByName,
+        NameIndex<ApiKey> ByName,
         ImmutableSortedDictionary<string, ApiKey> ById,
         ImmutableSortedDictionary<(UInt128, UInt128), ApiKey> ByHash,
         ImmutableSortedSet<ApiKey> Expiring,
-        long MemoryBytes);
+        long MemoryBytes,
+        long Digest);
 }

@@ -18,7 +18,7 @@ public static class CatalogMemory
 
     private const int DatabaseBytes = 150;
 
-    /// <summary>The key, its entries in the tables, and its copy for a separate REST process.</summary>
+    /// <summary>The key, its entries in the tables, and its copy while a separate REST process reads all.</summary>
     private const int KeyBytes = 600;
 
     /// <summary>A route's text is in UTF-16, and the sender has it again: decrypted, and as a request's head.</summary>

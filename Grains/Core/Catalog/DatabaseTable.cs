@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Catalog;
@@ -9,10 +8,9 @@ public sealed class DatabaseTable
 {
     private const int CountedBytes = 4_096;
 
-    private static readonly ImmutableSortedDictionary<string, Entry> Empty =
-        ImmutableSortedDictionary.Create<string, Entry>(StringComparer.Ordinal);
+    private static readonly NameIndex<Entry> Empty = new();
 
-    private ImmutableSortedDictionary<string, Entry> _entries = Empty;
+    private NameIndex<Entry> _entries = Empty;
 
     /// <summary>The limits of databases whose records do not set them.</summary>
     public DatabaseDefaults Defaults
@@ -53,15 +51,13 @@ public sealed class DatabaseTable
 
     /// <summary>Returns the databases that have a record or a route, by name. A missing record is returned as in
     /// <see cref="Of"/>.</summary>
-    public IReadOnlyList<Database> List()
+    /// <param name="after">Only the names that follow this one are read.</param>
+    public IEnumerable<Database> List(string after = "")
     {
-        var databases = new List<Database>(_entries.Count);
-        foreach (var (name, entry) in _entries)
+        foreach (var (name, entry) in _entries.After(after))
         {
-            databases.Add(entry.Record ?? new Database { Name = name });
+            yield return entry.Record ?? new Database { Name = name };
         }
-
-        return databases;
     }
 
     /// <summary>Returns the route count that is compared with <see cref="Database.RoutesMax"/>.</summary>

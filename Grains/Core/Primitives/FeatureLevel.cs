@@ -250,6 +250,12 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel RestorePauses = new(7);
 
+    /// <summary>The databases with dead or unknown jobs can be listed. Below this level that is refused.</summary>
+    public static readonly FeatureLevel Undecided = new(7);
+
+    /// <summary>A separate REST process reads only the keys that have changed. Below this level it reads all.</summary>
+    public static readonly FeatureLevel KeyChanges = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(7);
 

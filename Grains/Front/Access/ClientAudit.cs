@@ -22,7 +22,7 @@ internal sealed partial class ClientAudit(
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)
-            or nameof(IKeysGrain.ReadHashesAsync));
+            or nameof(IKeysGrain.ReadHashesAsync) or nameof(IKeysGrain.ReadChangedHashesAsync));
 
     public Task Invoke(IIncomingGrainCallContext context)
     {

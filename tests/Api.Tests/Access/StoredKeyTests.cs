@@ -155,7 +155,8 @@ public sealed class StoredKeyTests : IAsyncLifetime
         var key = (string)created.Json["key"]!;
         Assert.Equal(404, await StatusOfAsync("/nothing", key));
         Assert.Equal(200, await StatusOfAsync("/route/shop", key));
-        (_host.Grains.Fault, _host.Grains.FaultyMethod) = (new TimeoutException(), nameof(IKeysGrain.ReadHashesAsync));
+        _host.Grains.Fault = new TimeoutException();
+        _host.Grains.FaultyMethod = nameof(IKeysGrain.ReadChangedHashesAsync);
 
         _host.Clock.Advance(TimeSpan.FromSeconds(4));
         var trusted = await StatusOfAsync("/route/shop", key);
@@ -174,11 +175,14 @@ public sealed class StoredKeyTests : IAsyncLifetime
         await StatusOfAsync("/route/shop", key);
         await StatusOfAsync("/route/shop", key);
 
-        Assert.Equal(1, _host.Grains.CountOf(nameof(IKeysGrain.ReadHashesAsync)));
+        Assert.Equal(1, ReadCount());
         _host.Clock.Advance(Fresh);
         await StatusOfAsync("/route/shop", key);
 
-        Assert.Equal(2, _host.Grains.CountOf(nameof(IKeysGrain.ReadHashesAsync)));
+        Assert.Equal(2, ReadCount());
+
+        int ReadCount() => _host.Grains.CountOf(nameof(IKeysGrain.ReadHashesAsync))
+            + _host.Grains.CountOf(nameof(IKeysGrain.ReadChangedHashesAsync));
     }
 
     private Task<ApiAnswer> CreateAsync(string body) => _host.SendAsync("POST", "/key", body, Keys.Header(Keys.All));

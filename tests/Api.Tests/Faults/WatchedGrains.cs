@@ -28,6 +28,9 @@ internal sealed class WatchedGrains
     /// <summary>Runs between a pull and its caller, and may change the reply; null for none.</summary>
     public Func<PullReply, PullReply>? OnPulled { get; set; }
 
+    /// <summary>Sees each reply with the hashes of keys; null for none.</summary>
+    public Action<StoredKeys>? OnKeys { get; set; }
+
     public int CountOf(string method) => _calls.Count(call => call.Method == method);
 
     /// <summary>Returns all arguments of a type that grains have received, in order.</summary>
@@ -46,6 +49,18 @@ internal sealed class WatchedGrains
             return PullAsync();
 
             async Task<PullReply> PullAsync() => change(await (Task<PullReply>)method.Invoke(grain, arguments)!);
+        }
+
+        if (OnKeys is { } see && method.ReturnType == typeof(Task<StoredKeys>))
+        {
+            return ReadAsync();
+
+            async Task<StoredKeys> ReadAsync()
+            {
+                var reply = await (Task<StoredKeys>)method.Invoke(grain, arguments)!;
+                see(reply);
+                return reply;
+            }
         }
 
         return Refusal is { } refusal && method.ReturnType == typeof(Task<JobReply>)

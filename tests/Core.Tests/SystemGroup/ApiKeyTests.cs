@@ -49,7 +49,7 @@ public sealed class ApiKeyTests
 
         Assert.Equal(ErrorCode.ApiKeyExists, _desk.Apply(Create(AKey("a") with { Id = "other" })).Code);
         Assert.Equal(ErrorCode.ApiKeyExists, _desk.Apply(Create(AKey("b") with { Id = "id-a" })).Code);
-        Assert.Single(Keys.ByName);
+        Assert.Single(Keys.ByName.Values);
     }
 
     [Fact]

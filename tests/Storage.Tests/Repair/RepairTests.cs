@@ -208,7 +208,7 @@ public sealed class RepairTests : IDisposable
         var report = _node.Repair();
 
         var routes = _node.OpenSystem().Routes;
-        Assert.Empty(routes.Keys.ByName);
+        Assert.Empty(routes.Keys.ByName.Values);
         Assert.Equal(["till"], report.Groups.Single(static group => group.Group.IsSystem).RevokedKeys);
         Assert.True(Assert.Single(routes.List()).IsPausedOnPurpose);
     }

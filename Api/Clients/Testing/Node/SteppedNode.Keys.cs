@@ -9,11 +9,7 @@ internal sealed partial class SteppedNode : INode
 {
     StoredKeys INode.ReadKeys() => Read(loop => new StoredKeys
     {
-        Keys =
-        [
-            .. loop.Core.Routes.Keys.ByName.Values
-                .Select(static key => new StoredKey(KeyMapper.RecordOf(key), [.. key.Sha256.Span])),
-        ],
+        Keys = [.. loop.Core.Routes.Keys.ByName.Values.Select(KeyMapper.StoredOf)],
         NowMs = _clock.Sample().Wall.Value,
     });
 
