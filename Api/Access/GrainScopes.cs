@@ -52,6 +52,7 @@ internal static class GrainScopes
     {
         var isRead = method is "GetAsync" or "ListAsync" or nameof(ISchedulesGrain.ListAllAsync)
             or nameof(ISchedulesGrain.ListOverdueAsync) or nameof(IJobsGrain.GetLaneAsync)
+            or nameof(IDatabasesGrain.ListUndecidedAsync)
             or nameof(ISchedulesGrain.PreviewAsync) or nameof(IClusterGrain.DescribeAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync);
         return grain.Name switch

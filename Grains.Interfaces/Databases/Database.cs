@@ -23,4 +23,12 @@ public sealed record Database([property: Id(0)] DatabaseSpec Record, [property: 
     /// <summary>The bytes of stored jobs; null in a list, which does not count them.</summary>
     [Id(5)]
     public long? JobBytes { get; init; }
+
+    /// <summary>The number of dead jobs. Only <see cref="IDatabasesGrain.ListUndecidedAsync"/> counts them.</summary>
+    [Id(6)]
+    public long? DeadCount { get; init; }
+
+    /// <summary>The same for unknown jobs, including those in doubt.</summary>
+    [Id(7)]
+    public long? UnknownCount { get; init; }
 }

@@ -17,6 +17,12 @@ public interface IDatabasesGrain : IGrainWithIntegerKey
     [Alias("page")]
     public Task<DatabasePage> ListAsync(PageQuery query, bool limitsBodies = false);
 
+    /// <summary>Reads a page of the databases that have dead or unknown jobs, even without a record or a route, ordered
+    /// by name. A page with a cursor can be short or empty. It needs feature level 7.</summary>
+    [ResponseTimeout("00:00:10")]
+    [Alias("undecided")]
+    public Task<DatabasePage> ListUndecidedAsync(PageQuery query);
+
     /// <summary>Sets all limits of a database. Returns when every node uses them.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("put")]

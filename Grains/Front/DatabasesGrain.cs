@@ -66,6 +66,22 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
         };
     }
 
+    public async Task<DatabasePage> ListUndecidedAsync(PageQuery query)
+    {
+        if (await systemGroup.RoutesAsync() is not { Databases: var databases })
+        {
+            return new DatabasePage { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
+        }
+
+        var page = await searches.CountUndecidedAsync(query);
+        var listed = page.Groups.Select(group => DatabaseOf(databases, databases.Of(group.Name)) with
+        {
+            DeadCount = group.States[JobStatus.Dead],
+            UnknownCount = group.States[JobStatus.Unknown],
+        });
+        return new DatabasePage { Error = page.Error, Databases = [.. listed], Cursor = page.Cursor };
+    }
+
     public async Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null)
     {
         var error = RequestRules.Check(options) ?? DatabaseRules.Check(database)

@@ -21,6 +21,10 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
     private const int SharedMax = 64;
 
     private const int OpenMax = 256;
+
+    /// <summary>A search of all databases counts against the limits of this name.</summary>
+    private const string AllDatabases = "(all)";
+
     private readonly List<(string Database, bool IsUrgent)> _open = [];
     private readonly Lock _gate = new();
 
@@ -81,6 +85,15 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             };
         });
     }
+
+    /// <summary>Reads a page of the databases that have dead or unknown jobs, and counts only those jobs.</summary>
+    public Task<JobGroupPage> CountUndecidedAsync(PageQuery query) =>
+        vnodes.Count > 0 && vnodes.Level < FeatureLevel.Undecided
+            ? Task.FromResult(new JobGroupPage
+            {
+                Error = Replies.NeedsLevel("The databases with dead jobs can be listed", FeatureLevel.Undecided),
+            })
+            : CountGroupsAsync(AllDatabases, QueryKind.Undecided, query);
 
     /// <inheritdoc cref="ISearchGrain.ForecastAsync"/>
     public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec)

@@ -189,7 +189,7 @@ internal sealed class VNodeSearch(IVNodes vnodes, TimeProvider time)
         return (counts, waiting.Count == 0);
     }
 
-    /// <summary>Counts the jobs of the next collections or routes.</summary>
+    /// <summary>Counts the jobs of the next collections, routes or databases.</summary>
     /// <returns>The groups, and the name after which the next page begins; null on the last page.</returns>
     public async Task<(List<CountedGroup> Groups, string? Next)> CountGroupsAsync(VNodeQuery query)
     {

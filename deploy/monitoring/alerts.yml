@@ -96,7 +96,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} dead or unknown jobs wait for a decision"
-          description: "Redrive or delete them: see docs/failures.md."
+          description: "'tm database list --undecided' finds them. Redrive or delete them: see docs/failures.md."
       - alert: TimeMachineJobsExpire
         expr: sum by (job) (increase(timemachine_jobs_expired_total[10m])) > 0
         labels: { severity: warning }

@@ -5,6 +5,9 @@ namespace TimeMachine.Api.Endpoints.Databases;
 /// <summary>The operations on the limits of databases.</summary>
 internal sealed class DatabaseEndpoints(IGrainFactory grains)
 {
+    private const string Undecided = "True to list the databases that have dead or unknown jobs instead, even those "
+        + "without a route. A page with a `cursor` can then be short or empty. It needs feature level 7.";
+
     public void Map(RouteGroupBuilder api)
     {
         api.MapGet("/database", ListAsync).WithName("listDatabases").RequireScope(ApiScope.ClusterRead);
@@ -15,9 +18,11 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
 
     /// <summary>List the databases</summary>
     /// <remarks>Returns the databases that have a route or their own limits, ordered by name, page by page.</remarks>
+    [Errors(ErrorCodes.IndexBuilding)]
     private async Task<ApiResult<DatabasePageResponse>> ListAsync(
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
-        [FromQuery, Description(Paging.Cursor)] string? cursor)
+        [FromQuery, Description(Paging.Cursor)] string? cursor,
+        [FromQuery, Description(Undecided)] bool? undecided)
     {
         var query = Paging.QueryOf(limit, cursor);
         if (PageRules.Check(query) is { } invalid)
@@ -25,7 +30,9 @@ internal sealed class DatabaseEndpoints(IGrainFactory grains)
             return invalid;
         }
 
-        var page = await grains.Databases().ListAsync(query);
+        var page = await (undecided == true
+            ? grains.Databases().ListUndecidedAsync(query)
+            : grains.Databases().ListAsync(query));
         var databases = page.Databases.Select(database => new DatabaseResponse(database));
         return new(new DatabasePageResponse(databases, page.Cursor), page.Error);
     }

@@ -18,7 +18,8 @@ internal sealed class DatabaseResponse : DatabaseLimits, IVersioned
 
     /// <summary>The present usage.</summary>
     [JsonPropertyOrder(1)]
-    public UsageResponse Usage => new(_database.RouteCount, _database.JobCount, _database.JobBytes);
+    public UsageResponse Usage =>
+        new(_database.RouteCount, _database.JobCount, _database.JobBytes, _database.DeadCount, _database.UnknownCount);
 
     /// <summary>The version of the limits. Each change increases it. 0 if no limits were set.</summary>
     [JsonPropertyOrder(1)]
@@ -29,7 +30,9 @@ internal sealed class DatabaseResponse : DatabaseLimits, IVersioned
 /// <param name="Routes">The number of routes. A route of more than 4 KiB counts as several.</param>
 /// <param name="Jobs">The number of unfinished jobs. Absent in lists.</param>
 /// <param name="JobBytes">The bytes of stored jobs. Absent in lists.</param>
-internal sealed record UsageResponse(int Routes, long? Jobs, long? JobBytes);
+/// <param name="Dead">The number of dead jobs. Only in the list with <c>undecided</c>.</param>
+/// <param name="Unknown">The number of unknown jobs, including those in doubt. Only in that list.</param>
+internal sealed record UsageResponse(int Routes, long? Jobs, long? JobBytes, long? Dead, long? Unknown);
 
 /// <summary>A page of databases.</summary>
 /// <param name="Databases">Ordered by name.</param>

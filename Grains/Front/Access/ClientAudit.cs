@@ -22,7 +22,8 @@ internal sealed partial class ClientAudit(
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)
-            or nameof(IKeysGrain.ReadHashesAsync) or nameof(IKeysGrain.ReadChangedHashesAsync));
+            or nameof(IKeysGrain.ReadHashesAsync) or nameof(IKeysGrain.ReadChangedHashesAsync)
+            or nameof(IDatabasesGrain.ListUndecidedAsync));
 
     public Task Invoke(IIncomingGrainCallContext context)
     {

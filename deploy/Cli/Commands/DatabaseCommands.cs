@@ -16,6 +16,11 @@ internal sealed class DatabaseCommands(Session session)
         Field.Switch("--keep-succeeded", "keep_delivered", "Whether all succeeded jobs are kept for 'tm job replay'"),
     ];
 
+    private readonly Option<bool> _undecided = new("--undecided")
+    {
+        Description = "Lists those with dead or unknown jobs instead, even without a route. Jobs in doubt are unknown",
+    };
+
     private string Path => RestPath.Of("database", session.Get(_shared.Database));
 
     public static Command Create(Session session)
@@ -33,9 +38,13 @@ internal sealed class DatabaseCommands(Session session)
     private Command List() => session.ListCommand(
         "list",
         "List the databases that have a route or custom limits",
-        [_shared.Limit],
-        () => _shared.ListAsync(
-            session.ListAsync("/database", "databases"), "db", "usage.routes", "effective.jobs_max"),
+        [_shared.Limit, _undecided],
+        () => session.Get(_undecided)
+            ? _shared.ListAsync(
+                session.ListAsync("/database", "databases", ("undecided", "true")),
+                "db", "usage.dead", "usage.unknown", "usage.routes")
+            : _shared.ListAsync(
+                session.ListAsync("/database", "databases"), "db", "usage.routes", "effective.jobs_max"),
         idField: "db");
 
     private Command Get() => session.Command(

@@ -99,7 +99,7 @@ public sealed partial class LevelGateTests
           BarrierCount HasSkippedLane ReplayTime
         BulkAction: Cancel Run Redrive Move Delete Replay=3
         JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly=3 Reason=4 LaneId=5
-        QueryKind: Jobs Count Histogram Collections Routes Operations Reasons=4
+        QueryKind: Jobs Count Histogram Collections Routes Operations Reasons=4 Undecided=7
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace=1 TraceState=3 ExpireAfterMs Nominal=1 Tags=1 OriginVNode=4 Progress=4

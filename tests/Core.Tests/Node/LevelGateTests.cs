@@ -149,6 +149,7 @@ public sealed partial class LevelGateTests
         ["JobFilter.Reason"] = new SearchVNode(new(QueryKind.Count, ASpec.Filter with { Reason = "r" })).LevelNeeded,
         ["OperationSpec.StartedBy"] = new ChangeOperation(ASpec with { StartedBy = "a" }).LevelNeeded,
         ["QueryKind.Reasons"] = new SearchVNode(new(QueryKind.Reasons, ASpec.Filter)).LevelNeeded,
+        ["QueryKind.Undecided"] = new SearchVNode(new(QueryKind.Undecided, ASpec.Filter)).LevelNeeded,
         ["Database.KeepsDelivered"] =
             new PutDatabase { Database = new() { Name = "d", KeepsDelivered = true } }.LevelNeeded,
         ["RecordOutcome.KeepsDelivered"] = new RecordOutcome { KeepsDelivered = true }.LevelNeeded,

@@ -198,6 +198,19 @@ public sealed class SearchTests
 
         ShouldCountGroups(jobs, QueryKind.Collections, static job => job.Key.Collection);
         ShouldCountGroups(jobs, QueryKind.Routes, static job => job.Content.Route.Id);
+        ShouldCountUndecided(jobs);
+    }
+
+    private static void ShouldCountUndecided(MixedJobs jobs)
+    {
+        var expected = ((string[])["sho", "shop", "shop2"])
+            .SelectMany(name => jobs.Matching(new JobFilter { Database = name, States = StateSet.Failed }))
+            .GroupBy(static job => job.Key.Database)
+            .Select(static same => $"{same.Key} {string.Join(',', CountByState([.. same]))}");
+        var pages = jobs.AskToEnd(new VNodeQuery(QueryKind.Undecided, Shop) { Limit = 2 });
+
+        var groups = pages.SelectMany(static page => page.Groups);
+        Assert.Equal(expected, groups.Select(static group => $"{group.Name} {string.Join(',', group.Counts)}"));
     }
 
     private static void ShouldCountByDueTime(MixedJobs jobs, JobFilter filter, long stepMs)

@@ -53,6 +53,21 @@ public sealed class ReasonTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Fact]
+    public async Task The_databases_with_dead_jobs_are_listed_also_after_their_last_route_is_gone()
+    {
+        await StartJobAsync("healthy", "a");
+        var lease = await StartJobAsync("orphan", "a");
+        await PostAsync("orphan", "settle", new { jobs = new[] { new { lease, outcome = "dead", error = "no" } } });
+        await _tm.OutputAsync("route delete orphan work --force");
+        await _probe.WaitForAsync("/cluster/health", static () => false, "tm database list --undecided");
+
+        var table = await _tm.OutputAsync("database list --undecided");
+
+        Assert.Matches(@"\norphan +1 +0 +0\n", table);
+        Assert.DoesNotContain("healthy", table, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_job_shows_its_worker_and_progress_and_then_the_type_and_stack_of_its_error()
     {
         var lease = await StartJobAsync("details", "a");

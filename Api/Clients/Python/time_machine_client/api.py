@@ -2422,6 +2422,10 @@ class Usage(TypedDict):
     """The number of unfinished jobs. Absent in lists."""
     job_bytes: NotRequired['int | None']
     """The bytes of stored jobs. Absent in lists."""
+    dead: NotRequired['int | None']
+    """The number of dead jobs. Only in the list with `undecided`."""
+    unknown: NotRequired['int | None']
+    """The number of unknown jobs, including those in doubt. Only in that list."""
 
 
 class VNode(TypedDict):
@@ -3551,12 +3555,13 @@ class Api:
         *,
         limit: int | None = None,
         cursor: str | None = None,
+        undecided: bool | None = None,
     ) -> DatabasePage:
         """List the databases"""
         return cast("DatabasePage", self._send(
             "GET", "/database",
             {},
-            {"limit": limit, "cursor": cursor},
+            {"limit": limit, "cursor": cursor, "undecided": undecided},
             {},
             None))
 

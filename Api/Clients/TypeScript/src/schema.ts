@@ -5309,6 +5309,16 @@ export interface components {
              * @description The bytes of stored jobs. Absent in lists.
              */
             job_bytes?: number | null;
+            /**
+             * Format: int64
+             * @description The number of dead jobs. Only in the list with `undecided`.
+             */
+            dead?: number | null;
+            /**
+             * Format: int64
+             * @description The number of unknown jobs, including those in doubt. Only in that list.
+             */
+            unknown?: number | null;
         };
         /** @description A vnode. */
         VNode: {
@@ -9755,6 +9765,8 @@ export interface operations {
                 limit?: number;
                 /** @description The `cursor` of the previous page. */
                 cursor?: string;
+                /** @description True to list the databases that have dead or unknown jobs instead, even those without a route. A page with a `cursor` can then be short or empty. It needs feature level 7. */
+                undecided?: boolean;
             };
             header?: never;
             path?: never;

@@ -5,13 +5,15 @@ namespace TimeMachine.Core.Cluster;
 /// <summary>Counts the jobs that wait for a person: those in doubt, and the other dead and unknown ones.</summary>
 internal static class UndecidedJobs
 {
+    private const string FindDatabases = "Find their databases with 'tm database list --undecided'";
+
     public static IEnumerable<HealthProblem> Find(ClusterReports reports)
     {
         if (reports.All.Sum(static report => report.InDoubtCount) is > 0 and var inDoubtCount)
         {
             yield return new(
                 "jobs_in_doubt",
-                $"{SubjectOf(inDoubtCount)} in doubt after a loss of data. List them with "
+                $"{SubjectOf(inDoubtCount)} in doubt after a loss of data. {FindDatabases}, list them with "
                     + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/in-doubt.md.");
         }
 
@@ -20,7 +22,7 @@ internal static class UndecidedJobs
         {
             yield return new(
                 "jobs_dead",
-                $"{SubjectOf(deadCount)} dead or unknown. List them with "
+                $"{SubjectOf(deadCount)} dead or unknown. {FindDatabases}, list them with "
                     + "'tm job search DATABASE --state dead,unknown', and redrive or delete them: "
                     + "see docs/failures.md.",
                 HealthStatus.Green);

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Jobs.Search;
 
-/// <summary>A collection, a route or a reason, with its number of jobs in each state. The counts are in the order of
-/// <see cref="JobState"/>.</summary>
+/// <summary>A collection, route, database or reason, with its number of jobs in each state. The counts are in the order
+/// of <see cref="JobState"/>.</summary>
 public sealed record CountedGroup(string Name, IReadOnlyList<long> Counts)
 {
     /// <summary>The number of jobs in all states.</summary>

@@ -19,8 +19,8 @@ public sealed record QueryResult : IAnswerBody
     /// histogram.</summary>
     public IReadOnlyList<long> Counts { get; init; } = [];
 
-    /// <summary>Collections or routes in the order of their names in UTF-8, or reasons with the most jobs first.
-    /// </summary>
+    /// <summary>Collections, routes or databases in the order of their names in UTF-8, or reasons with the most jobs
+    /// first.</summary>
     public IReadOnlyList<CountedGroup> Groups { get; init; } = [];
 
     /// <summary>The name up to which <see cref="Groups"/> is complete; empty if there are no further ones.</summary>

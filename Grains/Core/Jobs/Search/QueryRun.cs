@@ -32,6 +32,7 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         QueryKind.Routes => ReadGroups(JobCounters.ByRoute),
         QueryKind.Operations => [new QueryResult { Operations = vnode.Operations.Of(Filter.Database) }],
         QueryKind.Reasons => CountReasons(),
+        QueryKind.Undecided => vnode.Jobs.Finished.Kept.Total.Count == 0 ? [new QueryResult()] : ReadUndecided(),
         _ => throw new InvariantViolationException($"{query.Kind} is no kind of query."),
     };
 
@@ -156,25 +157,50 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
     private IEnumerable<QueryResult?> ReadGroups(byte kind)
     {
         byte[] prefix = [RowSpace.Counters, kind, .. RowKeys.Part(Filter.Database)];
-        var from = query.AfterName.Length == 0 ? prefix : RowKeys.After([.. prefix, .. RowKeys.Part(query.AfterName)]);
-        var scan = new CounterScan(vnode.Store, vnode.Jobs, from, RowKeys.After(prefix));
+        var scan = ScanGroups(prefix);
         var groups = new List<(byte[] Name, long[] Counts)>();
-        for (var step = 1; ; step++)
+        QueryResult? page = null;
+        for (var step = 1; page is null; step++)
         {
-            AddToGroups(groups, scan.Read(), prefix.Length);
+            AddToGroups(groups, scan.Read(), prefix.Length, StateSet.All);
             scan.ForEachClaimRead(claim => MoveToClaimed(
                 CountsOf(groups, kind == JobCounters.ByRoute ? claim.Route.IdBytes : claim.Key.PartBytes(1)), claim));
-
-            // The last group may have further rows.
-            if (scan.IsAtEnd || groups.Count > query.Limit || (step >= CountStepsMax && groups.Count > 1))
-            {
-                yield return ResultOf(groups, Math.Min(query.Limit, groups.Count - (scan.IsAtEnd ? 0 : 1)));
-                yield break;
-            }
-
-            yield return null;
+            page = PageOf(groups, scan, step);
+            yield return page;
         }
     }
+
+    private IEnumerable<QueryResult?> ReadUndecided()
+    {
+        byte[] prefix = [RowSpace.Counters, JobCounters.ByRoute];
+        var scan = ScanGroups(prefix);
+        var groups = new List<(byte[] Name, long[] Counts)>();
+        QueryResult? page = null;
+        for (var step = 1; page is null; step++)
+        {
+            AddToGroups(groups, scan.Read(), prefix.Length, StateSet.Failed);
+
+            // Other databases do not fill the page. But the last one may have further rows, and then the page ends at
+            // the one before it.
+            var last = scan.IsAtEnd ? [] : groups[^Math.Min(2, groups.Count)..];
+            groups.RemoveAll(group => !group.Counts.ContainsAnyExcept(0) && !last.Contains(group));
+            page = PageOf(groups, scan, step);
+            yield return page;
+        }
+    }
+
+    private CounterScan ScanGroups(byte[] prefix)
+    {
+        var from = query.AfterName.Length == 0 ? prefix : RowKeys.After([.. prefix, .. RowKeys.Part(query.AfterName)]);
+        return new CounterScan(vnode.Store, vnode.Jobs, from, RowKeys.After(prefix));
+    }
+
+    /// <summary>Returns null while the scan should go on. Until its end, the last group may have further rows.
+    /// </summary>
+    private QueryResult? PageOf(List<(byte[] Name, long[] Counts)> groups, CounterScan scan, int step) =>
+        scan.IsAtEnd || groups.Count > query.Limit || (step >= CountStepsMax && groups.Count > 1)
+            ? ResultOf(groups, Math.Min(query.Limit, groups.Count - (scan.IsAtEnd ? 0 : 1)))
+            : null;
 
     /// <summary>Deleted counters form empty groups. They are not returned, but a page may end at one.</summary>
     private static QueryResult ResultOf(List<(byte[] Name, long[] Counts)> groups, int count)
@@ -204,7 +230,8 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         return groups[index].Counts;
     }
 
-    private static void AddToGroups(List<(byte[] Name, long[] Counts)> groups, List<StoredRow> rows, int prefixBytes)
+    private static void AddToGroups(
+        List<(byte[] Name, long[] Counts)> groups, List<StoredRow> rows, int prefixBytes, StateSet states)
     {
         foreach (var row in rows)
         {
@@ -215,7 +242,8 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
                 groups.Add((name.ToArray(), new long[StateSet.StateCount]));
             }
 
-            groups[^1].Counts[(int)CounterScan.StateOf(row) - 1] += JobCounters.CountOf(row);
+            var state = CounterScan.StateOf(row);
+            groups[^1].Counts[(int)state - 1] += states.Contains(state) ? JobCounters.CountOf(row) : 0;
         }
     }
 

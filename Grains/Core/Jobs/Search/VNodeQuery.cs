@@ -25,6 +25,10 @@ public enum QueryKind : byte
 
     /// <summary>Counts the next matching dead and unknown jobs by their reasons.</summary>
     Reasons = 7,
+
+    /// <summary>Counts the dead and unknown jobs of the next databases that have any. The filter selects nothing.
+    /// </summary>
+    Undecided = 8,
 }
 
 /// <summary>A read that the front sends to the leaders of all vnodes. Each query does limited work,
@@ -38,10 +42,10 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     /// <summary>Jobs are found or counted after this position.</summary>
     public JobPosition After { get; init; }
 
-    /// <summary>Collections or routes follow this name; empty for the first ones.</summary>
+    /// <summary>Collections, routes or databases follow this name; empty for the first ones.</summary>
     public string AfterName { get; init; } = "";
 
-    /// <summary>The most jobs, collections or routes to return, at least 1.</summary>
+    /// <summary>The most jobs or groups to return, at least 1.</summary>
     public int Limit { get; init; } = 1;
 
     /// <summary>The width of a histogram's steps, in ms. They begin at the start of the filter's due window.</summary>
@@ -51,11 +55,13 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     public long StepCount => StepMs <= 0 ? 0 : ((Filter.Due.To - Filter.Due.From - 1) / StepMs) + 1;
 
     /// <summary>The lowest feature level at which other nodes can read this query.</summary>
-    public FeatureLevel LevelNeeded => Filter.LevelNeeded.With(FeatureLevel.Reasons, Kind == QueryKind.Reasons);
+    public FeatureLevel LevelNeeded => Filter.LevelNeeded
+        .With(FeatureLevel.Reasons, Kind == QueryKind.Reasons)
+        .With(FeatureLevel.Undecided, Kind == QueryKind.Undecided);
 
     internal static VNodeQuery Read(ref ByteReader reader)
     {
-        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Reasons);
+        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Undecided);
         var query = new VNodeQuery(kind, JobFilter.Read(ref reader))
         {
             After = JobPosition.Read(ref reader),
