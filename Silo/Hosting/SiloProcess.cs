@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
-using TimeMachine.Api.Hosting;
 using TimeMachine.Api.Connections;
+using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;

@@ -25,7 +25,7 @@ hosting_types+='|Cluster\.(INode|INodeReadiness|INodeHandover)))'
 # Builds the programs and packages with today's Directory.Build.targets, whose analyzer reports each public member.
 build() {
     local analyzer project
-    cp "$root/Directory.Build.targets" .
+    cp "$root/Directory.Build.targets" "$root/global.json" .
     rm -rf tests/Releases
     analyzer=$(grep PublicApiAnalyzers "$root/Directory.Packages.props")
     sed -i -e '/PublicApiAnalyzers/d' -e "0,/<ItemGroup>/s||&$analyzer|" Directory.Packages.props

@@ -587,6 +587,8 @@ def main(commit: str, built: str = "") -> None:
         if not built:
             subprocess.run(["git", "clone", "-q", "--no-checkout", HERE.parent.parent, checkout], check=True)
             subprocess.run(["git", "checkout", "-q", commit], cwd=checkout, check=True)
+            shutil.copy(HERE.parent.parent / "global.json", checkout)
+            shutil.copy(HERE / "older.rsp", checkout / "Directory.Build.rsp")
             subprocess.run(["dotnet", "build", "-c", "Release", project], cwd=checkout, check=True)
             if (checkout / LOCAL_PROJECT).exists():
                 subprocess.run(["dotnet", "build", "-c", "Release", LOCAL_PROJECT], cwd=checkout, check=True)

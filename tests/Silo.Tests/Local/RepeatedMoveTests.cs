@@ -72,6 +72,20 @@ public sealed class RepeatedMoveTests : IAsyncLifetime
         Assert.False(await IsPausedAsync());
     }
 
+    [Fact]
+    public async Task A_repeat_leaves_a_pause_that_was_made_after_the_interruption()
+    {
+        var data = await CreateNodeAsync("only", changesBefore: 0, changesAfter: 0);
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new EndsAfterJob(isConfirmed: false) };
+        Assert.Equal(1, (await broken.RunAsync($"backup move {data}")).Status);
+        await _tm.OutputAsync("route pause shop work");
+
+        var move = await _tm.RunAsync($"backup move {data}");
+
+        Assert.Equal((0, true), (move.Status, await IsPausedAsync()));
+        Assert.Contains("tm route resume shop work", move.Errors);
+    }
+
     [Theory]
     [InlineData(true, true, null)]
     [InlineData(false, true, "unknown")]

@@ -10,7 +10,7 @@ namespace TimeMachine.Simulation.Mutants;
 public sealed class MutantCompiler
 {
     private static readonly CSharpParseOptions Parsing = new(
-        LanguageVersion.Latest, DocumentationMode.None, SourceCodeKind.Regular, ["RELEASE", "NET", "NET10_0"]);
+        LanguageVersion.Latest, DocumentationMode.None, SourceCodeKind.Regular, ["RELEASE", "NET", "NET11_0"]);
 
     private readonly Dictionary<string, SyntaxTree> _trees = new(StringComparer.Ordinal);
     private readonly ProjectSources _sources;
