@@ -115,6 +115,7 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
         var routes = file.ActiveRoutesOf(database: null);
         var all = await file.ReadRoutesAsync();
         var isNextInDoubt = state is { IsRestored: false } && await MayHaveForgottenAsync(client, all, state);
+        var isRepeat = state is not null;
         if (state is null)
         {
             var existing = await ReadPausesAsync(client, all);
@@ -138,7 +139,10 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
                 begun.PageCount, isNextInDoubt, count => (begun with { PageCount = count }).Write(StateFile));
             await new RestoreRun(session, options).MoveAsync(file, pages);
             var own = state.Routes;
-            var written = await ReadPausesAsync(client, routes.Where(route => own.ContainsKey(PathOf(route))));
+
+            // Since an interruption, an operator may have paused a route that the move had written.
+            var written = await ReadPausesAsync(
+                client, routes.Where(route => own.ContainsKey(PathOf(route))), onlyOfRestore: isRepeat);
             state = new(cluster, IsRestored: true, written);
             state.Write(StateFile);
         }
@@ -194,7 +198,7 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
 
     /// <returns>For the path of each route that exists: its version if it is paused, and otherwise 0.</returns>
     private async Task<Dictionary<string, long>> ReadPausesAsync(
-        TimeMachineClient client, IEnumerable<(string Db, string Id)> routes)
+        TimeMachineClient client, IEnumerable<(string Db, string Id)> routes, bool onlyOfRestore = false)
     {
         var pauses = new Dictionary<string, long>();
         foreach (var path in routes.Select(PathOf))
@@ -202,7 +206,9 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
             try
             {
                 var route = await session.SendAsync(new(HttpMethod.Get, path), client);
-                pauses[path] = route.GetProperty("paused").GetBoolean() ? route.GetProperty("version").GetInt64() : 0;
+                var isPaused = route.GetProperty("paused").GetBoolean()
+                    && (!onlyOfRestore || route.TryGetProperty("paused_by_restore", out _));
+                pauses[path] = isPaused ? route.GetProperty("version").GetInt64() : 0;
             }
             catch (TimeMachineException refusal) when (refusal.Error.Status == 404)
             {
