@@ -62,9 +62,13 @@ internal sealed class NoticeRules(Shop shop)
     /// <summary>Only the time in which the schedule's route is open counts towards an alert.</summary>
     private void CheckAlert(Arrival arrival, long nominalMs, long sinceMs)
     {
+        // The time counts from when the job is due, and a client may have run it early.
+        var suffix = $"@{DateTimeOffset.FromUnixTimeMilliseconds(nominalMs):s}Z";
+        var dueMs = shop.Ledger.Promises.Where(promise => promise.Id.EndsWith(suffix, StringComparison.Ordinal))
+            .Select(static promise => promise.Position.TriggerTimeMs).Append(nominalMs).Min();
         var (closesMs, opensMs) = shop.Schedule.Work.Route.Closed;
-        var closedMs = Math.Max(0, Math.Min(sinceMs, opensMs) - Math.Max(nominalMs, closesMs));
-        var openMs = sinceMs - nominalMs - closedMs;
+        var closedMs = Math.Max(0, Math.Min(sinceMs, opensMs) - Math.Max(dueMs, closesMs));
+        var openMs = sinceMs - dueMs - closedMs;
         var hasWaited = openMs + shop.Timeline.SteppedMs >= shop.Schedule.Spec.Alert?.AfterMs;
         Rule.Alert.Require(shop, hasWaited, () => $"{arrival} comes after {openMs} ms of open time");
         _alertedMs.Add(sinceMs);
