@@ -10,6 +10,7 @@ public sealed class BackupDirectoryTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Extended]
     public void Backups_go_on_when_a_disk_appears_at_their_mount_point()
     {
         Suite.Require(Directory.GetLogicalDrives().Contains("/dev/shm"), "It needs a mount at /dev/shm.");

@@ -97,6 +97,7 @@ public sealed class BackupTests(TutorialNode node) : IClassFixture<TutorialNode>
     }
 
     [Theory]
+    [Extended]
     [InlineData(null, "", false)]
     [InlineData(null, "--allow-unsafe-disk", true)]
     [InlineData("Development", "", true)]

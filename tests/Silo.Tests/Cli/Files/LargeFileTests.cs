@@ -47,18 +47,24 @@ public sealed class LargeFileTests(TutorialNode node) : FileTests(node)
     }
 
     [Fact]
+    [Extended]
     public async Task A_small_file_can_be_applied_to_a_collection_that_would_not_fit_into_the_memory()
     {
         const string Start = "databases:\n  $DB:\n    schedules:\n      c:\n";
         await CreateRouteAsync();
-        AssertDone(await RunAsync("apply", Start + string.Concat(Enumerable.Range(0, 300).Select(static id =>
-            $"        s{id}: {{cron: 0 9 * * *, route: hook, meta: {new string('a', 200_000)}}}\n"))));
+        foreach (var ids in Enumerable.Range(0, 600).Chunk(200))
+        {
+            AssertDone(await RunAsync("apply", Start + string.Concat(ids.Select(static id =>
+                $"        s{id}: {{cron: 0 9 * * *, route: hook, meta: {new string('a', 200_000)}}}\n"))));
+        }
+
         AssertDone(await RunAsync("apply", Start + "        added: {cron: 0 9 * * *, route: hook}\n"));
 
-        using var tm = Tm.Start("apply ~/file --prune --dry-run", ("DOTNET_GCHeapHardLimit", "0x6000000"));
+        // The data takes 229 MiB as text. The heap has 192 MiB, of which the buffers of the pages can take half.
+        using var tm = Tm.Start("apply ~/file --prune --dry-run", ("DOTNET_GCHeapHardLimit", "0xC000000"));
 
         Assert.Equal(0, await tm.StatusAsync());
-        Assert.Equal(300, tm.Output.Split("delete schedule").Length - 1);
+        Assert.Equal(600, tm.Output.Split("delete schedule").Length - 1);
     }
 
     [Fact]
