@@ -2,6 +2,7 @@
 
 usage: python3 tests/Releases/record_data.py COMMIT [CHECKOUT]
        python3 tests/Releases/record_data.py --local COMMIT CHECKOUT
+       python3 tests/Releases/record_data.py --killed COMMIT CHECKOUT
 
 It builds the commit, or uses a CHECKOUT of it that is built. Three nodes get routes and jobs in every state, once with
 SQLite and once with PostgreSQL, whose programs must be on the PATH. Each archive holds the nodes' directories, the SQL
@@ -11,10 +12,14 @@ The nodes differ on purpose: node1 makes checkpoints, node2 has everything in it
 level 5, node4 is forgotten. If the commit has TimeMachine.Local, a third archive holds the directory of a local node.
 If it has tm node repair, a fourth one holds that directory after a loss, a repair and a fill.
 With --local, it records only the third archive, as tests/Releases/COMMIT-local.tar.gz.
+With --killed, it records only the cluster with SQLite, as tests/Releases/COMMIT-killed.tar.gz. Then node3 does not lag,
+and all nodes are killed while clients write and jobs are sent.
 """
 
 import base64
 import gzip
+import http.client
+import itertools
 import json
 import os
 import shutil
@@ -28,6 +33,7 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
 from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -36,6 +42,8 @@ from typing import Any
 
 HERE = Path(__file__).resolve().parent
 FORMAT_1 = "0b0856d"
+# No full recording has the code of these commits, so their killed clusters have a backup.
+KILLED_WITH_BACKUP = ("4a81d59b", "b014f0a9")
 PORT = int(os.environ.get("TIME_MACHINE_REST_PORT", "8001"))
 RECIPIENT_PORT, POSTGRES_PORT = PORT + 12, PORT + 13
 SECRET_BYTES = (b"the-secret-of-a-release!", b"and-the-one-before-it-!!")
@@ -50,6 +58,7 @@ REASON = b"the recipient's reason"
 FLOW = "/job/shop/flow"
 COMPUTED_FIELDS = ("open_now", "opens_at", "closes_at", "gives_up", "warning")
 WEBHOOK_IDS: dict[str, str] = {}
+KILLED = threading.Event()
 
 
 class Recipient(BaseHTTPRequestHandler):
@@ -86,7 +95,8 @@ def call(method: str, path: str, body: object = None, headers: dict[str, str] | 
         except OSError as error:
             cause = error.reason if isinstance(error, urllib.error.URLError) else error
             # A starting node of 0.2.0 reopens its port, which resets a connection that it has not accepted yet.
-            if not isinstance(cause, ConnectionError if path == "/readyz" else ConnectionRefusedError):
+            is_starting = isinstance(cause, ConnectionError if path == "/readyz" else ConnectionRefusedError)
+            if KILLED.is_set() or not is_starting:
                 raise
         time.sleep(0.2)
     raise TimeoutError(f"{method} {path}")
@@ -434,8 +444,68 @@ def set_sqlite_keys(directory: Path) -> None:
         database.execute(SET_TEST_KEYS)
 
 
+class Load:
+    """Writes jobs through all nodes, and notes what was acknowledged."""
+
+    def __init__(self) -> None:
+        self.reads: dict[str, dict[str, object]] = {}
+        self.due: dict[str, object] = {}
+
+    def run_and_kill(self, nodes: list[subprocess.Popen[bytes]]) -> dict[str, object]:
+        with ThreadPoolExecutor() as threads:
+            writers = [threads.submit(self.write, node) for node in (1, 2, 3)]
+            try:
+                # Two of the nodes begin a checkpoint every five seconds.
+                time.sleep(7)
+                wait_until(lambda: len(self.due) >= 60 or any(writer.done() for writer in writers))
+            finally:
+                KILLED.set()
+                for node in nodes:
+                    node.kill()
+            for writer in writers:
+                writer.result()
+        unsent = {name: meta for name, meta in self.due.items() if name not in WEBHOOK_IDS}
+        return {"reads": self.reads, "due": list(self.due), "unsent": unsent}
+
+    def write(self, node: int) -> None:
+        try:
+            for number in itertools.count():
+                self.write_jobs(node, number)
+                time.sleep(0.1)
+        except (OSError, http.client.HTTPException):
+            if not KILLED.is_set():
+                raise
+
+    def write_jobs(self, node: int, number: int) -> None:
+        """One job is sent at once or after the kill. Another one waits, and may be replaced or cancelled."""
+        name = f"due-{node}-{number}"
+        job = {"route": "hook", "meta": {"job": name}, "delay_ms": number % 2 * 50_000}
+        call("PUT", f"/job/games/load/{name}", job, node=node)
+        self.due[name] = job["meta"]
+
+        path = f"/job/games/load/later-{node}-{number}"
+        later = {"route": "hook", "meta": [node, number], "trigger_time": YEAR_2100_MS}
+        self.change(node, "PUT", path, later)
+        if number % 3 == 1:
+            self.change(node, "PUT", path, {**later, "meta": "replaced"})
+        elif number % 3 == 2:
+            self.change(node, "DELETE", path, None)
+
+    def change(self, node: int, method: str, path: str, job: dict[str, object] | None) -> None:
+        # Until the response arrives, the job may be in either state.
+        self.reads.pop(path, None)
+        version = call(method, path, job, node=node)["version"]
+        self.reads[path] = {**(job or {}), "version": version, "state": "scheduled" if job else "cancelled"}
+
+
 def record_cluster(
-    commit: str, programs: Path, directory: Path, sql: list[str], set_test_keys: Callable[[], object]
+    commit: str,
+    programs: Path,
+    directory: Path,
+    sql: list[str],
+    set_test_keys: Callable[[], object],
+    *,
+    kills: bool = False,
 ) -> None:
     if commit != FORMAT_1:
         # The first start draws random secrets. They are replaced before anything is encrypted.
@@ -459,8 +529,9 @@ def record_cluster(
         call("PUT", "/route/games/hook", {"webhook_url": f"http://127.0.0.1:{RECIPIENT_PORT}/200"})
         write_jobs("")
         time.sleep(8)
-        nodes[2].terminate()
-        nodes[2].wait()
+        if not kills:
+            nodes[2].terminate()
+            nodes[2].wait()
         call("DELETE", "/route/shop/deleted")
         more = [] if commit == FORMAT_1 else write_format_2()
         if has_level(3):
@@ -475,7 +546,7 @@ def record_cluster(
             expected["level_4"] = write_level_4()
         write_jobs("-2")
         expected["repeats"] = write_repeats()
-        if commit != FORMAT_1:
+        if commit in KILLED_WITH_BACKUP or (commit != FORMAT_1 and not kills):
             back_up(programs, directory, sql)
         put_route("silent", "silent", timeout_ms=60_000)
         put_job("open", "silent", "claimed")
@@ -483,6 +554,8 @@ def record_cluster(
         call("POST", "/route/shop/silent/pause")
         expected["open_webhook_id"] = WEBHOOK_IDS.pop("open")
         expected["reads"] = read_all(more)
+        if kills:
+            expected["load"] = Load().run_and_kill(nodes)
         for node in nodes[:2]:
             node.terminate()
     expected["stopped_at"] = int(time.time() * 1_000)
@@ -518,39 +591,45 @@ def record_with_postgres(commit: str, programs: Path, directory: Path) -> None:
             subprocess.run([*control, "stop"], cwd=home, check=True)
 
 
-def build_program(source: Path, libraries: list[Path], directory: Path) -> list[str]:
-    """Compiles a source file against libraries of the release, and returns the command that runs it."""
-    shutil.copy(source, directory)
+def build_program(sources: list[Path], libraries: list[Path], directory: Path, name: str = "Record") -> list[str]:
+    """Compiles source files against libraries of the release, and returns the command that runs them."""
+    for source in sources:
+        shutil.copy(source, directory)
     references = "".join(f'<Reference Include="{library}" />' for library in libraries)
-    (directory / "Record.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
+    (directory / f"{name}.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk">
         <PropertyGroup>
           <OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+          <Nullable>annotations</Nullable>
         </PropertyGroup>
         <ItemGroup><FrameworkReference Include="Microsoft.AspNetCore.App" />{references}</ItemGroup>
         </Project>""")
     subprocess.run(["dotnet", "build", "-v", "q", "-o", "bin"], cwd=directory, check=True)
-    return ["dotnet", str(directory / "bin/Record.dll")]
+    return ["dotnet", str(directory / f"bin/{name}.dll")]
 
 
 def record_entries(programs: Path, project: Path, target: Path) -> None:
     libraries = [programs / "TimeMachine.Core.dll", programs / "System.IO.Hashing.dll"]
-    program = build_program(HERE / FORMAT_1 / "RecordEntries.cs", libraries, project)
+    program = build_program([HERE / FORMAT_1 / "RecordEntries.cs"], libraries, project)
     subprocess.run([*program, target], check=True)
+
+
+def set_local_keys(directory: Path) -> None:
+    set_sqlite_keys(directory)
+    for file in (directory / "key", directory / "encryption.key"):
+        text = file.read_text()
+        file.write_text(text.replace(text.split()[-1], TEST_KEY))
 
 
 def record_local(checkout: Path, programs: Path, project: Path, directory: Path) -> None:
     local = checkout / "artifacts/bin/TimeMachine.Local/release/TimeMachine.Local.dll"
     libraries = [local, programs / "TimeMachine.Client.dll", programs / "System.IO.Hashing.dll"]
-    application = build_program(HERE / "LocalRecorder.cs", libraries, project)
+    application = build_program([HERE / "LocalRecorder.cs"], libraries, project)
     (project / "bin/time-machine-node").mkdir()
     (project / "bin/time-machine-node/portable").symlink_to(programs)
 
     # The release writes its own files. Only their random keys are replaced.
     subprocess.run([*application, directory], check=True)
-    set_sqlite_keys(directory)
-    for file in (directory / "key", directory / "encryption.key"):
-        text = file.read_text()
-        file.write_text(text.replace(text.split()[-1], TEST_KEY))
+    set_local_keys(directory)
     subprocess.run([*application, directory, "write"], check=True)
 
 
@@ -576,12 +655,16 @@ def pack(directory: Path, target: Path) -> None:
             archive.add(path, path.name)
 
 
+def start_recipient() -> None:
+    recipient = ThreadingHTTPServer(("127.0.0.1", RECIPIENT_PORT), Recipient)
+    threading.Thread(target=recipient.serve_forever, daemon=True).start()
+
+
 def main(commit: str, built: str = "") -> None:
     target = HERE / commit / "data"
     target.mkdir(parents=True, exist_ok=True)
     project, name = ("Silo", "Silo") if commit == FORMAT_1 else ("deploy/Cli", "Cli")
-    recipient = ThreadingHTTPServer(("127.0.0.1", RECIPIENT_PORT), Recipient)
-    threading.Thread(target=recipient.serve_forever, daemon=True).start()
+    start_recipient()
     with tempfile.TemporaryDirectory() as scratch:
         checkout = Path(built or f"{scratch}/checkout").resolve()
         if not built:
@@ -616,9 +699,21 @@ def record_only_local(commit: str, checkout: Path) -> None:
         pack(local, HERE / f"{commit}-local.tar.gz")
 
 
+def record_killed(commit: str, checkout: Path) -> None:
+    programs = checkout / f"artifacts/bin/TimeMachine.{'Cli' if commit in KILLED_WITH_BACKUP else 'Silo'}/release"
+    start_recipient()
+    with tempfile.TemporaryDirectory() as scratch:
+        directory = Path(tempfile.mkdtemp(dir=scratch))
+        sql = ["--Sql:ConnectionString=Data Source=cluster.db"]
+        record_cluster(commit, programs, directory, sql, partial(set_sqlite_keys, directory), kills=True)
+        pack(directory, HERE / f"{commit}-killed.tar.gz")
+
+
 if __name__ == "__main__":
     if len(sys.argv) == 4 and sys.argv[1] == "--local":
         record_only_local(sys.argv[2], Path(sys.argv[3]).resolve())
+    elif len(sys.argv) == 4 and sys.argv[1] == "--killed":
+        record_killed(sys.argv[2], Path(sys.argv[3]).resolve())
     elif len(sys.argv) in (2, 3):
         main(*sys.argv[1:])
     else:

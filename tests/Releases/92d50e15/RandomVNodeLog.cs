@@ -1,0 +1,106 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Primitives;
+
+namespace TimeMachine.Releases;
+
+/// <summary>A log of a vnode. Each log has its own mix of commands and its own kind of clock, which reaches rare states
+/// sooner than one mix for all.</summary>
+internal sealed class RandomVNodeLog(Dice dice, FeatureLevel levelMax)
+{
+    private const int EntryCount = 300;
+    private const long DayMs = 86_400_000;
+
+    private readonly LeadingVNode _vnode = new(dice);
+    private readonly List<JobCommand> _overtaken = [];
+    private readonly int _entriesPerStep = dice.Pick(15, 40, int.MaxValue);
+    private readonly long _stepMs = dice.Pick(8_000, 20_000, 600_000, 40 * DayMs);
+    private readonly int _entriesPerLevel = dice.Pick(EntryCount, EntryCount, EntryCount / 2, 20);
+    private bool _isClockAhead;
+
+    public RecordedLog Write()
+    {
+        var mix = NextMix();
+        var entries = new List<RecordedEntry>();
+        while (entries.Count < EntryCount)
+        {
+            _vnode.Level = LevelAt(entries.Count);
+            MoveClock();
+            var batch = new CommandBatch { Level = _vnode.Level };
+            for (var count = dice.Pick(1, 1, 2, 3); batch.Count < count;)
+            {
+                if (NextCommand(mix) is { } command && command.LevelNeeded <= batch.Level)
+                {
+                    batch.TryAdd(command with { Time = _vnode.Now });
+                }
+            }
+
+            entries.Add(new RecordedEntry(batch.Payload.ToArray()));
+            _vnode.Apply(entries[^1].Payload);
+        }
+
+        return new RecordedLog(dice.Seed, IsSystem: false, entries);
+    }
+
+    /// <summary>Some logs begin one level lower. Some also return to it, as they do under a leader that has not
+    /// learned of the new level yet.</summary>
+    private FeatureLevel LevelAt(int position) => (EntryCount - 1 - position) / _entriesPerLevel % 2 == 0
+        ? levelMax
+        : new FeatureLevel((ushort)(levelMax.Value - 1));
+
+    /// <summary>Returns the sources of commands, each as often as its weight says.</summary>
+    private Func<JobCommand?>[] NextMix()
+    {
+        var requests = new RandomRequests(dice, _vnode);
+        var attempts = new RandomAttempts(dice, _vnode);
+        var schedules = new RandomSchedules(dice, _vnode);
+        var upkeep = new RandomUpkeep(dice, _vnode);
+        var scheduleWeight = dice.Pick(0, 0, 1, 6, 15);
+        var operationWeight = dice.Pick(0, 0, 2, 6, 30);
+        (Func<JobCommand?> Next, int Weight)[] sources =
+        [
+            (requests.Write, dice.Pick(2, 10, 20)),
+            (requests.Change, dice.Pick(1, 3, 8)),
+            (attempts.Claim, dice.Pick(5, 15)),
+            (attempts.Outcome, dice.Pick(5, 15)),
+            (attempts.LateReport, dice.Pick(0, 2)),
+            (attempts.Other, dice.Pick(0, 2)),
+            (schedules.Request, scheduleWeight),
+            (schedules.Step, 2 * scheduleWeight),
+            (upkeep.StartOperation, operationWeight),
+            (upkeep.StepOperation, operationWeight),
+            (upkeep.Restore, dice.Pick(0, 0, 5)),
+            (upkeep.StepLanesAndWaits, dice.Pick(0, 1, 4)),
+            (upkeep.Other, 1),
+        ];
+        return [.. sources.SelectMany(static source => Enumerable.Repeat(source.Next, source.Weight))];
+    }
+
+    /// <summary>Other commands overtake some of them, as they do between a leader's read and its proposal.</summary>
+    private JobCommand? NextCommand(Func<JobCommand?>[] mix)
+    {
+        if (_overtaken is [var first, ..] && dice.OneIn(4))
+        {
+            _overtaken.RemoveAt(0);
+            return first;
+        }
+
+        var command = dice.Pick(mix)();
+        if (command is not null && dice.OneIn(10))
+        {
+            _overtaken.Add(command);
+            return null;
+        }
+
+        return command;
+    }
+
+    private void MoveClock()
+    {
+        _vnode.Now += dice.OneIn(100) ? dice.Pick(90_000, -2_000) : 100 * dice.Below(5);
+        if (dice.OneIn(_entriesPerStep))
+        {
+            _vnode.Now += _isClockAhead ? -_stepMs : _stepMs;
+            _isClockAhead = !_isClockAhead;
+        }
+    }
+}
