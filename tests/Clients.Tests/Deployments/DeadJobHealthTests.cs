@@ -14,6 +14,9 @@ public sealed class DeadJobHealthTests : DeploymentTestBase
         await jobs.CreateAsync(new() { Id = "a", Route = "report", Meta = "{}", Delay = TimeSpan.Zero });
         HealthCheckResult result = default;
 
+        // A running clock would end the worker's lease before it has reported the failure.
+        await Deployment.WaitUntilAsync(async () => (await jobs.GetAsync("a"))!.State == JobState.Dead);
+
         await deployment.RunUntilAsync(NamesDeadJobAsync);
         Assert.Equal(HealthStatus.Degraded, result.Status);
         await jobs.CancelAsync("a");

@@ -107,13 +107,10 @@ internal sealed class RestConnection : IDisposable
                 request.OnLeads(leads.First());
             }
 
-            if (request.HasLargeResponse)
-            {
-                limit = _tryTimeout;
-                timeout.CancelAfter(limit);
-            }
-
-            var body = await ReadAsync(request, response, either.Token).ConfigureAwait(false);
+            limit = request.HasLargeResponse ? _tryTimeout : limit;
+            var body = request.HasLargeResponse
+                ? await ReadInOwnTimeAsync(request, response, cancellationToken).ConfigureAwait(false)
+                : await ReadAsync(request, response, either.Token).ConfigureAwait(false);
             var got = new RestResponse((int)response.StatusCode, body, url)
             {
                 IsOfChange = request.IsChange,
@@ -146,6 +143,15 @@ internal sealed class RestConnection : IDisposable
         {
             return (null, NoResponse(url, error.GetBaseException().Message, error));
         }
+    }
+
+    /// <summary>Uses a new timer, because a timer of FakeTimeProvider must not be changed while it fires.</summary>
+    private async ValueTask<string> ReadInOwnTimeAsync(
+        RestRequest request, HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(_tryTimeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        return await ReadAsync(request, response, either.Token).ConfigureAwait(false);
     }
 
     private static async ValueTask<string> ReadAsync(
