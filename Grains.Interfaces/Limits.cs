@@ -93,7 +93,7 @@ public static partial class Limits
     /// <summary>The longest timeout of an attempt on a pull route, in ms: a day.</summary>
     public const int PullTimeoutMsMax = 86_400_000;
 
-    /// <summary>The timeout of a pull route whose attempts have no time limit. It needs feature level 6.</summary>
+    /// <summary>The timeout of a pull route whose attempts have no time limit.</summary>
     public const int NoTimeoutMs = -1;
 
     /// <summary>The default timeout of an attempt on a pull route, in ms: an hour.</summary>

@@ -6,7 +6,7 @@ public interface IFillGrain : IGrainWithIntegerKey
 {
     /// <summary>Writes the missing records of a page that may have been lost since the backup began. Unfinished jobs
     /// come back in doubt, and schedules and routes paused. Send the databases and routes first, then the jobs and
-    /// schedules, and then <see cref="FillSpec.IsComplete"/>. A repeat is safe. It needs feature level 6.</summary>
+    /// schedules, and then <see cref="FillSpec.IsComplete"/>. A repeat is safe.</summary>
     [ResponseTimeout("00:02:00")]
     [Alias("fill")]
     public Task<FillReply> FillAsync(FillSpec page);

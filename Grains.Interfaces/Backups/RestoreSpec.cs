@@ -44,7 +44,7 @@ public sealed record RestoreSpec
     public IReadOnlyList<RouteName>? StayedPaused { get; init; }
 
     /// <summary>Whether the limits of databases apply, as in a cluster that is in use. Otherwise, even the backup of a
-    /// full database is restored. It has no effect below feature level 2.</summary>
+    /// full database is restored.</summary>
     [Id(8)]
     public bool ChecksLimits { get; init; }
 

@@ -29,7 +29,7 @@ public interface IJobsGrain : IGrainWithStringKey
     public Task<JobReply> PutAsync(JobSpec job, RequestOptions? options = null);
 
     /// <summary>Creates or replaces a job in any state. An attempt with this content or a newer one follows, and never
-    /// during another attempt of the id. It needs feature level 4.</summary>
+    /// during another attempt of the id.</summary>
     /// <param name="job">The job. During an attempt, it must have the route of the running job.</param>
     /// <param name="waitMaxMs">The job is due at most this long after the first request that is still unsent; null for
     /// no limit. If it equals the delay, the id is throttled.</param>
@@ -75,26 +75,25 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("replay")]
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven.
-    /// It needs feature level 4.</summary>
+    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("give-up")]
     public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Reads the lane with this key. A lane without jobs is empty. It needs feature level 5.</summary>
+    /// <summary>Reads the lane with this key. A lane without jobs is empty.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("get-lane")]
     public Task<LaneReply> GetLaneAsync(string key);
 
     /// <summary>Sets the limits of the lane that <see cref="LaneSpec.Key"/> names. They hold until they are removed,
     /// whatever its jobs say, and also while it has none. If you set one limit, the lane keeps the other. With
-    /// neither, it gets one slot and no gap. It needs feature level 5.</summary>
+    /// neither, it gets one slot and no gap.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("set-lane-limits")]
     public Task<LaneReply> SetLaneLimitsAsync(LaneSpec lane);
 
     /// <summary>Removes the limits that <see cref="SetLaneLimitsAsync"/> has set, if any. Those of the lane's jobs then
-    /// apply again. It needs feature level 5.</summary>
+    /// apply again.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("remove-lane-limits")]
     public Task<LaneReply> RemoveLaneLimitsAsync(string key);

@@ -128,12 +128,11 @@ public sealed record Job
     [Id(27)]
     public JobSuccessor? Successor { get; init; }
 
-    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. From
-    /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
+    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. A job keeps it even without <see cref="Attempts"/>.</summary>
     [Id(29)]
     public Attempt? LastAttempt { get; init; }
 
-    /// <summary>When the attempt under way began, in ms since 1970. Null if there is none, and below feature level 6.
+    /// <summary>When the attempt under way began, in ms since 1970. Null if there is none.
     /// </summary>
     [Id(30)]
     public long? StartedAtMs { get; init; }

@@ -52,7 +52,7 @@ public sealed record JobReply : Reply
     public int EarlierAttempts { get; init; }
 
     /// <summary>The version that the request wrote, if it waits behind an earlier version that may still be sent; null
-    /// if it has replaced the job. It needs feature level 5.</summary>
+    /// if it has replaced the job.</summary>
     [Id(10)]
     public JobSuccessor? Successor { get; init; }
 }

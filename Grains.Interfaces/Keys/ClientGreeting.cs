@@ -104,7 +104,7 @@ public static class ClientGreeting
         {
             throw new UnauthorizedAccessException(
                 $"The node {link.RemoteEndPoint} closed the connection. It is starting or stopping, or it does not "
-                + "accept the API key. Before version 0.2, a node accepts only keys with all scopes.",
+                + "accept the API key.",
                 ended);
         }
 

@@ -53,7 +53,7 @@ public sealed record LostGroup
     public long KeptCount { get; init; }
 
     /// <summary>The log entries that the surviving replica has not applied. They are kept too, but
-    /// <see cref="KeptUntilMs"/> and <see cref="KeptCount"/> do not include them. It is 0 below feature level 4.
+    /// <see cref="KeptUntilMs"/> and <see cref="KeptCount"/> do not include them.
     /// </summary>
     [Id(5)]
     public long UnappliedCount { get; init; }

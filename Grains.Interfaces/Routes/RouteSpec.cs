@@ -108,7 +108,7 @@ public sealed record RouteSpec
     [Id(21)]
     public bool? KeepsDelivered { get; init; }
 
-    /// <summary>When attempts may begin. Default: at any time. It needs feature level 4.</summary>
+    /// <summary>When attempts may begin. Default: at any time.</summary>
     [Id(22)]
     public OpeningHours? Hours { get; init; }
 

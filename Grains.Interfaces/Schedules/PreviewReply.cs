@@ -16,7 +16,7 @@ public sealed record PreviewReply : Reply
     [Id(1)]
     public string TimeZoneData { get; init; } = "";
 
-    /// <summary>The timing in plain English; null from an older node.</summary>
+    /// <summary>The timing in plain English.</summary>
     [Id(2)]
     public string? Description { get; init; }
 

@@ -61,7 +61,7 @@ public sealed record Schedule
     [Id(12)]
     public string Collection { get; init; } = "";
 
-    /// <summary>The timing in plain English; null from an older node.</summary>
+    /// <summary>The timing in plain English.</summary>
     [Id(13)]
     public string? Description { get; init; }
 

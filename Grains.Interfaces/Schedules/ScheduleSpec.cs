@@ -64,7 +64,7 @@ public sealed record ScheduleSpec
     public ScheduleAlert? Alert { get; init; }
 
     /// <summary>Whether the job of a new time cancels the earlier jobs that wait for a retry. They then do not count
-    /// for <see cref="Overlap"/>. It needs feature level 6.</summary>
+    /// for <see cref="Overlap"/>.</summary>
     [Id(14)]
     public bool ReplacesRetries { get; init; }
 

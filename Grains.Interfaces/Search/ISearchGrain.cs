@@ -25,19 +25,18 @@ public interface ISearchGrain : IGrainWithStringKey
     [Alias("histogram")]
     public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs);
 
-    /// <summary>Counts matching dead and unknown jobs by <see cref="Job.Reason"/>, for up to five seconds. It needs
-    /// feature level 4.</summary>
+    /// <summary>Counts matching dead and unknown jobs by <see cref="Job.Reason"/>, for up to five seconds.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("reasons")]
     public Task<ReasonsReply> CountByReasonAsync(JobSelector selector);
 
-    /// <summary>Lists up to 100 lanes: first the blocked ones, then the longest. It needs feature level 4.</summary>
+    /// <summary>Lists up to 100 lanes: first the blocked ones, then the longest.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("lanes")]
     public Task<LanesReply> ListLanesAsync(int limit);
 
     /// <summary>Counts the stored jobs and the coming jobs of schedules by due time, and estimates how long each
-    /// route's rate and hours will delay them. It needs feature level 4.</summary>
+    /// route's rate and hours will delay them.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("forecast")]
     public Task<ForecastReply> ForecastAsync(ForecastSpec spec);

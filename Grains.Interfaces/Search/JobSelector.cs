@@ -45,13 +45,11 @@ public sealed record JobSelector
     [Id(8)]
     public long? FinishedToMs { get; init; }
 
-    /// <summary>Only dead and unknown jobs with exactly this <see cref="Job.Reason"/>. A node of version 0.2.0 ignores
-    /// it, so set it only after <see cref="ISearchGrain.CountByReasonAsync"/> has succeeded once.</summary>
+    /// <summary>Only dead and unknown jobs with exactly this <see cref="Job.Reason"/>.</summary>
     [Id(9)]
     public string? Reason { get; init; }
 
-    /// <summary>Only jobs whose ids are any key in braces followed by this text. It needs feature level 5. A node of
-    /// version 0.3 ignores it.</summary>
+    /// <summary>Only jobs whose ids are any key in braces followed by this text.</summary>
     [Id(10)]
     public string? LaneId { get; init; }
 }

@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Interfaces;
 public interface IWatchGrain : IGrainWithStringKey
 {
     /// <summary>Returns as soon as one of the routes has due jobs, or after the wait. It takes no job, so pull the
-    /// routes that it returns. Needs feature level 6.</summary>
+    /// routes that it returns.</summary>
     [ResponseTimeout("00:00:30")]
     [Alias("watch")]
     public Task<WatchReply> WatchAsync(WatchSpec watch, CancellationToken cancellationToken = default);

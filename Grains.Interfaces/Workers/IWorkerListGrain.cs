@@ -4,7 +4,7 @@ namespace TimeMachine.Grains.Interfaces;
 [Alias("timemachine.worker-lists")]
 public interface IWorkerListGrain : IGrainWithStringKey
 {
-    /// <summary>Lists the workers that run jobs, or have called in the last hour. Needs feature level 5.</summary>
+    /// <summary>Lists the workers that run jobs, or have called in the last hour.</summary>
     [ResponseTimeout("00:00:10")]
     [Alias("list")]
     public Task<WorkerList> ListAsync();

@@ -145,8 +145,7 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
 
     private BackupCursor PositionOf(string? cursor)
     {
-        var hasSchedules = cursor is not null || _layout!.Level >= FeatureLevel.Schedules.Value;
-        return BackupCursor.Decode(cursor, _layout!.VNodeCount, hasSchedules) ?? throw new InvalidDataException(
+        return BackupCursor.Decode(cursor, _layout!.VNodeCount) ?? throw new InvalidDataException(
             "A part of the cluster cannot be read, and only a newer version can skip it.");
     }
 }

@@ -29,8 +29,7 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("history")]
     public Task<NodeHistory?> ReadHistoryAsync(HistoryQuery query);
 
-    /// <summary>Returns the node's part of a database's list of workers; null while the node is not open. It needs
-    /// <see cref="FeatureLevel.WorkerLists"/>.</summary>
+    /// <summary>Returns the node's part of a database's list of workers; null while the node is not open.</summary>
     [ResponseTimeout("00:00:02")]
     [Alias("workers")]
     public Task<WorkerReport?> ReadWorkersAsync(string database);
@@ -50,13 +49,12 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("describe")]
     public Task<NodeDescription?> DescribeAsync();
 
-    /// <summary>Drains the node for a time, or ends its drain if the time is zero. Only a node whose description has
-    /// <see cref="NodeDescription.CanDrain"/> knows this call.</summary>
+    /// <summary>Drains the node for a time, or ends its drain if the time is zero.</summary>
     [ResponseTimeout("00:00:02")]
     [Alias("drain")]
     public Task DrainAsync(TimeSpan duration);
 
-    /// <summary>Announces a new revision of the plan. It needs <see cref="FeatureLevel.PlanNews"/>.</summary>
+    /// <summary>Announces a new revision of the plan.</summary>
     [OneWay]
     [Alias("plan")]
     public Task AnnouncePlanAsync(int revision);

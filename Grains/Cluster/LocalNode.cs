@@ -1,3 +1,4 @@
+using TimeMachine.Core.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Placement;
 
@@ -28,8 +29,15 @@ internal sealed class LocalNode(
     /// <summary>The node's number; none before the plan is known.</summary>
     public NodeId Self => new(_plan?.Find(Name)?.Id ?? 0);
 
-    /// <summary>The cluster's feature level, as known here; the first level while the node is not open.</summary>
-    public FeatureLevel Level => _host?.Level ?? FeatureLevel.First;
+    /// <summary>The cluster's feature level, as known here; the floor while the node is not open.</summary>
+    public FeatureLevel Level => _host?.Level ?? FeatureLevel.Floor;
+
+    /// <summary>What the cluster's first start waits for, as a clause for the operator; empty if it is over.</summary>
+    /// <remarks>A node that joins a running cluster learns from the plan first that it is over.</remarks>
+    public string FirstStartWait =>
+        _plan is { Level: 0 } plan && (_host?.IsFirstStart ?? options.Node.ExpectedNodes > 1)
+            ? FirstStart.WaitOf(options.Node.ExpectedNodes, plan.ToContent().ListMembers().Length)
+            : "";
 
     /// <summary>The highest feature level that this node reads.</summary>
     public FeatureLevel LevelMax => new((ushort)Math.Min(FeatureLevel.Newest.Value, options.Node.FeatureLevelMax));

@@ -27,9 +27,9 @@ internal sealed record NodeDescription
     [Id(4)]
     public List<OpenReplica> Replicas { get; init; } = [];
 
-    /// <summary>False for a node of version 0.1.0.</summary>
+    /// <summary>Always true. A node of 0.5.0 drains no node without it.</summary>
     [Id(5)]
-    public bool CanDrain { get; init; }
+    public bool CanDrain { get; init; } = true;
 
     /// <summary>Whether the node is drained or stopping.</summary>
     [Id(6)]

@@ -57,9 +57,9 @@ public sealed partial class NodeSettings
     /// of the same time: everything acknowledged later is lost.</summary>
     public bool AcceptsOlderCopy { get; set; }
 
-    /// <summary>Caps the feature level that this node reads: 0 to 65,535. The cluster does not rise above this level,
+    /// <summary>Caps the feature level that this node reads: 6 to 65,535. The cluster does not rise above this level,
     /// so the previous version can be installed again.</summary>
-    [Range(0, ushort.MaxValue)]
+    [Range(FeatureLevel.FloorValue, ushort.MaxValue)]
     public int FeatureLevelMax { get; set; } = ushort.MaxValue;
 
     /// <summary>How many routes have their own metrics: 0 to 100,000. All others share metrics with the label

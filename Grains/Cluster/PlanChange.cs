@@ -135,13 +135,6 @@ public static class PlanChange
     internal static string ZoneWarningOf(ClusterPlan plan) =>
         plan.ToContent().ReadZones().WarningFor(NodesIn(plan), MapOf(plan).Replicas);
 
-    /// <inheritdoc cref="FirstStart.WaitOf"/>
-    /// <remarks>A node that joins a running cluster learns the level from the plan first.</remarks>
-    internal static string FirstStartWaitOf(ClusterPlan? plan, NodeSettings node, FeatureLevel level) =>
-        plan is { Level: 0 } && FirstStart.IsWaiting(node.ExpectedNodes, level)
-            ? FirstStart.WaitOf(node.ExpectedNodes, NodesIn(plan).Length, level)
-            : "";
-
     private static NodeId[] NodesIn(ClusterPlan plan) => plan.ToContent().ListMembers();
 
     private static ClusterPlan With(ClusterPlan plan, string node, bool isIn) =>

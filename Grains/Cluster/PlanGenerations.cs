@@ -5,7 +5,7 @@ namespace TimeMachine.Grains.Cluster;
 /// <summary>Records in the plan that groups begin a new generation.</summary>
 public static class PlanGenerations
 {
-    /// <summary>Raises the generations of some groups, given by their numbers, and the feature level that they need.
+    /// <summary>Raises the generations of some groups, given by their numbers.
     /// Refused if the plan already has one of them, so that no two recoveries begin the same generation.</summary>
     public static ClusterPlan Raise(ClusterPlan plan, Dictionary<int, int> generations, out ErrorReply? error)
     {

@@ -122,10 +122,7 @@ internal sealed class PlanGrain(
             throw;
         }
 
-        if (next.Level >= FeatureLevel.PlanNews.Value)
-        {
-            Announce(next);
-        }
+        Announce(next);
     }
 
     private void Announce(ClusterPlan plan)

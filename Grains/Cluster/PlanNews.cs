@@ -34,12 +34,12 @@ internal sealed class PlanNews
         }
     }
 
-    /// <summary>Called when a read is due, with the revision and the feature level of the plan in use.</summary>
-    public bool TrySkip(int revision, int level)
+    /// <summary>Called when a read is due, with the revision of the plan in use.</summary>
+    public bool TrySkip(int revision)
     {
         lock (_gate)
         {
-            var isCurrent = level >= FeatureLevel.PlanNews.Value && _stored == revision && _announced <= revision;
+            var isCurrent = _stored == revision && _announced <= revision;
             if (!isCurrent || _skipsLeft == 0 || _skipsInRow == SkipsInRowMax)
             {
                 _skipsInRow = 0;

@@ -63,9 +63,7 @@ internal sealed class ActivityGrain(
         }
 
         var query = new HistoryQuery(Database, route, range, time.GetUtcNow().ToUnixTimeMilliseconds());
-        return systemGroup.Level < FeatureLevel.History
-            ? new HistoryReply { Error = Replies.NeedsLevel("The history can be read", FeatureLevel.History) }
-            : NodeHistory.Merge(query, await nodes.ReadHistoryAsync(query));
+        return NodeHistory.Merge(query, await nodes.ReadHistoryAsync(query));
     }
 
     public async Task<EventPage> ReadAsync(JobSelector selector, string? cursor = null)

@@ -33,7 +33,7 @@ internal sealed class Backfills(
                 ? await SendRunAsync(left)
                 : new JobAnswer(ErrorCode.Unavailable);
 
-            // An older leader handles one time, and reports only whether it has created the job.
+            // A single time is sent as a plain command, whose answer says only whether it has created the job.
             createdCount += Math.Max(answer.FilledCount, answer.IsNew ? 1 : 0);
             var handledCount = Math.Max(1, left.Count(command => command.Occurrence.Time <= answer.FilledThrough));
             left.RemoveRange(0, answer.IsOk ? handledCount : 0);
@@ -50,7 +50,7 @@ internal sealed class Backfills(
 
     private async Task<JobAnswer> SendRunAsync(List<BackfillSchedule> left)
     {
-        var run = vnodes.Level >= FeatureLevel.BackfillRuns ? BackfillSchedule.Join([.. left]) : left[0];
+        var run = BackfillSchedule.Join([.. left]);
         var request = new ChangeSchedule { Key = run.Key, RequestId = newRequestId(), Command = run };
 
         // Unlike a single request, a batch is repeated while its outcome is unknown.

@@ -40,13 +40,7 @@ internal sealed class BackupGrain(
             return new BackupReply { Error = error };
         }
 
-        // A node that has just joined may not know the level yet. Its backup would then lack the schedules.
-        if (vnodes.Level < FeatureLevel.Schedules && await systemGroup.RoutesAsync() is null)
-        {
-            return Refused(ErrorCode.Unavailable);
-        }
-
-        if (BackupCursor.Decode(cursor, vnodeCount, vnodes.Level >= FeatureLevel.Schedules) is not { } position)
+        if (BackupCursor.Decode(cursor, vnodeCount) is not { } position)
         {
             return new BackupReply { Error = PageRules.BadCursor };
         }
@@ -92,8 +86,7 @@ internal sealed class BackupGrain(
             Numbered = new LogIndex(page.Offset),
             VNodeCount = vnodes.Count,
             Routes = routes,
-            Level = vnodes.Level,
-            ChecksLimits = page.ChecksLimits && vnodes.Level >= FeatureLevel.GrowthLimits,
+            ChecksLimits = page.ChecksLimits,
             StayedPaused = (page.StayedPaused ?? []).Select(static name => RouteKey.Of(name.Database, name.Id))
                 .ToHashSet(),
         };

@@ -43,15 +43,6 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
         searches.RunAsync(Database, RequestRules.Check(options) ?? SearchRules.Check(operation), async search =>
         {
             var spec = SpecOf(operation, options);
-            if (spec.Action == BulkAction.Replay && vnodes.Level < FeatureLevel.History)
-            {
-                return new BulkReply { Error = Replies.NeedsLevel("Jobs can be replayed", FeatureLevel.History) };
-            }
-
-            if (searches.CheckLevel(operation.Selector) is { } tooNew)
-            {
-                return new BulkReply { Error = tooNew };
-            }
 
             if (operation.Selector is { Collection: Locks.Home } or { Route: Locks.Home })
             {
@@ -133,7 +124,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             },
             ByMs = operation.ByMs ?? 0,
             Limit = operation.Limit ?? 0,
-            StartedBy = vnodes.Level >= FeatureLevel.Starters ? operation.StartedBy ?? "" : "",
+            StartedBy = operation.StartedBy ?? "",
             CreatedAt = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds()),
         };
     }
@@ -182,7 +173,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// </summary>
     private async Task<BulkReply> StartAsync(VNodeSearch search, OperationSpec spec, CommandNumber? seen)
     {
-        var start = new ChangeOperation(spec) { SeenStart = vnodes.Level >= FeatureLevel.CheckedStarts ? seen : null };
+        var start = new ChangeOperation(spec) { SeenStart = seen };
         var first = await vnodes.AskAsync(new VNodeId(0), start);
         if (first.BodyOf(start) is not { Spec: var stored })
         {

@@ -66,23 +66,12 @@ internal sealed class ClusterGrain(
     public async Task<ClusterReply> DrainAsync(string node, TimeSpan duration) =>
         new() { Error = await Stops().DrainAsync(node, duration) };
 
-    public async Task<ClusterReply> RecordBackupAsync() => new()
-    {
-        Error = local.Level >= FeatureLevel.BackupTimes
-            ? await PlanGrain().RecordBackupAsync()
-            : new ErrorReply(
-                ErrorCodes.PlanConflict, $"Recording a backup needs feature level {FeatureLevel.BackupTimes}."),
-    };
+    public async Task<ClusterReply> RecordBackupAsync() => new() { Error = await PlanGrain().RecordBackupAsync() };
 
     /// <summary>The system group forgets first. If the plan then stays as it is, the node is like one that has never
     /// joined, and the request can be repeated.</summary>
     private async Task<ErrorReply?> TryForgetAsync(string node)
     {
-        if (local.Level < FeatureLevel.Removals)
-        {
-            return Conflict($"Forgetting a node needs feature level {FeatureLevel.Removals}.");
-        }
-
         var plan = await PlanGrain().ReadAsync();
         if (plan?.Find(node) is not { } planned)
         {

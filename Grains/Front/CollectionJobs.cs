@@ -201,10 +201,6 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
         var error = call.Kind is JobCallKind.Create or JobCallKind.Put or JobCallKind.Debounce
             ? PrepareWrite(call, out request)
             : PrepareAction(call, out request);
-        if (request is { KindLevel: var level } && vnodes.Count > 0 && vnodes.Level < level)
-        {
-            error = Replies.NeedsLevel("This change is possible", level);
-        }
 
         if (vnodes.Count == 0)
         {
@@ -290,23 +286,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     private JobReply? RefusalOf(JobSpec? job, RequestOptions? options)
     {
         var error = CollectionErrorOf() ?? RequestRules.Check(options) ?? JobRules.Check(job, NowMs);
-        if (error is null && vnodes.FirstStartWait is { Length: > 0 } wait)
-        {
-            error = Replies.ErrorOf(ErrorCode.Unavailable) with { Message = $"No job is accepted, because {wait}." };
-        }
-
-        if (error is null && job!.Tags is { Count: > 0 } && (vnodes.Count == 0 || vnodes.Level < FeatureLevel.Search))
-        {
-            error = Replies.ErrorOf(ErrorCode.Unavailable);
-        }
-
-        if (error is null && job!.Lane is { } lane && vnodes.Count > 0)
-        {
-            var setsBoth = lane is { NamesConcurrency: true, NamesGap: true, KeepsLimits: false };
-            var needed = setsBoth ? FeatureLevel.Lanes : FeatureLevel.LaneLimits;
-            error = vnodes.Level < needed ? Replies.NeedsLevel("A job can have a lane", needed) : null;
-        }
-
+        error ??= Replies.OfFirstStart(vnodes.FirstStartWait, "job");
         return error is null ? null : new JobReply { Error = error, Id = job?.Id ?? "" };
     }
 
@@ -320,7 +300,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             Key = JobKey.Of(name.Database, name.Collection, id),
             TriggerTime = job.TriggerTimeMs is { } triggerMs ? new UnixMs(triggerMs) : null,
             DelayMs = job.DelayMs ?? 0,
-            Content = ContentOf(job, options).AtLevel(vnodes.Level),
+            Content = ContentOf(job, options),
             WaitMaxMs = waitMaxMs,
             IfMatch = RequestIds.IfMatchOf(options),
         };

@@ -69,9 +69,5 @@ internal sealed class CollectionLanes(CollectionName name, IVNodes vnodes, TimeP
         NameRules.Check("db", name.Database)
         ?? NameRules.Check("collection", name.Collection)
         ?? FlowRules.CheckLimits(spec)
-        ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : CheckLevel());
-
-    private ErrorReply? CheckLevel() => vnodes.Level < FeatureLevel.LaneLimits
-        ? Replies.NeedsLevel("A single lane can be read and changed", FeatureLevel.LaneLimits)
-        : null;
+        ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null);
 }

@@ -85,10 +85,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
     public async Task<DatabaseReply> PutAsync(DatabaseSpec database, RequestOptions? options = null)
     {
         var error = RequestRules.Check(options) ?? DatabaseRules.Check(database)
-            ?? DatabaseMapper.CheckMaxima(database, node.DatabaseMaxima.ToDefaults())
-            ?? (database.KeepsDelivered && systemGroup.Level < FeatureLevel.History
-                ? Replies.NeedsLevel("keep_delivered can be set", FeatureLevel.History)
-                : null);
+            ?? DatabaseMapper.CheckMaxima(database, node.DatabaseMaxima.ToDefaults());
         if (error is not null)
         {
             return new DatabaseReply { Error = error, Name = database?.Name ?? "" };
@@ -117,10 +114,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
 
     public async Task<DatabaseReply> DeleteAsync(string name, RequestOptions? options = null)
     {
-        var error = RequestRules.Check(options) ?? NameRules.Check("db", name)
-            ?? (systemGroup.Level < FeatureLevel.Removals
-                ? Replies.NeedsLevel("A database can be deleted", FeatureLevel.Removals)
-                : null);
+        var error = RequestRules.Check(options) ?? NameRules.Check("db", name);
         if (error is not null)
         {
             return new DatabaseReply { Error = error, Name = name ?? "" };

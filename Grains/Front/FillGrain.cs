@@ -35,11 +35,6 @@ internal sealed class FillGrain(
             return new FillReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        if (vnodes.Level < FeatureLevel.Doubts)
-        {
-            return new FillReply { Error = Replies.NeedsLevel("Losses can be filled", FeatureLevel.Doubts) };
-        }
-
         var restore = new JobRestore
         {
             Case = RestoreCase.InUse,

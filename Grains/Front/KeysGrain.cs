@@ -37,11 +37,6 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
             return new ApiKeyReply { Error = error };
         }
 
-        if (systemGroup.Level < FeatureLevel.ApiKeys)
-        {
-            return new ApiKeyReply { Error = Replies.NeedsLevel("Keys can be created", FeatureLevel.ApiKeys) };
-        }
-
         var nowMs = node.ClusterTimeMs ?? time.GetUtcNow().ToUnixTimeMilliseconds();
         var secret = Base64Url.EncodeToString(NewBytes(KeyBytes));
         var record = new ApiKey
@@ -93,12 +88,6 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
         if (id is null || Encoding.UTF8.GetByteCount(id) > ApiKeyLimits.IdBytesMax)
         {
             return new ApiKeyReply { Error = Replies.ErrorOf(ErrorCode.ApiKeyNotFound) };
-        }
-
-        // The key may have been created through another node, which already knows a higher level.
-        if (systemGroup.Level < FeatureLevel.ApiKeys)
-        {
-            return new ApiKeyReply { Error = Replies.NeedsLevel("Keys can be deleted", FeatureLevel.ApiKeys) };
         }
 
         var answer = await systemGroup.AskAsync(new DeleteKey

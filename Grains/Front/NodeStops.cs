@@ -25,7 +25,6 @@ internal sealed class NodeStops(INodeDrains nodes)
         var refusal = check.Error ?? description switch
         {
             null => new ErrorReply(ErrorCodes.Unavailable, $"'{node}' does not respond."),
-            { CanDrain: false } => Conflict($"The version of '{node}' hands over its leaders only when it stops."),
             _ when duration > TimeSpan.Zero && !check.MayStop => Conflict($"Without '{node}', {check.Reason}."),
             _ => null,
         };
@@ -54,10 +53,7 @@ internal sealed class NodeStops(INodeDrains nodes)
         var node = new NodeId(planned.Id);
         var described = await nodes.DescribeAsync(plan);
         var reports = new ClusterReports(described.Select(static other => other.Report));
-
-        // A node that cannot be drained shows its stop only by not accepting leaders.
-        var leaving = described
-            .Where(static other => other.Description.IsLeaving || !(other.Description.CanDrain || other.Report.MayLead))
+        var leaving = described.Where(static other => other.Description.IsLeaving)
             .Select(static other => other.Report.Node).ToHashSet();
         var check = StopCheck.Of(node, PlanChange.ForKeeper(plan), reports, leaving);
         var reply = new StopReply

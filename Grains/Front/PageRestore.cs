@@ -36,9 +36,6 @@ internal sealed class PageRestore(
         };
     }
 
-    private static RestoreReply NeedsLevel(string feature, FeatureLevel level) =>
-        new() { Error = Replies.NeedsLevel(feature, level) };
-
     private static List<T>? NullIfEmpty<T>(IEnumerable<T> items) => items.ToList() is [_, ..] list ? list : null;
 
     /// <summary>A new cluster may have got API keys, so their creation does not count.</summary>
@@ -61,10 +58,6 @@ internal sealed class PageRestore(
         var blocks = (restore with { Cancelled = cancelled.ToHashSet() }).RequestsFor(page);
         var areInDoubt = blocks.Select(JobRestore.IsInDoubt).ToList();
         var lanes = restore.RequestsForLanes(page);
-        if (CheckLevel(page, lanes.Count > 0, areInDoubt.Contains(true)) is { } refusal)
-        {
-            return refusal;
-        }
 
         var ofLanes = lanes.Count > 0 ? await WriteLanesAsync(lanes) : new RestoreReply();
         if (!ofLanes.IsOk)
@@ -119,32 +112,9 @@ internal sealed class PageRestore(
         };
     }
 
-    private RestoreReply? CheckLevel(BackupPage page, bool hasFixedLanes, bool hasNewDoubts)
-    {
-        if (page.HasLanes && vnodes.Level < FeatureLevel.Lanes)
-        {
-            return NeedsLevel("Jobs with lanes can be restored", FeatureLevel.Lanes);
-        }
-
-        if (vnodes.Level < FeatureLevel.Doubts && (hasNewDoubts || page.HasDoubts))
-        {
-            return NeedsLevel("Jobs in doubt can be restored", FeatureLevel.Doubts);
-        }
-
-        return hasFixedLanes && vnodes.Level < FeatureLevel.LaneLimits
-            ? NeedsLevel("The fixed limits of lanes can be restored", FeatureLevel.LaneLimits)
-            : null;
-    }
-
     private async Task<RestoreReply> WriteSchedulesAsync(BackupPage page)
     {
         var requests = restore.RequestsForSchedules(page);
-        if (requests.FirstOrDefault(request => request.LevelNeeded > vnodes.Level) is { } newer)
-        {
-            return SchedulesGrain.CheckLevel(vnodes) is { } error
-                ? new RestoreReply { Error = error }
-                : NeedsLevel("The schedules of this backup can be restored", newer.LevelNeeded);
-        }
 
         var written = await SendAsync(requests);
         var byIsNew = restore.SchedulesOf(page).Zip(written.Answers)
@@ -176,7 +146,7 @@ internal sealed class PageRestore(
         SystemCommand[] commands = [.. byStays[false].Select(CommandOf), .. databases, .. keys];
         if (commands.FirstOrDefault(command => command.LevelNeeded > systemGroup.Level) is { } newer)
         {
-            return NeedsLevel("This backup can be restored", newer.LevelNeeded);
+            return new RestoreReply { Error = Replies.NeedsLevel("This backup can be restored", newer.LevelNeeded) };
         }
 
         var answers = await Task.WhenAll(commands.Select(systemGroup.AskAsync));

@@ -50,10 +50,6 @@ internal sealed class RouteWarnings(ISystemGroup systemGroup, IVNodes vnodes, Ti
     {
         const string Remedy = "Such alerts become dead until you change alert.route, or create this route again. "
             + "The list of schedules shows a warning for each.";
-        if (vnodes.Level < FeatureLevel.Alerts)
-        {
-            return null;
-        }
 
         var begun = time.GetTimestamp();
         var cursor = new ListCursor(0, default);

@@ -254,10 +254,6 @@ internal sealed class RoutesGrain(
         const CoreFields newer = CoreFields.All & ~(CoreFields.LeaseMs - 1);
         var hashed = command is PutRoute ? fields & ~newer : fields;
         command = command with { Fields = fields, IfMatch = RequestIds.IfMatchOf(options) };
-        if (command.NewestFeature is { } feature && feature.Level > systemGroup.Level)
-        {
-            return new RouteReply { Error = Replies.NeedsLevel(feature.Text, feature.Level), Id = spec.Id };
-        }
 
         var old = await FindReplacedAsync(command, options);
         var reply = await EditAsync(command, options, HashOf(values, hashed));

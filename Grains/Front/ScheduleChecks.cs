@@ -13,21 +13,6 @@ namespace TimeMachine.Grains.Front;
 /// <summary>Checks what a valid definition of a schedule needs from the cluster.</summary>
 internal static class ScheduleChecks
 {
-    /// <summary>Returns the refusal if some node could not read a definition.</summary>
-    public static ErrorReply? CheckLevel(ScheduleDefinition wanted, FeatureLevel level)
-    {
-        var fields = wanted switch
-        {
-            { ReplacesRetries: true } => "replace_retries",
-            { Content.Lane.IsSet: true, Alert: null } => "a lane",
-            { Alert: null } => "dialect, interval, tags and pause_with_route",
-            { Alert.OnRecovery: true } => "alert.on_recovery",
-            _ => "an alert",
-        };
-        var needed = wanted.LevelNeeded;
-        return level >= needed ? null : Replies.NeedsLevel($"A schedule can have {fields}", needed);
-    }
-
     /// <summary>Returns whether <see cref="CheckMeaningAsync"/> can refuse a definition.</summary>
     public static bool MayBeUnclear(ScheduleDefinition wanted, LaneSpec? lane) =>
         LacksLimit(lane) || CronReadings.Differ(wanted.Timetable);

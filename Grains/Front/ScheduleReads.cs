@@ -5,18 +5,17 @@ using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Front;
 
-/// <summary>Reads a schedule together with its last success, if the cluster's level allows that.</summary>
+/// <summary>Reads a schedule together with its last success.</summary>
 internal static class ScheduleReads
 {
     public static Task<JobAnswer> ReadAsync(IVNodes vnodes, JobKey key) =>
-        vnodes.AskAsync(new GetSchedule { Key = key, FindsSuccess = vnodes.Level >= FeatureLevel.Alerts });
+        vnodes.AskAsync(new GetSchedule { Key = key, FindsSuccess = true });
 
     /// <summary>Adds the last success to the result of a change. A schedule without an alert does not store it, so it
     /// takes another read. If that fails, the change has still succeeded.</summary>
     public static async Task<JobAnswer> WithSuccessAsync(IVNodes vnodes, JobAnswer changed)
     {
-        if (changed.Body is not ScheduleView { Row: { Definition.Alert: null, NewestDelivered: not null } } view
-            || vnodes.Level < FeatureLevel.Alerts)
+        if (changed.Body is not ScheduleView { Row: { Definition.Alert: null, NewestDelivered: not null } } view)
         {
             return changed;
         }

@@ -46,16 +46,6 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
     private StoppedRoutes Stopped => new(vnodes.KnownRoutes, Now);
 
-    /// <summary>Returns the refusal if some node could not read a request for a schedule.</summary>
-    public static ErrorReply? CheckLevel(IVNodes vnodes) =>
-        vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable)
-        : vnodes.Level >= FeatureLevel.Schedules ? null
-        : Replies.ErrorOf(ErrorCode.Unavailable) with
-        {
-            Message = $"Schedules can be used when all nodes support feature level {FeatureLevel.Schedules}. "
-                + "A new cluster needs a few seconds to find that out.",
-        };
-
     public Task<ScheduleReply> CreateAsync(ScheduleSpec schedule, RequestOptions? options = null) =>
         WriteAsync(schedule, options, onlyCreates: true);
 
@@ -229,9 +219,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
     private async Task<JobReply> RunAsync(RunSchedule run, string id, RequestOptions? options)
     {
-        var error = Check(id, options)
-            ?? (vnodes.Level < run.LevelNeeded ? Replies.NeedsLevel("A run can have if_idle", run.LevelNeeded) : null);
-        if (error is not null)
+        if (Check(id, options) is { } error)
         {
             return new JobReply { Error = error };
         }
@@ -253,7 +241,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private async Task<SchedulePage> ReadPageAsync(
         string collection, PageQuery query, ErrorReply? badName, bool isOverdueOnly = false)
     {
-        if ((badName ?? PageRules.Check(query) ?? CheckLevel(vnodes)) is { } error)
+        if ((badName ?? PageRules.Check(query) ?? CheckOpen()) is { } error)
         {
             return new SchedulePage { Error = error };
         }
@@ -266,14 +254,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             return new SchedulePage { Error = PageRules.BadCursor };
         }
 
-        var hasAlerts = vnodes.Level >= FeatureLevel.Alerts;
-        if (isOverdueOnly && !hasAlerts)
-        {
-            return new SchedulePage();
-        }
-
         var range = new ListRange(Name.Database, collection) { After = cursor.After };
-        var request = new ListSchedules { Range = range, FindsSuccess = hasAlerts, IsOverdueOnly = isOverdueOnly };
+        var request = new ListSchedules { Range = range, FindsSuccess = true, IsOverdueOnly = isOverdueOnly };
         var lister = new JobLister(vnodes, ListFilter.Of(query, range));
         var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
         if (page.Code != ErrorCode.None)
@@ -310,7 +292,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         }
 
         var command = new PutSchedule { Definition = definition, OnlyCreates = onlyCreates };
-        if (await CheckAsync(definition, definition.Alert) is { } refused)
+        if (await CheckAsync(definition.Alert) is { } refused)
         {
             return refused;
         }
@@ -374,7 +356,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         }
 
         var definition = ScheduleMapper.DefinitionOf(Name.Database, spec, zones);
-        if (await CheckAsync(definition, fields.HasFlag(ScheduleFields.Alert) ? definition.Alert : null) is { } refused)
+        if (await CheckAsync(fields.HasFlag(ScheduleFields.Alert) ? definition.Alert : null) is { } refused)
         {
             return refused;
         }
@@ -401,9 +383,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             : WithWarning(await ShowAsync(answer, route), dropped);
     }
 
-    private async Task<ScheduleReply?> CheckAsync(ScheduleDefinition wanted, AlertTerms? givenAlert)
+    private async Task<ScheduleReply?> CheckAsync(AlertTerms? givenAlert)
     {
-        var error = ScheduleChecks.CheckLevel(wanted, vnodes.Level)
+        var error = Replies.OfFirstStart(vnodes.FirstStartWait, "schedule")
             ?? await ScheduleChecks.CheckRouteAsync(givenAlert, systemGroup);
         return error is null ? null : new ScheduleReply { Error = error };
     }
@@ -472,7 +454,9 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private JobKey KeyOf(string id) => JobKey.Of(Name.Database, Name.Collection, id);
 
     private ErrorReply? Check(string id, RequestOptions? options) =>
-        CheckName() ?? ScheduleRules.CheckId(id) ?? RequestRules.Check(options) ?? CheckLevel(vnodes);
+        CheckName() ?? ScheduleRules.CheckId(id) ?? RequestRules.Check(options) ?? CheckOpen();
+
+    private ErrorReply? CheckOpen() => vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null;
 
     private ErrorReply? CheckName() =>
         NameRules.Check("db", Name.Database) ?? NameRules.Check("collection", Name.Collection);

@@ -19,7 +19,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
 
     public Task<JobPage> FindAsync(JobSelector selector, PageQuery query)
     {
-        var error = Check(selector) ?? PageRules.Check(query);
+        var error = SearchRules.Check(selector) ?? PageRules.Check(query);
         var after = error is null ? SearchMapper.PositionOf(query.Cursor) : null;
         return searches.RunAsync(Database, error ?? (after is null ? PageRules.BadCursor : null), async search =>
         {
@@ -30,14 +30,14 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
     }
 
     public Task<CountReply> CountAsync(JobSelector selector) =>
-        searches.RunAsync(Database, Check(selector), async search =>
+        searches.RunAsync(Database, SearchRules.Check(selector), async search =>
         {
             var (counts, isExact) = await SumAsync(search, new VNodeQuery(QueryKind.Count, FilterOf(selector)));
             return new CountReply { States = SearchMapper.StatesOf(counts), IsExact = isExact };
         });
 
     public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs) =>
-        searches.RunAsync(Database, SearchRules.Check(selector, stepMs) ?? Check(selector), async search =>
+        searches.RunAsync(Database, SearchRules.Check(selector, stepMs) ?? SearchRules.Check(selector), async search =>
         {
             var filter = FilterOf(selector);
             filter = filter with { States = filter.States.Intersect(StateSet.Unfinished) };
@@ -47,7 +47,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
         });
 
     public Task<ReasonsReply> CountByReasonAsync(JobSelector selector) =>
-        searches.RunAsync(Database, SearchRules.Check(selector) ?? searches.CheckReasonsLevel(), async search =>
+        searches.RunAsync(Database, SearchRules.Check(selector), async search =>
         {
             var (counts, isAtEnd) = await search.CountReasonsAsync(FilterOf(selector), CountTime);
             var listed = counts.ToList().Take(Limits.ReasonsMax).ToList();
@@ -60,7 +60,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
         });
 
     public Task<LanesReply> ListLanesAsync(int limit) =>
-        searches.RunAsync(Database, FlowRules.CheckLimit(limit) ?? searches.CheckLanesLevel(), async search =>
+        searches.RunAsync(Database, FlowRules.CheckLimit(limit), async search =>
         {
             var (lanes, now) = await search.ListLanesAsync(Database, limit);
             return new LanesReply { Lanes = [.. lanes.Select(lane => LaneMapper.SummaryOf(lane, now))] };
@@ -73,8 +73,6 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
 
     public Task<JobGroupPage> CountByRouteAsync(PageQuery query) =>
         searches.CountGroupsAsync(Database, QueryKind.Routes, query);
-
-    private ErrorReply? Check(JobSelector selector) => SearchRules.Check(selector) ?? searches.CheckLevel(selector);
 
     private JobFilter FilterOf(JobSelector selector) => SearchMapper.FilterOf(Database, selector);
 

@@ -45,7 +45,7 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             return new T { Error = error };
         }
 
-        var isServed = vnodes.Count > 0 && vnodes.Level >= FeatureLevel.Search;
+        var isServed = vnodes.Count > 0;
         if (!isServed || !TryBegin((database, isUrgent)))
         {
             return new T { Error = Replies.ErrorOf(isServed ? ErrorCode.Overloaded : ErrorCode.Unavailable) };
@@ -96,18 +96,13 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             : CountGroupsAsync(AllDatabases, QueryKind.Undecided, query);
 
     /// <inheritdoc cref="ISearchGrain.ForecastAsync"/>
-    public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec)
-    {
-        var tooNew = vnodes.Count > 0 && vnodes.Level < FeatureLevel.Forecasts
-            ? Replies.NeedsLevel("A forecast is possible", FeatureLevel.Forecasts)
-            : null;
-        return RunAsync(database, ForecastRules.Check(spec) ?? tooNew, search =>
+    public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec) =>
+        RunAsync(database, ForecastRules.Check(spec), search =>
         {
             var routes = vnodes.KnownRoutes ?? throw new QueryRefusedException(ErrorCode.Unavailable);
             var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
             return new Forecaster(database, routes, vnodes.Count, now).RunAsync(spec, search);
         });
-    }
 
     /// <summary>Returns null if each vnode has confirmed that a database has no unfinished, dead or unknown job;
     /// otherwise the error.</summary>
@@ -127,27 +122,6 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
             return isExact ? new CountReply() : throw new QueryRefusedException(ErrorCode.Overloaded);
         });
         return reply.Error;
-    }
-
-    /// <summary>Returns the refusal of a count by reason while some nodes cannot read it; otherwise null.</summary>
-    public ErrorReply? CheckReasonsLevel() => vnodes.Count > 0 && vnodes.Level < FeatureLevel.Reasons
-        ? Replies.NeedsLevel("Jobs can be counted and selected by reason", FeatureLevel.Reasons)
-        : null;
-
-    /// <summary>Returns the refusal of a list of lanes while some nodes cannot read it; otherwise null.</summary>
-    public ErrorReply? CheckLanesLevel() => vnodes.Count > 0 && vnodes.Level < FeatureLevel.Lanes
-        ? Replies.NeedsLevel("Lanes can be listed", FeatureLevel.Lanes)
-        : null;
-
-    /// <summary>Returns the refusal of a selector that some nodes cannot read; otherwise null.</summary>
-    public ErrorReply? CheckLevel(JobSelector selector)
-    {
-        if (selector.LaneId is not null && vnodes.Count > 0 && vnodes.Level < FeatureLevel.LaneIds)
-        {
-            return Replies.NeedsLevel("Jobs can be selected by lane_id", FeatureLevel.LaneIds);
-        }
-
-        return selector.Reason is null ? null : CheckReasonsLevel();
     }
 
     private bool TryBegin((string Database, bool IsUrgent) owner)

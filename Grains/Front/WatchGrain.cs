@@ -19,7 +19,7 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
 
     public async Task<WatchReply> WatchAsync(WatchSpec watch, CancellationToken cancellationToken = default)
     {
-        if ((NameRules.Check("db", Database) ?? WatchRules.Check(watch) ?? FindClusterError()) is { } error)
+        if ((NameRules.Check("db", Database) ?? WatchRules.Check(watch) ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null)) is { } error)
         {
             return new WatchReply { Error = error };
         }
@@ -46,18 +46,4 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
     private static ErrorReply ErrorOf(ErrorCode refusal) => refusal == ErrorCode.Overloaded
         ? Replies.ErrorOf(refusal) with { Message = "Too many watches of this database wait on the node." }
         : Replies.ErrorOf(refusal);
-
-    /// <summary>A node that has just started knows no level yet.</summary>
-    private ErrorReply? FindClusterError()
-    {
-        if (vnodes.Count == 0 || vnodes.Level < FeatureLevel.Pull)
-        {
-            return Replies.ErrorOf(ErrorCode.Unavailable);
-        }
-
-        // The refusal is final, like that of an older node, so that the worker pulls instead of trying again.
-        return vnodes.Level < FeatureLevel.Watches
-            ? InvalidField.Because("routes", $"can be watched only at feature level {FeatureLevel.Watches}")
-            : null;
-    }
 }

@@ -29,11 +29,6 @@ internal sealed class WorkerListGrain(ISystemGroup systemGroup, IVNodes vnodes, 
             return new WorkerList { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        if (systemGroup.Level < FeatureLevel.WorkerLists)
-        {
-            return new WorkerList { Error = Replies.NeedsLevel("Workers can be listed", FeatureLevel.WorkerLists) };
-        }
-
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var reports = await nodes.ReadWorkersAsync(Database);
         return WorkerLists.Merge(reports, vnodes.Count, id => routes.TryGet(RouteKey.Of(Database, id), out _), nowMs);

@@ -49,8 +49,8 @@ internal sealed class WorkersGrain(
             Jobs = leased,
             AwaitsReceipts = pulled.AwaitsReceipts,
             WaitedMs = result.WaitedMs,
-            Protocol = vnodes.Level >= FeatureLevel.WorkDetails ? DetailsProtocol : null,
-            AcceptsTraceIds = vnodes.Level >= FeatureLevel.LastAttempts,
+            Protocol = DetailsProtocol,
+            AcceptsTraceIds = true,
         };
         var isTooLate = cancellationToken.IsCancellationRequested || reply.IsStale(time.GetElapsedTime(begunAt));
         if (!isTooLate || leased.IsEmpty)
@@ -69,11 +69,7 @@ internal sealed class WorkersGrain(
             return new LeasesReply { Error = error };
         }
 
-        var calls = LeaseMapper.CallsOf(extend!, leases, vnodes.Level);
-        if (calls.Exists(IsTooNew))
-        {
-            return TooNew();
-        }
+        var calls = LeaseMapper.CallsOf(extend!, leases);
 
         // These calls bypass the queue of writes: a flood of creates must not make leases lapse.
         NoteWorker(leases[0].Lease.Route, extend!.Worker, extend.WorkerVersion, extend.Client, isBusy: null);
@@ -97,12 +93,7 @@ internal sealed class WorkersGrain(
             return new LeasesReply { Error = error };
         }
 
-        var calls = jobs.Zip(leases, (job, lease) => LeaseMapper.CallOf(job, lease, vnodes.Level)).ToList();
-        if (calls.Exists(IsTooNew))
-        {
-            return TooNew();
-        }
-
+        var calls = jobs.Zip(leases, LeaseMapper.CallOf).ToList();
         if (!vnodes.MayBegin(Database, jobs.Length, bytes: 0, out var retryAfterMs))
         {
             return new LeasesReply { Error = Replies.Overloaded(retryAfterMs) };
@@ -111,14 +102,6 @@ internal sealed class WorkersGrain(
         var answers = await vnodes.AskAllAsync([.. calls]);
         return new LeasesReply { Results = [.. answers.Select(static answer => LeaseMapper.ResultOf(answer))] };
     }
-
-    /// <summary>Older nodes refuse the same request as invalid, so a worker needs only one fallback.</summary>
-    private static LeasesReply TooNew() => new()
-    {
-        Error = InvalidField.Because("body", $"uses protocol 2, which needs feature level {FeatureLevel.WorkDetails}"),
-    };
-
-    private bool IsTooNew(LeaseCall call) => call.LevelNeeded > vnodes.Level;
 
     private static ErrorReply ErrorOf(ErrorCode refusal, RouteKey route) => refusal switch
     {
@@ -149,7 +132,7 @@ internal sealed class WorkersGrain(
             leases.Add(lease);
         }
 
-        return vnodes.Count == 0 || vnodes.Level < FeatureLevel.Pull ? Replies.ErrorOf(ErrorCode.Unavailable) : null;
+        return vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null;
     }
 
     private void NoteWorker(RouteKey route, string? worker, string? version, string? client, bool? isBusy)

@@ -12,7 +12,6 @@ internal sealed class HealthSurvey(
     NodeSurvey survey,
     SqlState sql,
     BackupStatus backups,
-    NodeServiceOptions options,
     TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan FreshFor = TimeSpan.FromMilliseconds(500);
@@ -74,7 +73,7 @@ internal sealed class HealthSurvey(
         new("sql", sql.Warning),
         new(BackupProblems.Code, BackupProblems.SentenceOf(local.Name, backups.Problem)),
         new("zones", SharedMachines.WarningFor(plan, ListRunning())),
-        new("first_start", PlanChange.FirstStartWaitOf(plan, options.Node, local.Level) is { Length: > 0 } wait
+        new("first_start", local.FirstStartWait is { Length: > 0 } wait
             ? $"No job is accepted, because {wait}."
             : ""),
     ];

@@ -23,7 +23,7 @@ internal sealed partial class FormatMigration(
             LogDirectory = node.LogDirectory,
             Log = node.Log,
             JobStore = node.JobStore,
-            LevelMax = local.LevelMax,
+            
 
             // All nodes share the last key, which is the cluster's own. The leader encrypts again with the first one.
             Seal = new RouteSeal([options.RouteKeys[^1]]).Seal,

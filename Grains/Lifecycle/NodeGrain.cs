@@ -53,7 +53,6 @@ internal sealed class NodeGrain(
             RestAddress = options.RestAddress,
             Disks = DiskMetrics.Read(options.Node),
             Replicas = [.. replicas.OfType<OpenReplica>()],
-            CanDrain = true,
             IsLeaving = readiness.IsLeaving,
         };
     }

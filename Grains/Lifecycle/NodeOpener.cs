@@ -204,8 +204,7 @@ internal sealed partial class NodeOpener(
                     IsAlone = options.Use != NodeUse.Cluster,
                     KeepsLevel = options.Use == NodeUse.Inspection,
                 },
-                Jobs = new JobOptions { LevelMax = local.LevelMax },
-                Engine = new EngineOptions
+                    Engine = new EngineOptions
                 {
                     LevelMax = local.LevelMax,
                     BatchBytesMax = PeerLinks.BatchBytesMax,

@@ -20,9 +20,6 @@ internal sealed partial class PlanClient(
     /// <summary>The pause before a starting node asks again.</summary>
     public static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>From this feature level on, every node keeps the zones.</summary>
-    private const int ZonesLevel = 3;
-
     private static readonly TimeSpan StartingWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RunningWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LevelWait = TimeSpan.FromSeconds(1);
@@ -73,13 +70,6 @@ internal sealed partial class PlanClient(
                 adopt(plan);
             }
 
-            // A node of an older release drops the zones when it stores the plan.
-            if (local.Level.Value >= ZonesLevel && plan?.Find(local.Name) is { } own
-                && (own.Zone ?? "") != options.Node.Zone)
-            {
-                await EnterAsync().WaitAsync(RunningWait, time, token);
-            }
-
             NoteOutage(null);
         }
         catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
@@ -112,6 +102,12 @@ internal sealed partial class PlanClient(
     /// opens its disk. If the SQL database is down, a later call tries again.</summary>
     public async Task TellLevelAsync()
     {
+        // A plan with a level tells all nodes that the first start is over.
+        if (local.FirstStartWait.Length > 0)
+        {
+            return;
+        }
+
         var level = local.Level.Value;
         if (level <= local.Plan!.Level || (_levelToldAt != 0 && time.GetElapsedTime(_levelToldAt) < LevelRetry))
         {

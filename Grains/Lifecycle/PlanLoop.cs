@@ -23,7 +23,7 @@ internal sealed class PlanLoop(
         while (await timer.WaitForNextTickAsync(stopping))
         {
             var used = local.Plan!;
-            if (!local.PlanNews.TrySkip(used.Revision, used.Level))
+            if (!local.PlanNews.TrySkip(used.Revision))
             {
                 await plans.RefreshAsync(Adopt, stopping);
             }

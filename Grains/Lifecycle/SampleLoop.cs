@@ -20,7 +20,6 @@ internal sealed partial class SampleLoop(
     NodeExit exit,
     StartingPace pace,
     TimeZoneData zones,
-    NodeServiceOptions options,
     TimeProvider time,
     ILogger<SampleLoop> log) : IBackgroundLoop
 {
@@ -62,7 +61,7 @@ internal sealed partial class SampleLoop(
     /// <summary>Returns the cause of the node's own reason, if the plan shows one.</summary>
     private string Explain(string reason)
     {
-        if (PlanChange.FirstStartWaitOf(local.Plan, options.Node, local.Level) is { Length: > 0 } wait)
+        if (local.FirstStartWait is { Length: > 0 } wait)
         {
             return wait;
         }

@@ -42,18 +42,14 @@ internal static class LeaseMapper
         };
     }
 
-    /// <summary>Returns a call for each lease. Below their levels, the worker's name and process are dropped.</summary>
-    public static List<ExtendLease> CallsOf(
-        ExtendSpec extend, List<(JobKey Key, LeaseId Lease)> leases, FeatureLevel level)
+    /// <summary>Returns a call for each lease.</summary>
+    public static List<ExtendLease> CallsOf(ExtendSpec extend, List<(JobKey Key, LeaseId Lease)> leases)
     {
         var progress = extend.Progress.IsDefaultOrEmpty
             ? null
             : extend.Progress.ToDictionary(static one => one.Lease);
-        var worker = new WorkNote(extend.Worker)
-        {
-            Process = level >= FeatureLevel.WorkerProcesses ? extend.Process : null,
-        };
-        var plain = extend.Worker is not null && level >= FeatureLevel.WorkDetails ? worker : null;
+        var worker = new WorkNote(extend.Worker) { Process = extend.Process };
+        var plain = extend.Worker is not null ? worker : null;
         return [.. leases.Zip(extend.Leases, (one, text) => new ExtendLease
         {
             Key = one.Key,
@@ -65,18 +61,17 @@ internal static class LeaseMapper
         })];
     }
 
-    /// <summary>Returns the call of a report. Below their levels, the worker's name and trace are dropped.</summary>
-    public static EndLease CallOf(Settlement job, (JobKey Key, LeaseId Lease) lease, FeatureLevel level) => new()
+    /// <summary>Returns the call of a report.</summary>
+    public static EndLease CallOf(Settlement job, (JobKey Key, LeaseId Lease) lease) => new()
     {
         Key = lease.Key,
         Lease = lease.Lease,
         Result = (WorkResult)job.Outcome,
         DelayMs = job.DelayMs,
         Message = job.Message,
-        Details = AttemptDetails.Of(
-            level >= FeatureLevel.WorkDetails ? job.Worker : null, job.ErrorType, job.ErrorStack),
+        Details = AttemptDetails.Of(job.Worker, job.ErrorType, job.ErrorStack),
         Progress = job.Progress,
-        TraceId = job.TraceId is { } id && level >= FeatureLevel.LastAttempts
+        TraceId = job.TraceId is { } id
             ? UInt128.Parse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
             : 0,
     };

@@ -45,7 +45,6 @@ public static class OfflineRepair
             throw new FormatException($"--last-copy takes the number of a vnode, from 0 to {plan!.VNodeCount - 1}.");
         }
 
-        CheckLevel(plan);
         var known = plan?.Find(node.Node.Name);
         var report = new NodeRepair(RealFileSystem.EndingTheProcess(), new RepairOptions
         {
@@ -114,17 +113,6 @@ public static class OfflineRepair
         {
             // A single node can be repaired without its plan.
             return null;
-        }
-    }
-
-    /// <summary>The repaired rows may reach any node, and older versions cannot read jobs in doubt.</summary>
-    private static void CheckLevel(ClusterPlan? plan)
-    {
-        if (plan is { Nodes.Count: > 1 } && plan.Level < FeatureLevel.Doubts.Value)
-        {
-            throw new InvalidDataException(
-                $"A repair needs feature level {FeatureLevel.Doubts}, and the cluster is at {plan.Level}. Upgrade all "
-                + "nodes first. Nothing was changed.");
         }
     }
 }

@@ -47,9 +47,6 @@ internal sealed partial class ClusterRecovery(IRecoveryPorts cluster, ILogger lo
             { Restarts.Count: 0 } => confirmation is null
                 ? null
                 : "Every vnode and the system group can elect a leader. There is nothing to recover.",
-            _ when recovery.TooOld.Any() =>
-                $"A recovery needs feature level {Generation.Level}, which these nodes do not allow: "
-                + $"{string.Join(", ", recovery.TooOld.Select(node => NameOf(plan, node)))}.",
             { IsOutOfNumbers: true } => "The versions of this cluster leave no room for another recovery.",
             _ when confirmation is not null && confirmation != recovery.Confirmation =>
                 "The confirmation is not that of the present report." + Again,

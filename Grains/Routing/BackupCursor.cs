@@ -50,12 +50,12 @@ internal sealed record BackupCursor(int VNode, ReadOnlyMemory<byte> After)
         CultureInfo.InvariantCulture, $"{VNode}.{Base64Url.EncodeToString(After.Span)}");
 
     /// <summary>Decodes a client's cursor; null if it is invalid.</summary>
-    public static BackupCursor? Decode(string? text, int vnodeCount, bool hasSchedules)
+    public static BackupCursor? Decode(string? text, int vnodeCount)
     {
-        var count = FirstOfSchedules(vnodeCount) + (hasSchedules ? 2 * vnodeCount : 0);
+        var count = FirstOfLanes(vnodeCount) + vnodeCount;
         if (text is null)
         {
-            return new BackupCursor(hasSchedules ? FirstOfSchedules(vnodeCount) : 0, default);
+            return new BackupCursor(FirstOfSchedules(vnodeCount), default);
         }
 
         var cut = text.IndexOf('.', StringComparison.Ordinal);

@@ -16,7 +16,7 @@ internal interface IVNodes
     /// </summary>
     public RouteTable? KnownRoutes => null;
 
-    /// <inheritdoc cref="Core.Cluster.FirstStart.WaitOf"/>
+    /// <summary>What the cluster's first start waits for, as a clause for the operator; empty if it is over.</summary>
     public string FirstStartWait => "";
 
     /// <inheritdoc cref="JobRouter.AskAsync(KeyedCall)"/>

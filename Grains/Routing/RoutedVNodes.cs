@@ -6,7 +6,7 @@ using TimeMachine.Grains.Cluster;
 namespace TimeMachine.Grains.Routing;
 
 /// <summary>Reaches the vnodes through the router, which exists only while the node is open.</summary>
-internal sealed class RoutedVNodes(LocalNode local, LocalRouter router, NodeServiceOptions options) : IVNodes
+internal sealed class RoutedVNodes(LocalNode local, LocalRouter router) : IVNodes
 {
     public int Count => router.Current?.VNodeCount ?? 0;
 
@@ -14,7 +14,7 @@ internal sealed class RoutedVNodes(LocalNode local, LocalRouter router, NodeServ
 
     public RouteTable? KnownRoutes => local.Host?.Routes;
 
-    public string FirstStartWait => PlanChange.FirstStartWaitOf(local.Plan, options.Node, local.Level);
+    public string FirstStartWait => local.FirstStartWait;
 
     public Task<JobAnswer> AskAsync(KeyedCall call) => router.Current!.AskAsync(call);
 

@@ -79,21 +79,20 @@ internal sealed class VNodePages(IVNodes vnodes, string database)
 
     private async Task<BackupReply> ReadJobsAsync(VNodeId vnode, JobKey after)
     {
-        var call = new ListBackupRows { Range = RangeAfter(after), KeepsWork = vnodes.Level >= FeatureLevel.KeptWork };
+        var call = new ListBackupRows { Range = RangeAfter(after) };
         var answer = await vnodes.AskAsync(vnode, call);
         if (answer.BodyOf(call) is not { } page)
         {
             return Refused(answer.Code);
         }
 
-        if (page.Next.IsEmpty && vnodes.Level >= FeatureLevel.LaneLimits)
+        if (page.Next.IsEmpty)
         {
             return await ReadLanesAsync(vnode, after: default, page.Items);
         }
 
-        var data = BackupPage.Encode(page.Items, vnodes.Level >= FeatureLevel.Origins ? vnode : null);
-        var next = CursorOf(page.Next.IsEmpty ? vnode.Value + 1 : vnode.Value, page.Next);
-        return ReplyOf(page.Items, data, answer.Offset, next);
+        var data = BackupPage.Encode(page.Items, vnode);
+        return ReplyOf(page.Items, data, answer.Offset, CursorOf(vnode.Value, page.Next));
     }
 
     /// <summary>The lanes with fixed limits begin in the vnode's last page of jobs.</summary>
@@ -109,7 +108,7 @@ internal sealed class VNodePages(IVNodes vnodes, string database)
         var number = vnode.Value + (page.Next.IsEmpty ? 1 : BackupCursor.FirstOfLanes(vnodes.Count));
         var data = BackupPage.Encode(jobs, vnode, page.Items);
         var reply = ReplyOf(jobs, data, answer.Offset, CursorOf(number, page.Next));
-        return page.Next.IsEmpty && vnodes.Level >= FeatureLevel.Doubts ? await AddLossesAsync(vnode, reply) : reply;
+        return page.Next.IsEmpty ? await AddLossesAsync(vnode, reply) : reply;
     }
 
     /// <summary>The losses are read after all rows of the vnode, so they include each one that the backup has met.

@@ -21,14 +21,7 @@ internal static class SettingsRules
         .. DirectoryProblems(settings.Node),
         .. BackupProblems(settings.NodeOptions.Backup, settings.Node),
         .. SqlProblems(settings.Sql, settings.Node),
-        .. FirstStartProblems(settings.Node),
     ];
-
-    // The first start of a cluster ends when it reaches a feature level above 0.
-    private static IEnumerable<string> FirstStartProblems(NodeSettings node) =>
-        node is { ExpectedNodes: > 1, FeatureLevelMax: 0 }
-            ? ["TimeMachine:Node: ExpectedNodes above 1 needs a FeatureLevelMax above 0."]
-            : [];
 
     private static IEnumerable<string> RestProblems(SiloSettings settings)
     {

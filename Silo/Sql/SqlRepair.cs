@@ -1,3 +1,4 @@
+using TimeMachine.Core.Primitives;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Sealing;
 using TimeMachine.Silo.Links;
@@ -77,6 +78,11 @@ internal sealed record SqlRepair
         if (!found.Secrets.ContainsKey(OldNodes.Mark))
         {
             secrets.TryAdd(OldNodes.Mark, known.Identity!);
+        }
+
+        if (known.Plan?.Level < FeatureLevel.Floor.Value && !found.Secrets.ContainsKey(OldNodes.FloorMark))
+        {
+            secrets.TryAdd(OldNodes.FloorMark, known.Identity!);
         }
 
         // A dump from before the loss of a key may hold its only copy.

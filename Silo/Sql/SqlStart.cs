@@ -42,7 +42,8 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             LogCredentialsLost(logger, node.NameRoutes());
         }
 
-        await new OldNodes(sql, settings.Cluster.Id, time).CheckStoppedAsync(cancellation);
+        var planLevel = (repair.Plan ?? found.Plan)?.Level ?? 0;
+        await new OldNodes(sql, settings.Cluster.Id, time).CheckStoppedAsync(planLevel, cancellation);
         var secrets = found.Secrets.Concat(repair.Secrets).ToDictionary();
         return new ClusterSecret(Convert.FromBase64String(secrets[ClusterSecret.Name]))
         {

@@ -139,13 +139,12 @@ internal sealed class ChaosCluster : IDisposable
         _clients.Add(new TimeMachineClient(options));
     }
 
-    /// <summary>Returns the older build. By default, this is the present one, limited to the first feature level.
-    /// </summary>
+    /// <summary>Returns the older build. By default, this is the present one, limited to the oldest level.</summary>
     private string[]? OlderBuild(string[] arguments) => _options switch
     {
         { StartsOlder: false } => null,
         { OlderSilo: { } silo } => [silo, .. arguments],
-        _ => [SiloPath, .. arguments, "--Node:FeatureLevelMax=0"],
+        _ => [SiloPath, .. arguments, "--Node:FeatureLevelMax=6"],
     };
 
     /// <summary>Returns the feature level that the cluster uses.</summary>

@@ -81,7 +81,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     /// <remarks>Writes only the missing records that a recovery or a repair may have lost since the backup began.
     /// Unfinished jobs come back in doubt, and schedules and routes paused. API keys never come back. Send the pages of
     /// databases and routes first, then those of jobs and schedules, and then <c>complete</c>.
-    /// <c>tm backup restore --fill</c> does this. Repeating the request is safe. It needs feature level 6.</remarks>
+    /// <c>tm backup restore --fill</c> does this. Repeating the request is safe.</remarks>
     [Body("""{"begun_at":"2030-01-01T00:00:00Z","offset":0}""", BytesMax = Limits.RestoreBytesMax)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull)]
     private async Task<ApiResult<FillResultResponse>> FillAsync(FillPageRequest body)

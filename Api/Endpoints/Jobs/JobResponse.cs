@@ -57,8 +57,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     /// <summary>When the job was created, in milliseconds since 1970.</summary>
     public long CreatedAt => job.CreatedAtMs;
 
-    /// <summary>When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below
-    /// feature level 6.</summary>
+    /// <summary>When the attempt under way began, in milliseconds since 1970. Absent if there is none.</summary>
     public long? StartedAt => isForOlderTool || isForTm ? null : job.StartedAtMs;
 
     /// <summary>When the job finished, in milliseconds since 1970. Absent if it is unfinished.</summary>
@@ -72,8 +71,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     public IEnumerable<AttemptResponse>? Attempts =>
         IsCompact && job.Meta.IsEmpty ? null : job.Attempts.IsDefault ? [] : job.Attempts.Select(Describe);
 
-    /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. From
-    /// feature level 5 on, a job keeps it even without <c>attempts</c>.</summary>
+    /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. A job keeps it even without <c>attempts</c>.</summary>
     public AttemptResponse? LastAttempt => !isForOlderTool && job.LastAttempt is { } last ? Describe(last) : null;
 
     /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.

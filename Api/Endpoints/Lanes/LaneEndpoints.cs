@@ -20,15 +20,14 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
 
     /// <summary>Read a lane</summary>
     /// <remarks>Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without
-    /// jobs is empty. It needs feature level 5.</remarks>
+    /// jobs is empty.</remarks>
     private async Task<ApiResult<LaneSummaryResponse>> GetAsync(string db, string collection, string key) =>
         FlowRules.CheckLimits(new LaneSpec { Key = key })
             ?? ResultOf(await grains.Jobs(db, collection).GetLaneAsync(key));
 
     /// <summary>Set the limits of a lane</summary>
     /// <remarks>The limits apply at once, and hold until you delete them: no job changes them, and they outlast the
-    /// lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap. It
-    /// needs feature level 5.</remarks>
+    /// lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap.</remarks>
     [Body("""{"concurrency":4}""")]
     [WithoutRead("LaneChange", OwnLimits)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseBytesFull)]
@@ -40,7 +39,7 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
     }
 
     /// <summary>Remove the limits of a lane</summary>
-    /// <remarks>The limits that the lane's jobs have set apply again. No job is deleted. It needs feature level 5.
+    /// <remarks>The limits that the lane's jobs have set apply again. No job is deleted.
     /// </remarks>
     [WithoutRead("LaneChange", OwnLimits)]
     private async Task<ApiResult<LaneSummaryResponse>> DeleteAsync(string db, string collection, string key) =>

@@ -94,10 +94,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     {
         var query = Paging.QueryOf(limit, cursor) with { IdPrefix = idPrefix };
         var page = await grains.Schedules(db, collection).ListAsync(query);
-
-        // The grain of an older node ignores the prefix.
-        var schedules = page.Schedules.Where(schedule => query.Includes(collection, schedule.Spec.Id))
-            .Select(schedule => new ScheduleResponse(new(db, collection), schedule));
+        var schedules = page.Schedules.Select(schedule => new ScheduleResponse(new(db, collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);
     }
 
@@ -115,7 +112,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
         var all = grains.Schedules(db, collection: "");
         var query = Paging.QueryOf(limit, cursor) with { IdPrefix = idPrefix, SkipCollectionPrefix = skipPrefix };
         var page = await (overdue == true ? all.ListOverdueAsync(query) : all.ListAllAsync(query));
-        var schedules = page.Schedules.Where(schedule => query.Includes(schedule.Collection, schedule.Spec.Id))
+        var schedules = page.Schedules
             .Where(static schedule => schedule.Collection != ReservedNames.Declarations)
             .Select(schedule => new ScheduleResponse(new(db, schedule.Collection), schedule));
         return new(new SchedulePageResponse(schedules, page.Cursor), page.Error);

@@ -88,7 +88,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
 
     /// <summary>Count dead and unknown jobs by reason</summary>
     /// <remarks>Returns the 100 most frequent reasons of the matching jobs. It reads each job, and ends after five
-    /// seconds: <c>exact</c> is then false. It needs feature level 4.</remarks>
+    /// seconds: <c>exact</c> is then false.</remarks>
     [Errors(ErrorCodes.IndexBuilding)]
     private async Task<ApiResult<ReasonCountsResponse>> ReasonsAsync(string db, [AsParameters] FilterQuery filter)
     {
@@ -137,7 +137,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
     /// <summary>Forecast due jobs and their delay</summary>
     /// <remarks>Counts the stored jobs and the coming jobs of schedules from now on, by default in 96 steps. For each
     /// route, it estimates the delay that its rate and hours cause. With very many jobs or schedules, the counts come
-    /// from a sample: <c>exact</c> is then false. It needs feature level 4.</remarks>
+    /// from a sample: <c>exact</c> is then false.</remarks>
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.IndexBuilding)]
     private async Task<ApiResult<ForecastResponse>> ForecastAsync(
         string db,

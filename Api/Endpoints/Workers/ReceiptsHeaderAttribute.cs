@@ -1,7 +1,6 @@
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>Documents what the header of receipts means for an operation.</summary>
-/// <remarks>It is a header because nodes of version 0.2.0 refuse unknown fields and query parameters.</remarks>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class ReceiptsHeaderAttribute(string description) : Attribute
 {

@@ -8,7 +8,7 @@ internal sealed class WorkerListEndpoints(IGrainFactory grains)
 
     /// <summary>List the workers</summary>
     /// <remarks>Shows the workers that run jobs, or have called in the last hour. A node forgets its calls when it
-    /// restarts. Needs feature level 5.</remarks>
+    /// restarts.</remarks>
     private async Task<ApiResult<WorkerListResponse>> ListAsync(string db)
     {
         var list = await grains.WorkerList(db).ListAsync();

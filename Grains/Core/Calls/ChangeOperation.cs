@@ -13,8 +13,6 @@ public sealed record ChangeOperation(OperationSpec Spec) : GroupCall, IReturns<O
     /// <inheritdoc cref="PutOperation.SeenStart"/>
     public CommandNumber? SeenStart { get; init; }
 
-    public override FeatureLevel LevelNeeded => Spec.LevelNeeded(isChecked: SeenStart is not null);
-
     public override bool IsRead => false;
 
     /// <summary>The vnode knows the operation by its id.</summary>

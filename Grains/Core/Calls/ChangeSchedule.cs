@@ -15,10 +15,6 @@ public sealed record ChangeSchedule : KeyedCall, IReturns<ScheduleView>
     /// <summary>For a restore: whether the limits of the database apply. They always apply to other changes.</summary>
     public bool ChecksLimits { get; init; }
 
-    public override FeatureLevel LevelNeeded => ChecksLimits && Command.LevelNeeded < FeatureLevel.GrowthLimits
-        ? FeatureLevel.GrowthLimits
-        : Command.LevelNeeded;
-
     public override int PayloadBytes => Command switch
     {
         PutSchedule put => put.Definition.Content.Meta.Length,

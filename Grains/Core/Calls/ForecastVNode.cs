@@ -11,8 +11,6 @@ public sealed record ForecastVNode(ForecastQuery Query) : LongRead, IReturns<VNo
     /// <summary>Further reads of a database are refused, so that the open ones end in time.</summary>
     private const int OpenForecastsMax = 64;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Forecasts;
-
     internal override string Owner => Query.Database;
 
     internal override int OpenReadsMax => OpenForecastsMax;

@@ -5,8 +5,6 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Reads a job.</summary>
 public sealed record GetJob : KeyedRead, IReturns<JobView>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     internal override JobAnswer Read(JobStateMachine vnode) => vnode.GetWithSalt(Key) is not { } job
         ? new JobAnswer(ErrorCode.JobNotFound)
         : new JobAnswer(ErrorCode.None, job.Version, job.State)

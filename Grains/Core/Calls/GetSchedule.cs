@@ -10,8 +10,6 @@ public sealed record GetSchedule : KeyedRead, IReturns<ScheduleView>
     /// <summary>Whether a schedule without an alert also gets its last success.</summary>
     public bool FindsSuccess { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules.With(FeatureLevel.Alerts, FindsSuccess);
-
     internal static GetSchedule Read(ref ByteReader reader) =>
         new() { Key = reader.Key(), FindsSuccess = reader.Remaining > 0 && reader.Closed(1, 1) == 1 };
 

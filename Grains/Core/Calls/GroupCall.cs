@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Calls;
 public abstract record GroupCall
 {
     /// <summary>The lowest feature level at which the call may be sent to another node.</summary>
-    public abstract FeatureLevel LevelNeeded { get; }
+    public virtual FeatureLevel LevelNeeded => FeatureLevel.Floor;
 
     /// <summary>Whether the call changes nothing.</summary>
     public abstract bool IsRead { get; }

@@ -49,15 +49,6 @@ public sealed record JobRequest : KeyedCall
     /// <inheritdoc cref="DebounceJob.WaitMaxMs"/>
     public long? WaitMaxMs { get; init; }
 
-    public override FeatureLevel LevelNeeded => Content.LevelNeeded > KindLevel ? Content.LevelNeeded : KindLevel;
-
-    /// <summary>The level that the request needs even without the optional parts of its content.</summary>
-    public FeatureLevel KindLevel => FeatureLevel.First
-        .With(FeatureLevel.History, Kind == JobRequestKind.Replay)
-        .With(FeatureLevel.Edits, Kind == JobRequestKind.Edit)
-        .With(FeatureLevel.Debounce, Kind == JobRequestKind.Debounce)
-        .With(FeatureLevel.Lanes, Kind == JobRequestKind.GiveUp || Content.Lane.IsSet);
-
     public override int PayloadBytes => Content.Meta.Length + Content.TraceState.Length;
 
     /// <summary>Whether its trigger time counts from the leader's clock, and the job may be in a lane.</summary>

@@ -6,30 +6,25 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Lists whole rows of jobs, for a backup.</summary>
 public sealed record ListBackupRows : ListCall<BackupRow>
 {
-    /// <summary>Whether a row has both an unfinished version and its successor. Otherwise it has only the successor.
-    /// </summary>
-    public bool KeepsWork { get; init; }
-
-    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.KeptWork, KeepsWork);
+    /// <summary>Without this byte, a node of 0.5.0 would leave out the versions that have a successor.</summary>
+    private const byte Mark = 1;
 
     private protected override byte Space => RowSpace.Jobs;
 
-    internal static ListBackupRows Read(ref ByteReader reader) => new()
+    internal static ListBackupRows Read(ref ByteReader reader)
     {
-        Range = ListRange.Read(ref reader),
-        KeepsWork = reader.Remaining > 0 && reader.Closed(1, 1) == 1,
-    };
+        var call = new ListBackupRows { Range = ListRange.Read(ref reader) };
+        reader.Closed(Mark, Mark);
+        return call;
+    }
 
     internal override void WriteFields(ByteWriter writer)
     {
         base.WriteFields(writer);
-        if (KeepsWork)
-        {
-            writer.U8(1);
-        }
+        writer.U8(Mark);
     }
 
-    private protected override BackupRow? Find(JobStateMachine vnode, JobKey key) => vnode.GetForBackup(key, KeepsWork);
+    private protected override BackupRow? Find(JobStateMachine vnode, JobKey key) => vnode.GetForBackup(key);
 
     private protected override bool HasRow(JobStateMachine vnode, JobKey key)
     {

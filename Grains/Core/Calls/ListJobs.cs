@@ -18,8 +18,6 @@ public sealed record ListJobs : ListCall<JobView>
     /// <summary>Only jobs that trigger before this time.</summary>
     public UnixMs ToExclusive { get; init; } = new(long.MaxValue);
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     private protected override byte Space => RowSpace.Jobs;
 
     internal static ListJobs Read(ref ByteReader reader) => new()

@@ -16,8 +16,6 @@ public sealed record ListSchedules : ListCall<ScheduleView>
     /// <summary>Whether only overdue schedules are listed. They have an index, so the others are not read.</summary>
     public bool IsOverdueOnly { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules.With(FeatureLevel.Alerts, Flags != 0);
-
     private protected override byte Space => IsOverdueOnly ? RowSpace.Overdue : RowSpace.Schedules;
 
     private byte Flags => (byte)((FindsSuccess ? SuccessFlag : 0) | (IsOverdueOnly ? OverdueFlag : 0));

@@ -13,8 +13,6 @@ public sealed record RestoreJobBlock : KeyedCall
     /// <summary>Whether the limits of the database apply.</summary>
     public bool ChecksLimits { get; init; }
 
-    public override FeatureLevel LevelNeeded => ChecksLimits ? FeatureLevel.GrowthLimits : FeatureLevel.First;
-
     public override int PayloadBytes => Block.Length;
 
     /// <inheritdoc cref="JobRequest.ToCommand"/>

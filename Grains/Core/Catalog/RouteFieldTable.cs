@@ -30,35 +30,9 @@ public enum RouteFields
     All = (1 << 21) - 1,
 }
 
-/// <summary>A use of routes that older nodes do not know.</summary>
-/// <param name="Level">The feature level that it needs.</param>
-/// <param name="Fields">A patch that names one of these needs the level, whatever the value is.</param>
-/// <param name="Text">How the refusal at a lower level begins.</param>
-/// <param name="IsUsedBy">Whether a route's values need the level.</param>
-public sealed record RouteFeature(FeatureLevel Level, RouteFields Fields, string Text, Func<Route, bool> IsUsedBy);
-
-/// <summary>The property and the feature level of each of the <see cref="RouteFields"/>.</summary>
+/// <summary>The property of each of the <see cref="RouteFields"/>.</summary>
 internal static class RouteFieldTable
 {
-    /// <summary>Newest first.</summary>
-    internal static readonly RouteFeature[] Features =
-    [
-        new(FeatureLevel.RestorePauses, RouteFields.None, "A route can show that a restore has paused it",
-            static route => route.IsPausedByRestore),
-        new(FeatureLevel.UnlimitedAttempts, RouteFields.None, "Attempts can run without a time limit",
-            static route => route.TimeoutMs == RouteLimits.NoTimeoutMs),
-        new(FeatureLevel.OpeningHours, RouteFields.Hours, "A route can have hours", static route => route.HasHours),
-        new(FeatureLevel.PullConcurrency, RouteFields.None, "A pull route can have a concurrency",
-            static route => route is { IsPull: true, Concurrency: > 0 }),
-        new(FeatureLevel.Pull, RouteFields.LeaseMs, "Pull routes can be used", static route => route.IsPull),
-        new(FeatureLevel.History, RouteFields.Keeps, "keep_responses and keep_delivered can be set",
-            static route => route.KeepsResponses || route.KeepsDelivered),
-        new(FeatureLevel.OnDead, RouteFields.OnDead, "on_dead can be set", static route => !route.OnDead.IsEmpty),
-    ];
-
-    public static RouteFeature? NewestFeatureOf(Route route, RouteFields patched) =>
-        Array.Find(Features, feature => feature.IsUsedBy(route) || (feature.Fields & patched) != 0);
-
     /// <summary>Returns <paramref name="old"/> with the named fields of <paramref name="values"/>. Headers and secrets
     /// stay as they are, because <see cref="RouteEdit"/> merges them.</summary>
     public static Route Copy(RouteFields fields, Route values, Route old)

@@ -51,7 +51,7 @@ public sealed record NodeReport
     /// <summary>Whether a disk of the node is so slow that it delays jobs.</summary>
     public bool IsDiskSlow { get; init; }
 
-    /// <summary>Which disks are slow; none below <see cref="FeatureLevel.DiskWaits"/>.</summary>
+    /// <summary>Which disks are slow.</summary>
     public DiskKinds SlowDisks { get; init; }
 
     /// <summary>The version of the node's time-zone data; empty if it is not reported.</summary>
@@ -101,45 +101,17 @@ public sealed record NodeReport
         writer.Bool(LacksRoutes);
         writer.VarI64(UnappliedEntries);
         writer.VarI64(LatenessMs);
-        if (Level >= FeatureLevel.Contacts)
-        {
-            ReportLists.Write(writer, CutFrom, node => writer.VarInt(node.Value));
-            writer.Bool(IsDiskSlow);
-            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(TimeZoneVersion));
-        }
-
-        if (Level >= FeatureLevel.CertificateReports)
-        {
-            writer.U8((byte)(Certificate?.Harm ?? CertificateHarm.None));
-            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Certificate?.Text ?? ""));
-        }
-
-        if (Level >= FeatureLevel.Comparisons)
-        {
-            ReportLists.Write(writer, Disputed, group => writer.VarInt(group.Value));
-        }
-
-        if (Level >= FeatureLevel.Repairs)
-        {
-            ReportLists.Write(writer, Damaged, group => writer.VarInt(group.Value));
-        }
-
-        if (Level >= FeatureLevel.BackupReports)
-        {
-            writer.Bytes(System.Text.Encoding.UTF8.GetBytes(BackupProblem));
-        }
-
-        if (Level >= FeatureLevel.Doubts)
-        {
-            writer.VarI64(InDoubtCount);
-        }
-
-        if (Level >= FeatureLevel.DiskWaits)
-        {
-            writer.U8((byte)SlowDisks);
-            writer.VarI64(DeadJobCount);
-        }
-
+        ReportLists.Write(writer, CutFrom, node => writer.VarInt(node.Value));
+        writer.Bool(IsDiskSlow);
+        writer.Bytes(System.Text.Encoding.UTF8.GetBytes(TimeZoneVersion));
+        writer.U8((byte)(Certificate?.Harm ?? CertificateHarm.None));
+        writer.Bytes(System.Text.Encoding.UTF8.GetBytes(Certificate?.Text ?? ""));
+        ReportLists.Write(writer, Disputed, group => writer.VarInt(group.Value));
+        ReportLists.Write(writer, Damaged, group => writer.VarInt(group.Value));
+        writer.Bytes(System.Text.Encoding.UTF8.GetBytes(BackupProblem));
+        writer.VarI64(InDoubtCount);
+        writer.U8((byte)SlowDisks);
+        writer.VarI64(DeadJobCount);
         return writer.Written.ToArray();
     }
 
@@ -160,73 +132,38 @@ public sealed record NodeReport
             Replicas = ReportLists.Read(ref reader, ReplicaReport.Read),
             Dead = ReportLists.Read(ref reader, static (ref ByteReader item) => new ReplicaId(item.U64())),
             Kept = ReadGroups(ref reader),
+            LacksRoutes = reader.Bool(),
+            UnappliedEntries = reader.VarI64(),
+            LatenessMs = reader.VarI64(),
         };
 
-        // The report of version 0.1.0 ends here.
-        if (reader.Remaining > 0)
-        {
-            report = report with
-            {
-                LacksRoutes = reader.Bool(),
-                UnappliedEntries = reader.VarI64(),
-                LatenessMs = reader.VarI64(),
-            };
-        }
-
-        if (report.Level >= FeatureLevel.Contacts)
+        // A node of 0.5.0 begins at level 0, or at that of its old data. Until it has learnt the cluster's level, it
+        // sends fewer fields.
+        if (report.Level >= FeatureLevel.Floor)
         {
             report = report with
             {
                 CutFrom = ReportLists.Read(ref reader, static (ref ByteReader item) => new NodeId(item.VarInt())),
                 IsDiskSlow = reader.Bool(),
-                TimeZoneVersion = reader.AtEnd ? "" : System.Text.Encoding.UTF8.GetString(reader.Bytes()),
+                TimeZoneVersion = System.Text.Encoding.UTF8.GetString(reader.Bytes()),
+                Certificate = ReadCertificate(ref reader),
+                Disputed = ReadGroups(ref reader),
+                Damaged = ReadGroups(ref reader),
+                BackupProblem = System.Text.Encoding.UTF8.GetString(reader.Bytes()),
+                InDoubtCount = reader.VarI64(),
+                SlowDisks = (DiskKinds)reader.U8(),
+                DeadJobCount = reader.Remaining > 0 ? reader.VarI64() : 0,
             };
         }
 
-        if (report.Level >= FeatureLevel.CertificateReports)
-        {
-            var harm = (CertificateHarm)reader.U8();
-            var text = System.Text.Encoding.UTF8.GetString(reader.Bytes());
-            report = report with { Certificate = text.Length == 0 ? null : new CertificateProblem(harm, text) };
-        }
-
-        if (report.Level >= FeatureLevel.Comparisons)
-        {
-            report = report with { Disputed = ReadGroups(ref reader) };
-        }
-
-        if (report.Level >= FeatureLevel.Repairs)
-        {
-            report = report with { Damaged = ReadGroups(ref reader) };
-        }
-
-        report = WithLevel6(report, ref reader);
         return reader.Failed ? null : report;
     }
 
-    private static NodeReport WithLevel6(NodeReport report, ref ByteReader reader)
+    private static CertificateProblem? ReadCertificate(ref ByteReader reader)
     {
-        if (report.Level >= FeatureLevel.BackupReports && reader.Remaining > 0)
-        {
-            report = report with { BackupProblem = System.Text.Encoding.UTF8.GetString(reader.Bytes()) };
-        }
-
-        if (report.Level >= FeatureLevel.Doubts && reader.Remaining > 0)
-        {
-            report = report with { InDoubtCount = reader.VarI64() };
-        }
-
-        if (report.Level >= FeatureLevel.DiskWaits && reader.Remaining > 0)
-        {
-            report = report with { SlowDisks = (DiskKinds)reader.U8() };
-        }
-
-        if (report.Level >= FeatureLevel.DiskWaits && reader.Remaining > 0)
-        {
-            report = report with { DeadJobCount = reader.VarI64() };
-        }
-
-        return report;
+        var harm = (CertificateHarm)reader.U8();
+        var text = System.Text.Encoding.UTF8.GetString(reader.Bytes());
+        return text.Length == 0 ? null : new CertificateProblem(harm, text);
     }
 
     private static List<GroupId> ReadGroups(ref ByteReader reader) =>

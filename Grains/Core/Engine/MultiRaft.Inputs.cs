@@ -207,7 +207,7 @@ public sealed partial class MultiRaft
         var position = 0;
         while (position < body.Length)
         {
-            if (Level >= FeatureLevel.Pulses && Pulse.TryRead(body, ref position, out var pulse))
+            if (Pulse.TryRead(body, ref position, out var pulse))
             {
                 _quiet.Receive(link, pulse, now);
                 continue;

@@ -2,13 +2,14 @@ namespace TimeMachine.Core.Engine;
 
 public sealed partial class MultiRaft
 {
-    /// <summary>The cluster's feature level as known here. The node writes nothing that needs a higher one.</summary>
+    /// <summary>The cluster's feature level as known here, and at least <see cref="FeatureLevel.Floor"/>. The node
+    /// writes nothing that needs a higher one.</summary>
     public FeatureLevel Level => _log.Level;
 
     /// <summary>The highest level that this node reads.</summary>
     public FeatureLevel LevelMax => _options.LevelMax;
 
-    /// <summary>The cluster's level if this node cannot read it; otherwise the first level. A node that cannot read the
+    /// <summary>The cluster's level if this node cannot read it; otherwise none. A node that cannot read the
     /// cluster's level must stop and be upgraded.</summary>
     public FeatureLevel LevelMissing { get; private set; }
 

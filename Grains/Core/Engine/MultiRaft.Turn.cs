@@ -131,10 +131,7 @@ public sealed partial class MultiRaft
 
         _nextHeartbeat = Cadence.Next(now, dueNow, _options.Raft.HeartbeatMs);
         RetrySnapshots(now);
-        if (Level >= FeatureLevel.Pulses)
-        {
-            _quiet.Beat(_linkOrder, now);
-        }
+        _quiet.Beat(_linkOrder, now);
 
         foreach (var slot in _quiet.Awake)
         {

@@ -46,6 +46,7 @@ public sealed partial class MultiRaft
     {
         _options = options;
         _log = log;
+        _log.RaiseLevel(FeatureLevel.Floor);
         _entryRoomBytes = log.EntryRoomBytes;
         Self = self;
         Peers = new PeerView(self, options.Raft.ElectionMinMs);

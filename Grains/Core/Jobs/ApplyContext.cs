@@ -50,8 +50,8 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     public ApplyOutput Output { get; set; } = new();
 
-    /// <summary>The level whose rules apply to the present entry; see <see cref="CommandBatch"/>.</summary>
-    public FeatureLevel Rules { get; set; }
+    /// <summary>The rules of the present entry.</summary>
+    public ReplayRules Rules { get; set; }
 
     /// <summary>The number of the command that is being applied.</summary>
     public CommandNumber Number { get; private set; }
@@ -61,7 +61,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public UnixMs Time { get; private set; }
 
     /// <summary>The <see cref="JobRow.ArmedAt"/> of a wait that this command computes.</summary>
-    public UnixMs ArmedAt => Rules >= FeatureLevel.Corrections ? Time : default;
+    public UnixMs ArmedAt => Rules.AreBefore04 ? default : Time;
 
     public JobAnswer Apply(JobCommand command, int position)
     {
@@ -72,10 +72,10 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         Jobs.Changes = Output.Changes;
         Jobs.Changes.BeginCommand(Time);
         Jobs.LaneMembers.Time = Time;
-        Jobs.Index.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
-        Operations.SeesSuccessors = Rules >= FeatureLevel.KeptWork;
-        Operations.Time = Rules >= FeatureLevel.Corrections ? Time : default;
-        if (Rules >= FeatureLevel.Corrections)
+        Jobs.Index.SeesSuccessors = !Rules.AreBefore04;
+        Operations.SeesSuccessors = !Rules.AreBefore04;
+        Operations.Time = Rules.AreBefore04 ? default : Time;
+        if (!Rules.AreBefore04)
         {
             Jobs.Waits.NoteTime(Number, Time, hasSchedules: Schedules.Count > 0);
         }
@@ -100,7 +100,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
 
     /// <summary>Returns whether a stored time shows that the clock has stepped back since it was written.</summary>
     public bool IsTakenBack(UnixMs earlier) =>
-        Rules >= FeatureLevel.Corrections && ClockSteps.IsTakenBack(earlier, Time);
+        !Rules.AreBefore04 && ClockSteps.IsTakenBack(earlier, Time);
 
     public bool IsExpired(JobRow row) => row.Content.ExpireAfterMs > 0 && Time > row.ExpiresAt;
 
@@ -110,7 +110,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
         var isRefused = _terms.Refusal == ErrorCode.DatabaseJobsFull
             ? addsJob
             : addsBytes && _terms.Refusal == ErrorCode.DatabaseBytesFull;
-        return isRefused && Rules >= FeatureLevel.GrowthLimits ? new JobAnswer(_terms.Refusal) : null;
+        return isRefused && !Rules.AreBefore01 ? new JobAnswer(_terms.Refusal) : null;
     }
 
     /// <summary>Writes a job that waits for an attempt. It is parked if its lane has no place for it.</summary>
@@ -186,7 +186,7 @@ internal sealed class ApplyContext(IRowStore store, JobOptions options)
     public UnixMs RetainedFrom(bool keepsBody)
     {
         var floor = keepsBody ? Jobs.Floors.DeadFloor : Jobs.Floors.FinishedFloor;
-        var now = Rules >= FeatureLevel.RetentionClock ? Jobs.Finished.Clock.At(Time) : Time;
+        var now = !Rules.AreBefore04 ? Jobs.Finished.Clock.At(Time) : Time;
         var from = now + (keepsBody ? _terms.DeadExtraMs : _terms.FinishedExtraMs);
         return from > floor ? from : floor;
     }

@@ -3,22 +3,9 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs;
 
 /// <summary>The payload of one log entry: 1 to 65,536 commands in at most 64 KiB, or one larger command.</summary>
-/// <remarks>The version selects the rules by which the commands are applied. An entry must have the same effect on
-/// every replica and in every replay, so the rules of a released version never change.</remarks>
+/// <remarks>Its first byte is a version, which selects the <see cref="ReplayRules"/>.</remarks>
 public sealed class CommandBatch
 {
-    /// <summary>The version below <see cref="FeatureLevel.BatchRules"/>.</summary>
-    public const byte FirstVersion = 1;
-
-    /// <summary>The version below <see cref="FeatureLevel.LaneOrder"/>.</summary>
-    public const byte SecondVersion = 2;
-
-    /// <summary>The version below <see cref="FeatureLevel.ConfinedTimes"/>.</summary>
-    public const byte ThirdVersion = 3;
-
-    /// <summary>The newest version.</summary>
-    public const byte Version = 4;
-
     /// <summary>The most bytes of a batch with more than one command.</summary>
     public const int BytesMax = 64 * 1024;
 
@@ -38,9 +25,6 @@ public sealed class CommandBatch
         Clear();
     }
 
-    /// <summary>The cluster's feature level, which no command may exceed. It also decides the version.</summary>
-    public FeatureLevel Level { get; set; }
-
     public int Count { get; private set; }
 
     /// <summary>The encoded batch; valid until the next change.</summary>
@@ -48,17 +32,14 @@ public sealed class CommandBatch
     {
         get
         {
-            _writer.PatchAt(0, 1)[0] = VersionAt(Level);
             System.Buffers.Binary.BinaryPrimitives.WriteUInt32LittleEndian(_writer.PatchAt(1, 4), (uint)Count);
             return _writer.Written;
         }
     }
 
     /// <summary>Adds a command; returns false if the batch is full.</summary>
-    /// <exception cref="InvariantViolationException">The command needs a higher level.</exception>
     public bool TryAdd(JobCommand command)
     {
-        Invariant.Require(command.LevelNeeded <= Level);
         var before = _writer.Length;
         command.Write(_writer);
         if (Count > 0 && (_writer.Length > _bytesMax || Count == CommandNumber.PositionsMax))
@@ -74,28 +55,13 @@ public sealed class CommandBatch
     public void Clear()
     {
         _writer.ClearAndShrink();
-        _writer.U8(FirstVersion);
+        _writer.U8(ReplayRules.Current.Version);
         _writer.U32(0);
         Count = 0;
     }
 
-    /// <summary>Returns the version that a cluster at a level writes.</summary>
-    public static byte VersionAt(FeatureLevel level) => level switch
-    {
-        _ when level >= FeatureLevel.ConfinedTimes => Version,
-        _ when level >= FeatureLevel.LaneOrder => ThirdVersion,
-        _ when level >= FeatureLevel.BatchRules => SecondVersion,
-        _ => FirstVersion,
-    };
-
-    /// <summary>Returns the lowest level whose rules apply to a valid payload.</summary>
-    public static FeatureLevel RulesOf(ReadOnlySpan<byte> payload) => payload[0] switch
-    {
-        FirstVersion => FeatureLevel.First,
-        SecondVersion => FeatureLevel.BatchRules,
-        ThirdVersion => FeatureLevel.LaneOrder,
-        _ => FeatureLevel.ConfinedTimes,
-    };
+    /// <summary>Returns the rules that apply to a valid payload.</summary>
+    public static ReplayRules RulesOf(ReadOnlySpan<byte> payload) => new(payload[0]);
 
     /// <summary>Like the other overload, but copies the payload first.</summary>
     public static ErrorCode TryDecode(ReadOnlySpan<byte> payload, out IReadOnlyList<JobCommand> commands) =>
@@ -112,7 +78,8 @@ public sealed class CommandBatch
         }
 
         var reader = new ByteReader(payload.Span);
-        if (reader.U8() is < FirstVersion or > Version)
+        var version = reader.U8();
+        if (version < ReplayRules.First.Version || version > ReplayRules.Current.Version)
         {
             return ErrorCode.UnsupportedFormat;
         }

@@ -71,15 +71,9 @@ public abstract record JobCommand
     /// <summary>The retention and limits of the job's database, as the proposer knew them.</summary>
     public DatabaseTerms Terms { get; init; }
 
-    /// <summary>Whether the command's trigger time is its <see cref="Time"/> plus a delay. Only lanes use this. It
-    /// needs <see cref="FeatureLevel.LaneOrder"/>.</summary>
+    /// <summary>Whether the command's trigger time is its <see cref="Time"/> plus a delay. Only lanes use this.
+    /// </summary>
     public bool HasDelay { get; init; }
-
-    /// <summary>The lowest feature level at which the command may be written.</summary>
-    /// <exception cref="InvariantViolationException">A new kind does not override it.</exception>
-    public virtual FeatureLevel LevelNeeded => Kind <= JobCommandKind.Restore
-        ? FeatureLevel.First
-        : throw new InvariantViolationException($"{Kind} has no level.");
 
     /// <summary>Sets the common fields of a decoded command.</summary>
     internal CommandHead Head

@@ -71,30 +71,6 @@ public sealed record JobContent
     /// <summary>For a job with a lane: its version before bulk operations moved it; otherwise none.</summary>
     public CommandNumber LaneRank { get; init; }
 
-    /// <summary>The lowest feature level at which other nodes can read this content.</summary>
-    public FeatureLevel LevelNeeded => FeatureLevel.First
-        .With(FeatureLevel.Traces, !Trace.IsNone)
-        .With(FeatureLevel.Schedules, Nominal != default)
-        .With(FeatureLevel.Search, !Tags.IsEmpty)
-        .With(FeatureLevel.TraceStates, TraceState.Length > 0)
-        .With(FeatureLevel.Origins, OriginVNode is not null)
-        .With(FeatureLevel.WorkDetails, Progress is not null)
-        .With(FeatureLevel.Lanes, Lane.IsSet)
-        .With(FeatureLevel.LaneLimits, KeepsLaneLimits);
-
-    /// <summary>Returns the content without the fields that a cluster at this level cannot read. A lane stays, so the
-    /// caller must refuse the job.</summary>
-    public JobContent AtLevel(FeatureLevel level) => level >= LevelNeeded ? this : this with
-    {
-        Trace = level >= FeatureLevel.Traces ? Trace : default,
-        Nominal = level >= FeatureLevel.Schedules ? Nominal : default,
-        Tags = level >= FeatureLevel.Search ? Tags : default,
-        TraceState = level >= FeatureLevel.TraceStates ? TraceState : "",
-        OriginVNode = level >= FeatureLevel.Origins ? OriginVNode : null,
-        Progress = level >= FeatureLevel.WorkDetails ? Progress : null,
-        KeepsLaneLimits = level >= FeatureLevel.LaneLimits && KeepsLaneLimits,
-    };
-
     /// <summary>Returns the part that remains when a job can no longer be sent.</summary>
     public JobContent WithoutBody() => this with { Meta = default, Trace = default, TraceState = "", Progress = null };
 

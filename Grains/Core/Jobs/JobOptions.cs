@@ -3,9 +3,6 @@ namespace TimeMachine.Core.Jobs;
 /// <summary>Limits of a vnode's applied state. All replicas of a cluster must share them.</summary>
 public sealed record JobOptions
 {
-    /// <summary>The highest feature level that this node reads. It may differ between nodes.</summary>
-    public FeatureLevel LevelMax { get; init; } = FeatureLevel.Newest;
-
     /// <summary>The most unfinished jobs of a vnode; more creates are refused with VNodeFull.</summary>
     public long LiveJobsMax { get; init; } = 20_000_000;
 

@@ -91,10 +91,8 @@ public sealed partial class JobStateMachine
         return Probe.HasMissed ? null : (rows.ConvertAll(KeyOf), isCut);
     }
 
-    /// <param name="key">The job.</param>
-    /// <param name="keepsWork">Whether a version with a successor is kept beside it, and a stopped job keeps its last
-    /// attempt.</param>
-    internal BackupRow? GetForBackup(JobKey key, bool keepsWork = true)
+    /// <summary>Returns a job's row as a backup stores it; null if there is none.</summary>
+    internal BackupRow? GetForBackup(JobKey key)
     {
         if (Jobs.Find(key) is not { } row)
         {
@@ -109,7 +107,7 @@ public sealed partial class JobStateMachine
 
         // A version that waits under a pin has not begun, so it has no work to keep.
         var isPinned = claim is null && row is { State: JobState.Scheduled, Debounce.IsPinned: true };
-        if (row.Successor is { } successor && (isStopped || isPinned || !keepsWork))
+        if (row.Successor is { } successor && (isStopped || isPinned))
         {
             return BackupRowOf(key, successor with { Requests = row.Requests }, JobState.Scheduled);
         }
@@ -120,8 +118,7 @@ public sealed partial class JobStateMachine
         }
 
         var state = isStopped ? JobState.Cancelled : Jobs.StateOf(key, row);
-        var rules = keepsWork ? FeatureLevel.LastAttempts : FeatureLevel.First;
-        return BackupRowOf(key, isStopped ? row.EndedAs(JobState.Cancelled, rules) : row, state);
+        return BackupRowOf(key, isStopped ? row.EndedAs(JobState.Cancelled, ReplayRules.Current) : row, state);
     }
 
     private static BackupRow BackupRowOf(JobKey key, JobRow row, JobState state)

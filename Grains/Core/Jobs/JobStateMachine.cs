@@ -106,11 +106,9 @@ public sealed partial class JobStateMachine : IStateMachine
 
         var commands = probed ?? Decode(payload);
         _vnode.Rules = CommandBatch.RulesOf(payload.Span);
-        Invariant.Require(_vnode.Rules <= _vnode.Options.LevelMax);
         Jobs.Finished.BeginEntry(_vnode.Rules);
         for (var position = 0; position < commands.Count; position++)
         {
-            Invariant.Require(commands[position].LevelNeeded <= _vnode.Options.LevelMax);
             output.Answers.Add(new CommandAnswer(position, _vnode.Apply(commands[position], position)));
         }
 

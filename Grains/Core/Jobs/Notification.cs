@@ -168,7 +168,7 @@ internal static class Notification
     private static StringBuilder Begin(ApplyContext vnode, string type)
     {
         var json = new StringBuilder();
-        if (vnode.Rules >= FeatureLevel.OpenAlerts)
+        if (!vnode.Rules.AreBefore04)
         {
             Add(json, "type", type);
         }

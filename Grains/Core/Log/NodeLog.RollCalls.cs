@@ -6,8 +6,7 @@ public sealed partial class NodeLog
     private bool _isClosing;
 
     // A roll call is optional, so it never takes the room that accepted work may need.
-    private bool MayCallRoll =>
-        Level >= RollCall.Level && !IsAtReserve && _ordered.Exists(static log => !log.IsDamaged);
+    private bool MayCallRoll => !IsAtReserve && _ordered.Exists(static log => !log.IsDamaged);
 
     private bool IsIdle => IsSynced && _markerDelayMs is null;
 

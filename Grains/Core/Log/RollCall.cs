@@ -10,9 +10,6 @@ internal sealed class RollCall
 {
     public const int PayloadBytes = 24;
 
-    /// <summary>The feature level from which a log has roll calls.</summary>
-    public static readonly FeatureLevel Level = new(6);
-
     /// <summary>The delay grows with the number of groups, so roll calls write less than 1 KiB a second.</summary>
     private const int DelayMsPerGroup = 250;
 

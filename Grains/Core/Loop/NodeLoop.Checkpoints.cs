@@ -135,7 +135,7 @@ public sealed partial class NodeLoop
         }
 
         var isOnlyCopy = Core.Engine.Groups.All(static raft => raft.Configuration.IsOnlyVoter(raft.Self));
-        _rows.Configure(Core.Engine.Level, isOnlyCopy);
+        _rows.Configure(isOnlyCopy);
         RevertAgain();
         NoteLogAgain();
         DeleteReplaced();

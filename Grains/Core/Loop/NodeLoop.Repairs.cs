@@ -11,7 +11,7 @@ public sealed partial class NodeLoop
     /// <summary>Gives up a replica's rows. If the replica cannot get new ones, it is given up as a whole.</summary>
     internal void LoseRows(GroupId group, string? reason = null)
     {
-        if (Core.Engine.Find(group) is not { } raft || !MayRepair(raft, Core.Engine.Level))
+        if (Core.Engine.Find(group) is not { } raft || !MayRepair(raft))
         {
             LoseReplica(group, reason);
         }
@@ -51,8 +51,8 @@ public sealed partial class NodeLoop
         NoteLoss(group.Group, group.Replica, ReplicaRepair.FromSnapshot, reason);
     }
 
-    private static bool MayRepair(RaftCore raft, FeatureLevel level) => level >= FeatureLevel.Repairs
-        && raft is { IsLost: false, IsSuperseded: false } && !raft.Configuration.IsOnlyVoter(raft.Self);
+    private static bool MayRepair(RaftCore raft) =>
+        raft is { IsLost: false, IsSuperseded: false } && !raft.Configuration.IsOnlyVoter(raft.Self);
 
     /// <summary>Closes the store of a replica that lacks rows, once no checkpoint runs on it.</summary>
     private void CloseLostRows(GroupId group)

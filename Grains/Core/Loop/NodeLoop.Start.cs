@@ -65,7 +65,7 @@ public sealed partial class NodeLoop
             return core;
         }
 
-        _rows.Configure(engine.Level, recovered.Groups.All(IsKnownAlone));
+        _rows.Configure(recovered.Groups.All(IsKnownAlone));
 
         // Nothing is given up before all stores are open, so an error here leaves every replica as it is.
         var groups = StopThoseWithoutRows(recovered.Groups);
@@ -173,7 +173,7 @@ public sealed partial class NodeLoop
         store?.Dispose();
         if (core.Engine.Find(group.Group) is { } raft)
         {
-            if (MayRepair(raft, core.Engine.Level))
+            if (MayRepair(raft))
             {
                 BeginRepair(core, group, isEmpty, reason);
                 return;

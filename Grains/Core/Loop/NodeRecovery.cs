@@ -41,7 +41,7 @@ public static class NodeRecovery
     public static bool Restart(NodeLoop loop, GroupRestart order)
     {
         var (engine, group, first) = (loop.Core.Engine, order.Group, Generation.FirstTerm(order.Generation));
-        if (engine.GenerationOf(group) != order.Generation || engine.LevelMax < Generation.Level)
+        if (engine.GenerationOf(group) != order.Generation)
         {
             return false;
         }
@@ -59,7 +59,6 @@ public static class NodeRecovery
         var isAsReported = raft.Log.LastTerm == order.LastTerm && raft.Log.LastIndex == order.LastIndex;
         if (raft.Term < first && isAsReported && loop.TryDropIncoming(group))
         {
-            engine.TryFollow(Generation.Level);
             engine.Restart(group, FirstCommand(order, loop.Core.Clock.Own(loop.Now)), loop.Now);
         }
 
@@ -73,7 +72,7 @@ public static class NodeRecovery
             return SystemCommandCodec.Encode(new RestartSystem { NumbersFrom = order.NumbersFrom, Time = time });
         }
 
-        var batch = new CommandBatch { Level = Generation.Level };
+        var batch = new CommandBatch();
         batch.TryAdd(new RestartVNode { NumbersFrom = order.NumbersFrom, Time = time });
         return batch.Payload.ToArray();
     }
@@ -104,7 +103,7 @@ public static class NodeRecovery
             Voters = [.. voters.Select(static member => member.Replica)],
             AppliedAt = appliedAt,
             ItemCount = itemCount,
-            UnappliedCount = engine.Level >= FeatureLevel.UnappliedCounts ? raft.Log.LastIndex - raft.AppliedIndex : 0,
+            UnappliedCount = raft.Log.LastIndex - raft.AppliedIndex,
         };
     }
 }

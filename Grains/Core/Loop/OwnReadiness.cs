@@ -27,7 +27,7 @@ public static class OwnReadiness
         }
 
         var core = loop.Core;
-        if (core.Engine.LevelMissing is var missing && missing > FeatureLevel.First)
+        if (core.Engine.LevelMissing is var missing && missing > FeatureLevel.None)
         {
             return VersionTooOldException.TextOf(missing, core.Engine.LevelMax);
         }

@@ -25,7 +25,7 @@ internal sealed class Messenger(MultiRaft engine, ReplicaSet replicas)
         }
     }
 
-    /// <summary>Encodes a message about a group. The cluster must have reached the feature level of its kind.</summary>
+    /// <summary>Encodes a message about a group.</summary>
     public NodeEnvelope Wrap(NodeId to, NodeMessageKind kind, GroupId group, ReadOnlyMemory<byte> body)
     {
         Invariant.Require(to != engine.Self);

@@ -47,6 +47,14 @@ internal sealed class NodeContext
 
     public NodeId Self => Engine.Self;
 
+    /// <summary>Whether this node's replica of the system group has had a feature level.</summary>
+    public bool HasAgreedLevel { get; set; }
+
+    /// <summary>Whether the cluster is in its <see cref="Cluster.FirstStart"/>. Only an agreed level exceeds the floor,
+    /// and the log and the peers show such a level sooner than the replica.</summary>
+    public bool IsFirstStart =>
+        Options.System.ExpectedNodes > 1 && !HasAgreedLevel && Engine.Level == FeatureLevel.Floor;
+
     public PeerView Peers => Engine.Peers;
 
     public GroupClock Clock { get; }

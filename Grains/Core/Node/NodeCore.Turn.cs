@@ -71,12 +71,7 @@ public sealed partial class NodeCore
             return ErrorCode.VersionTooOld;
         }
 
-        if (error != ErrorCode.None || NodeMessage.LevelOf(message.Kind) > Engine.LevelMax)
-        {
-            return error == ErrorCode.None ? ErrorCode.MalformedFormat : error;
-        }
-
-        return _duties.Receive(message, now, output);
+        return error == ErrorCode.None ? _duties.Receive(message, now, output) : error;
     }
 
     private void FindCheckpoints(MonoMs now, NodeOutput output)

@@ -91,6 +91,9 @@ public sealed partial class NodeCore
 
     public MultiRaft Engine { get; }
 
+    /// <inheritdoc cref="NodeContext.IsFirstStart"/>
+    public bool IsFirstStart => _node.IsFirstStart;
+
     public NodeId Self => Engine.Self;
 
     /// <summary>The clock that decides when jobs are due.</summary>

@@ -55,23 +55,9 @@ public readonly record struct NodeMessage(
 
     public const byte Version = 1;
 
-    /// <summary>Returns the lowest feature level at which a kind may be sent.</summary>
-    public static FeatureLevel LevelOf(NodeMessageKind kind) => kind switch
-    {
-        >= NodeMessageKind.PermitRequest and <= NodeMessageKind.DatabaseUsage => FeatureLevel.First,
-        NodeMessageKind.OpenAttempts => FeatureLevel.OpenAttempts,
-        NodeMessageKind.UsageCheck => FeatureLevel.UsageChecks,
-        NodeMessageKind.PullDemand or NodeMessageKind.PullSupply => FeatureLevel.Pull,
-        NodeMessageKind.Contacts => FeatureLevel.Contacts,
-        NodeMessageKind.HashRequest or NodeMessageKind.HashResponse => FeatureLevel.Comparisons,
-        _ => throw new InvariantViolationException($"a message of kind {kind} has no level"),
-    };
-
     /// <summary>Encodes the message. The writer serves as a buffer.</summary>
-    /// <exception cref="InvariantViolationException">The cluster has not reached the level of its kind.</exception>
     public byte[] Encode(ByteWriter writer)
     {
-        Invariant.Require(LevelOf(Kind) <= Level);
         writer.Clear();
         writer.U8(Version);
         writer.U8((byte)Kind);

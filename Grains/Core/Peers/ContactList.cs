@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Peers;
 /// <remarks>Format: docs/formats/peer-batch.md.</remarks>
 internal sealed record ContactList(ulong Session, bool TakesLeaders, List<NodeId> Heard)
 {
-    /// <summary>Null below <see cref="FeatureLevel.DiskWaits"/>.</summary>
+    /// <summary>Null from a node of 0.5.0 that has not learnt the level yet.</summary>
     public DiskWaits? Disks { get; init; }
 
     public static ContactList? Decode(ReadOnlySpan<byte> bytes)

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Catalog;
+using System.Linq;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 
@@ -35,7 +36,7 @@ public static class PermitCodec
             }
         }
 
-        if (request.LevelNeeded >= FeatureLevel.Cooldowns)
+        if (request.Demands.Any(static demand => demand.SendCount > 0))
         {
             foreach (var demand in request.Demands)
             {

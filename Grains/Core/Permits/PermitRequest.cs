@@ -1,4 +1,3 @@
-using System.Linq;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.Permits;
@@ -15,8 +14,7 @@ public readonly record struct PermitDemand(
     /// <see cref="SendsMax"/>.</summary>
     public ReadOnlyMemory<int> SendAgesMs { get; init; }
 
-    /// <summary>An upper bound of the number of sends in that time; 0 if there was none, or the level is too low.
-    /// </summary>
+    /// <summary>An upper bound of the number of sends in that time; 0 if there was none.</summary>
     public int SendCount { get; init; }
 }
 
@@ -50,13 +48,4 @@ public sealed record PermitRequest
 
     /// <summary>The demands that changed since the last request that got a response; at most one per route.</summary>
     public IReadOnlyList<PermitDemand> Demands { get; init; } = [];
-
-    /// <summary>The feature level that a reader needs.</summary>
-    public FeatureLevel LevelNeeded =>
-        FeatureLevel.First.With(FeatureLevel.Cooldowns, Demands.Any(static demand => demand.SendCount > 0));
-
-    /// <summary>Returns the request without the fields that a feature level lacks.</summary>
-    public PermitRequest AtLevel(FeatureLevel level) => level >= LevelNeeded
-        ? this
-        : this with { Demands = [.. Demands.Select(static demand => demand with { SendCount = 0 })] };
 }

@@ -7,9 +7,6 @@ public static class Generation
 {
     internal const int TermBits = 32;
 
-    /// <summary>The feature level that a generation above 0 needs. A recovery raises the cluster to it.</summary>
-    public static readonly FeatureLevel Level = new(3);
-
     /// <summary>Returns the term of the entries that begin a generation. No leader is elected in it.</summary>
     public static Term FirstTerm(int generation) => new((long)generation << TermBits);
 }

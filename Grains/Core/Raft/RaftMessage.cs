@@ -36,8 +36,7 @@ public enum RaftMessageKind : byte
     /// <summary>Makes the receiver campaign at once (thesis 3.10).</summary>
     TimeoutNow = 11,
 
-    /// <summary>The heartbeat response of a replica that lacks rows. It needs <see cref="FeatureLevel.Repairs"/>.
-    /// </summary>
+    /// <summary>The heartbeat response of a replica that lacks rows.</summary>
     RowsWanted = 12,
 }
 

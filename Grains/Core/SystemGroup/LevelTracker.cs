@@ -41,12 +41,12 @@ internal sealed class LevelTracker(SystemStateMachine machine, Func<NodeId, Mono
         }
 
         // The first level ends the first start, and only the keeper sees whether all vnodes have their copies.
-        if (machine.Level == FeatureLevel.First && machine.Options.ExpectedNodes > 1)
+        if (machine.Level == FeatureLevel.None && machine.Options.ExpectedNodes > 1)
         {
             return null;
         }
 
-        if (machine.Level > FeatureLevel.First && machine.Options.KeepsLevel)
+        if (machine.Level > FeatureLevel.None && machine.Options.KeepsLevel)
         {
             return null;
         }

@@ -40,7 +40,7 @@ public abstract record SystemCommand
     public abstract SystemCommandKind Kind { get; }
 
     /// <summary>The lowest feature level at which the command may be written.</summary>
-    public abstract FeatureLevel LevelNeeded { get; }
+    public virtual FeatureLevel LevelNeeded => FeatureLevel.Floor;
 
     /// <summary>Identifies a client's request and its repeats; none for a leader's own commands.</summary>
     public RequestId RequestId { get; init; }

@@ -3,11 +3,14 @@ using TimeMachine.Core.Jobs.Losses;
 
 namespace TimeMachine.Core.SystemGroup;
 
-/// <content>Remembers when routes and databases may have been lost. The row needs <see cref="FeatureLevel.Doubts"/>.
-/// </content>
+/// <content>Remembers when routes and databases may have been lost.</content>
 public sealed partial class SystemStateMachine
 {
     internal LossList Losses { get => Routes.Losses; private set => Routes.Losses = value; }
+
+    /// <summary>Returns whether the rules of a level record losses. It is a rule of the replay, so it does not follow
+    /// <see cref="FeatureLevel.Floor"/>.</summary>
+    internal static bool RecordsLosses(FeatureLevel level) => level.Value >= 6;
 
     internal void RecordLoss(UnixMs time) => Put(Losses.With(time, [KeyRange.All]));
 

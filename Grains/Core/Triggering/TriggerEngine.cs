@@ -59,13 +59,6 @@ public sealed class TriggerEngine
     /// <summary>Whether the node is shutting down. It then makes no new claims, and finishes the open ones.</summary>
     public bool IsStopping { get; set; }
 
-    /// <inheritdoc cref="TurnBuffer.Level"/>
-    public FeatureLevel Level
-    {
-        get => _buffer.Level;
-        set => _buffer.Level = value;
-    }
-
     /// <summary>The number of unclaimed jobs in memory.</summary>
     public int PendingCount => _due.Waiting.Count;
 

@@ -15,13 +15,6 @@ internal sealed class TurnBuffer(TriggerContext context)
     private readonly List<ScanRequest> _scans = [];
     private readonly List<ReadySend> _sends = [];
 
-    /// <summary>The cluster's feature level. No command that needs a higher level is proposed.</summary>
-    public FeatureLevel Level
-    {
-        get => _batch.Level;
-        set => _batch.Level = value;
-    }
-
     /// <summary>The deadline for proposing the posted commands; null if there are none.</summary>
     public MonoMs? ProposeAt { get; private set; }
 

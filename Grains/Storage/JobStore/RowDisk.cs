@@ -15,9 +15,6 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
     /// <summary>The suffix of the latest replacement that was damaged before it was complete.</summary>
     private const string LaterAside = ".damaged-again";
 
-    /// <summary>The feature level from which each file's checksums have a seed of their own.</summary>
-    private static readonly FeatureLevel SeedLevel = new(6);
-
     /// <summary>Whether this disk has ever held replicas.</summary>
     public bool Exists => files.DirectoryExists(directory);
 
@@ -69,11 +66,7 @@ public sealed class RowDisk(IFileSystem files, string directory, JobStoreOptions
         }
     }
 
-    public void Configure(FeatureLevel level, bool isOnlyCopy)
-    {
-        shared?.WritesSeeds = level >= SeedLevel;
-        shared?.IsOnlyCopy = isOnlyCopy;
-    }
+    public void Configure(bool isOnlyCopy) => shared?.IsOnlyCopy = isOnlyCopy;
 
     public void Delete(GroupId group, ReplicaId replica) => ReplicaStore.Delete(files, PathOf(group, replica));
 

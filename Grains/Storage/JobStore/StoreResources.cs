@@ -15,9 +15,6 @@ public sealed class StoreResources(StoreLimits limits) : IDisposable
     /// <summary>Serves the stores that are opened outside a node, as by a migration.</summary>
     public static StoreResources Default { get; } = new(new StoreLimits());
 
-    /// <summary>Whether new files get checksums with seeds of their own, which older versions cannot read.</summary>
-    public bool WritesSeeds { get; set; }
-
     /// <summary>Whether no other node has these rows. An unreadable sector then counts as damage, which stops its
     /// vnode. Otherwise it ends the process, and the other nodes take over.</summary>
     public bool IsOnlyCopy { get; set; }

@@ -114,7 +114,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
 
         // If the replacement fails, either manifest may be on the disk.
         _committed = [.. _committed.Union(segments)];
-        CheckedFile.Replace(files, _manifest, ReadAllBytes(CatalogueName), NewSeedOf(_manifest));
+        CheckedFile.Replace(files, _manifest, ReadAllBytes(CatalogueName), SeedOf(_manifest));
         HasManifest = true;
         OnCommitted(segments);
     }
@@ -175,7 +175,7 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         CheckedFile.ReadReplaceable(files, FilterPath(segment), SeedOf(FilterPath(segment)));
 
     public void WriteFilter(long segment, ReadOnlySpan<byte> content) =>
-        CheckedFile.Write(files, FilterPath(segment), content, NewSeedOf(FilterPath(segment)));
+        CheckedFile.Write(files, FilterPath(segment), content, SeedOf(FilterPath(segment)));
 
     public IFileStream CreateFileStream(
         string path,
@@ -255,8 +255,6 @@ internal sealed class TreeFiles(IFileSystem files, string directory) : IFileStre
         long.TryParse(Path.GetFileName(path).Split('.')[0], CultureInfo.InvariantCulture, out var id) ? id : null;
 
     public string PathOf(long segment, string category) => Path.Combine(directory, $"{segment}{category}.z");
-
-    private uint NewSeedOf(string path) => Shared is { WritesSeeds: true } ? SeedOf(path) : 0;
 
     private string FilterPath(long segment) => Path.Combine(directory, $"{segment}.keys");
 

@@ -85,11 +85,6 @@ public sealed class Migration(IFileSystem files, MigrationOptions options)
 
     private NodeIdentity Build(NodeIdentity identity, Action<MigrationProgress> report)
     {
-        if (options.LevelMax < FeatureLevel.OldEntries)
-        {
-            throw new InvalidDataException($"the setting Node:FeatureLevelMax is below {FeatureLevel.OldEntries}");
-        }
-
         var logOptions = options.Log with { LogId = identity.Tag };
         using var oldImages = ReadLog(options.LogDirectory);
         var old = LogRecovery.Recover(logOptions, oldImages.All, default);
@@ -105,7 +100,7 @@ public sealed class Migration(IFileSystem files, MigrationOptions options)
     private (List<OldReplica> Replicas, uint Epoch) Convert(
         LogRecoveryResult old, LogOptions logOptions, Action<MigrationProgress> report)
     {
-        using var log = new NewLog(files, _paths.NewLog, logOptions, FeatureLevel.OldEntries);
+        using var log = new NewLog(files, _paths.NewLog, logOptions, FeatureLevel.Floor);
         foreach (var (group, replica) in old.DeadReplicas)
         {
             log.Add(to => to.StartGroup(group, replica, default, default, []));

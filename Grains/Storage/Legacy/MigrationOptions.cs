@@ -16,9 +16,6 @@ public sealed record MigrationOptions
 
     public JobStoreOptions JobStore { get; init; } = new();
 
-    /// <summary>The highest feature level that the node reads.</summary>
-    public FeatureLevel LevelMax { get; init; } = FeatureLevel.Newest;
-
     /// <summary>Encrypts a route's secrets. It must give the same bytes on every node of the cluster.</summary>
     public required Func<Route, Route> Seal { get; init; }
 }

@@ -82,5 +82,5 @@ internal readonly partial struct OldJobRules(ApplyContext vnode, CommandNumber n
     }
 
     private void Finish(JobKey key, JobRow old, JobRow next, JobState state) =>
-        Put(key, old, next.EndedAs(state, FeatureLevel.First, LogTime, LogTime));
+        Put(key, old, next.EndedAs(state, ReplayRules.First, LogTime, LogTime));
 }

@@ -107,8 +107,7 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
             points[replica.Group] = repair.Run(replica, results[^1]);
         }
 
-        var hasLoss = results.Exists(static result => !result.IsExact);
-        var epoch = WriteLog(disk, points, hasLoss);
+        var epoch = WriteLog(disk, points);
         _paths.Commit(disk.Identity with { LogEpoch = epoch }, TextOf(SalvageResult.NamesMax));
         return new RepairReport
         {
@@ -143,7 +142,7 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
     }
 
     /// <returns>The epoch of the new log's last segment.</returns>
-    private uint WriteLog(DiskSurvey disk, Dictionary<GroupId, AppliedPoint> points, bool hasLoss)
+    private uint WriteLog(DiskSurvey disk, Dictionary<GroupId, AppliedPoint> points)
     {
         var epoch = Math.Max(disk.Log.NewestEpoch, disk.Identity.LogEpoch) + EpochsApart;
 
@@ -156,7 +155,8 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
         }
 
         var empty = NodeLog.After(NewLog.WithoutRecycling(disk.LogOptions), epoch, batch);
-        empty.RaiseLevel(disk.Log.Log!.Level.With(FeatureLevel.Doubts, hasLoss));
+        empty.RaiseLevel(FeatureLevel.Floor);
+        empty.RaiseLevel(disk.Log.Log!.Level);
         using var log = new NewLog(files, _paths.NewLog, empty);
         foreach (var (group, replica) in disk.Log.DeadReplicas)
         {

@@ -20,9 +20,8 @@ internal sealed class DiskCluster : IDisposable
     private readonly List<DiskNode> _nodes = [];
     private ulong _lastToken;
 
-    public DiskCluster(int nodeCount, ulong seed, FeatureLevel level)
+    public DiskCluster(int nodeCount, ulong seed)
     {
-        Level = level;
         for (var number = 1; number <= nodeCount; number++)
         {
             _nodes.Add(new DiskNode(this, number, (seed * 10) + (ulong)number));
@@ -35,12 +34,10 @@ internal sealed class DiskCluster : IDisposable
             AddVoter(node, VNode);
         }
 
-        RunUntil(() => _nodes.TrueForAll(node => node.Core.Engine.Level == level));
+        RunUntil(() => _nodes.TrueForAll(node => node.Core.Engine.Level == FeatureLevel.Newest));
     }
 
     public VirtualTime Time { get; } = new();
-
-    public FeatureLevel Level { get; }
 
     public IReadOnlyList<DiskNode> Nodes => _nodes;
 
@@ -160,7 +157,7 @@ internal sealed class DiskCluster : IDisposable
             Name = $"node{node.Core.Self.Value}",
             Node = node.Core.Self,
             Incarnation = node.Loop.Identity.Tag,
-            LevelMax = Level,
+            LevelMax = FeatureLevel.Newest,
         };
         Assert.True(Call(GroupId.System, new SystemCall(admit)).IsOk);
     }

@@ -19,7 +19,7 @@ internal sealed class DiskFront(DiskCluster cluster) : IVNodes, ISystemGroup, IP
 {
     public int Count => 1;
 
-    public FeatureLevel Level => cluster.Level;
+    public FeatureLevel Level => FeatureLevel.Newest;
 
     private NodeCore Leader => cluster.LeaderOf(DiskCluster.VNode).Core;
 

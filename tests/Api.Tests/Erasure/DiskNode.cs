@@ -41,7 +41,7 @@ internal sealed class DiskNode : ILoopOutlets, IBackground, IScrubDisk, IDisposa
             Node = new NodeSettings { DataDirectory = DataDirectory },
             JobStore = new JobStoreOptions { ErasureDays = DiskCluster.ErasureDays, SegmentKibMin = 4 },
         };
-        var options = OptionsOf(number, seed, cluster.Level, settings.JobStore);
+        var options = OptionsOf(number, seed, settings.JobStore);
         _cluster = cluster;
         _disk = new MemoryDisk(Files, options, _inputs.Enqueue);
         Recent = new RecentAttempts(cluster.Time);
@@ -156,7 +156,7 @@ internal sealed class DiskNode : ILoopOutlets, IBackground, IScrubDisk, IDisposa
 
     void IScrubDisk.WipeSlot(int slot) => _disk.Log.Wipe(slot);
 
-    private static NodeLoopOptions OptionsOf(int number, ulong seed, FeatureLevel level, JobStoreOptions store)
+    private static NodeLoopOptions OptionsOf(int number, ulong seed, JobStoreOptions store)
     {
         var log = new LogOptions
         {
@@ -176,7 +176,7 @@ internal sealed class DiskNode : ILoopOutlets, IBackground, IScrubDisk, IDisposa
                 VNodeCount = 1,
                 TimeZones = TimeZoneData.BuiltIn,
                 SkipsTime = true,
-                Engine = new EngineOptions { PayloadBytesMax = log.PayloadBytesMax, LevelMax = level },
+                Engine = new EngineOptions { PayloadBytesMax = log.PayloadBytesMax },
 
                 // Frequent checkpoints put the intermediate states into segments too.
                 Checkpoints = new CheckpointOptions { EntriesMax = 8 + (int)(seed % 8) },

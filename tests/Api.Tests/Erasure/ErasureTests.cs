@@ -75,18 +75,6 @@ public sealed class ErasureTests
         Assert.Equal(18, (int)(await api.OkAsync("GET /count/shop/lanes"))["lanes"]![0]!["waiting_count"]!);
     }
 
-    [Fact]
-    public async Task The_metric_exceeds_the_limit_while_old_nodes_keep_a_filter()
-    {
-        await using var api = await MarkedApi.StartAsync(nodeCount: 1, seed: 6, new FeatureLevel(5));
-        await api.OkAsync("POST /operation/shop", """{"action":"delete","filter":{"id_prefix":"~prefix"}}""");
-
-        api.Cluster.Pass(1.5 * Limit);
-
-        Assert.Contains("prefix in data.z", api.FindMarkers());
-        Assert.True(api.Cluster.Nodes[0].ErasureAge > 1.5 * Limit);
-    }
-
     /// <summary>Adds a database without markers, which has a waiting job and stays in use.</summary>
     private static async Task AddNeighbourAsync(MarkedApi api)
     {

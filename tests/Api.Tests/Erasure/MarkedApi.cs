@@ -19,9 +19,9 @@ internal sealed class MarkedApi : IAsyncDisposable
     private readonly HttpClient _client = new() { Timeout = Timeout.InfiniteTimeSpan };
     private readonly WebApplication _app;
 
-    private MarkedApi(int nodeCount, int seed, FeatureLevel level)
+    private MarkedApi(int nodeCount, int seed)
     {
-        Cluster = new DiskCluster(nodeCount, (ulong)seed, level);
+        Cluster = new DiskCluster(nodeCount, (ulong)seed);
         Markers = new Markers(seed);
         Fields = new WritableFields(Markers);
         var time = Cluster.Time;
@@ -43,9 +43,9 @@ internal sealed class MarkedApi : IAsyncDisposable
 
     public WritableFields Fields { get; }
 
-    public static async Task<MarkedApi> StartAsync(int nodeCount, int seed, FeatureLevel? level = null)
+    public static async Task<MarkedApi> StartAsync(int nodeCount, int seed)
     {
-        var api = new MarkedApi(nodeCount, seed, level ?? FeatureLevel.Newest);
+        var api = new MarkedApi(nodeCount, seed);
         await api._app.StartAsync();
         return api;
     }

@@ -34,7 +34,6 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
 
     private async Task<bool> CutAllAsync()
     {
-        await cluster.WaitLevelAboveAsync(0);
         var routes = cluster.Client.Routes(RunJobs.Database);
         var hooks = new TimedJobs(cluster, "webhooks", _clock);
         using var recipient = new RawServer(

@@ -22,7 +22,6 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 
     public async Task<bool> RunAsync()
     {
-        await cluster.WaitLevelAboveAsync(0);
         await _jobs.Routes.PutAsync(Route, RouteSpec.ForWorkers with { Mode = DeliveryMode.AtMostOnce });
         using var recipient = new RawServer(IPAddress.Loopback, static _ => { });
         using var stopWork = new CancellationTokenSource();

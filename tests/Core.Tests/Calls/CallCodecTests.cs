@@ -5,6 +5,7 @@ using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Forecasts;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Core.Tests.Node;
 using TimeMachine.Core.Tests.Search;
 using TimeMachine.Core.Timetables;
@@ -181,8 +182,13 @@ public sealed class CallCodecTests
     }
 
     [Fact]
-    public void A_call_above_the_level_of_the_node_is_refused() => Assert.All(Calls, call =>
-        Assert.Equal(call.LevelNeeded == FeatureLevel.First, CallCodec.ReadCall(BytesOf(call), default) is not null));
+    public void A_call_above_the_level_of_the_node_is_refused()
+    {
+        var call = new SearchVNode(new(QueryKind.Undecided, new JobFilter { Database = "d" }));
+
+        Assert.Null(CallCodec.ReadCall(BytesOf(call), FeatureLevel.Floor));
+        Assert.Equal(call, CallCodec.ReadCall(BytesOf(call), FeatureLevel.Undecided));
+    }
 
     [Fact]
     public void Changed_bytes_are_refused_or_read_without_a_crash()
@@ -212,8 +218,7 @@ public sealed class CallCodecTests
         ];
 
         Assert.Equal([1, 1, 2], calls.Select(call => BytesOf(call)[^1]));
-        Assert.Equal(calls, calls.Select(call => CallCodec.ReadCall(BytesOf(call), FeatureLevel.Alerts)));
-        Assert.All(calls, call => Assert.Null(CallCodec.ReadCall(BytesOf(call), FeatureLevel.Pull)));
+        Assert.Equal(calls, calls.Select(call => CallCodec.ReadCall(BytesOf(call), FeatureLevel.Floor)));
     }
 
     [Fact]

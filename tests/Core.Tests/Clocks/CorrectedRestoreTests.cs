@@ -19,7 +19,7 @@ public sealed class CorrectedRestoreTests
     {
         var row = WaitingSince(hour: 120, outcome);
 
-        var due = DueAfterRestore(row, hour: 1, FeatureLevel.Corrections);
+        var due = DueAfterRestore(row, hour: 1, new FeatureLevel(5));
 
         Assert.Equal(Start + HourMs + WaitMs, due);
     }

@@ -314,7 +314,7 @@ public sealed partial class CorrectedScheduleTests
         Pass(1);
         Assert.Equal([Year], Minutes);
 
-        _vnode.Level = FeatureLevel.Corrections;
+        _vnode.Level = new FeatureLevel(5);
         _vnode.Create("any");
         _vnode.RewindWaits();
         RunRounds();
@@ -375,7 +375,7 @@ public sealed partial class CorrectedScheduleTests
 
     private void RunRounds(bool delivers = true)
     {
-        var planner = new SchedulePlanner(UtcOnly.Instance) { Level = _vnode.Level };
+        var planner = new SchedulePlanner(UtcOnly.Instance);
         var rounds = new ScheduleRounds(_vnode.Machine, planner, new RouteTable());
         while (rounds.Plan(new MonoMs(1), _vnode.Now) is [var planned, ..])
         {

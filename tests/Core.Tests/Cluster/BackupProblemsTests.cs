@@ -22,10 +22,10 @@ public sealed class BackupProblemsTests
     }
 
     [Fact]
-    public void A_report_of_the_same_level_without_the_field_is_read()
+    public void A_report_of_the_last_release_lacks_the_last_field()
     {
-        var bytes = new NodeReport { Level = FeatureLevel.BackupReports }.Encode();
+        var bytes = new NodeReport { Level = FeatureLevel.Floor }.Encode();
 
-        Assert.Equal("", NodeReport.Decode(bytes.AsSpan()[..^1])?.BackupProblem);
+        Assert.Equal(0, NodeReport.Decode(bytes.AsSpan()[..^1])?.DeadJobCount);
     }
 }

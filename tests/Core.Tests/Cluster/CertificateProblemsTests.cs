@@ -13,7 +13,7 @@ public sealed class CertificateProblemsTests
     public void A_node_may_stop_only_if_it_could_return(CertificateHarm harm, bool mayItself, bool mayOther)
     {
         var cluster = new ReportedCluster(3);
-        var reports = Receive(cluster, harm, FeatureLevel.CertificateReports);
+        var reports = Receive(cluster, harm);
 
         var health = ClusterHealth.Of(cluster.Plan, reports);
 
@@ -26,7 +26,7 @@ public sealed class CertificateProblemsTests
     {
         var cluster = new ReportedCluster(1);
 
-        var check = Check(1, cluster, Receive(cluster, CertificateHarm.NoStart, FeatureLevel.CertificateReports));
+        var check = Check(1, cluster, Receive(cluster, CertificateHarm.NoStart));
 
         Assert.Equal((false, false), (check.MayStop, check.IsOutageUnavoidable));
         Assert.Equal($"the cluster would lose a node that cannot return: on n1, {Text}", check.Reason);
@@ -38,24 +38,16 @@ public sealed class CertificateProblemsTests
         var cluster = new ReportedCluster(3);
         cluster.Down.Add(2);
 
-        var reports = Receive(cluster, CertificateHarm.NoConnection, FeatureLevel.CertificateReports);
+        var reports = Receive(cluster, CertificateHarm.NoConnection);
 
         Assert.True(Check(2, cluster, reports).MayStop);
-    }
-
-    [Fact]
-    public void Below_its_level_the_problem_is_not_sent()
-    {
-        var reports = Receive(new ReportedCluster(3), CertificateHarm.NoConnection, new FeatureLevel(4));
-
-        Assert.All(reports.All, report => Assert.Null(report.Certificate));
     }
 
     private static StopCheck Check(int node, ReportedCluster cluster, ClusterReports reports) =>
         StopCheck.Of(new NodeId(node), cluster.Plan, reports, new HashSet<NodeId>());
 
-    private static ClusterReports Receive(ReportedCluster cluster, CertificateHarm harm, FeatureLevel level) => new(
+    private static ClusterReports Receive(ReportedCluster cluster, CertificateHarm harm) => new(
         from report in cluster.Reports.All
         let problem = report.Node.Value == 1 ? new CertificateProblem(harm, Text) : null
-        select NodeReport.Decode((report with { Level = level, Certificate = problem }).Encode())!);
+        select NodeReport.Decode((report with { Level = FeatureLevel.Floor, Certificate = problem }).Encode())!);
 }

@@ -5,9 +5,9 @@ namespace TimeMachine.Core.Tests.Cluster;
 public sealed class ContentProblemsTests
 {
     [Theory]
-    [InlineData(5, "replicas_differ")]
-    [InlineData(4, "")]
-    public void A_dispute_makes_the_health_yellow_from_its_level_on(ushort level, string codes)
+    [InlineData(6, "replicas_differ")]
+    [InlineData(0, "")]
+    public void A_dispute_makes_the_health_yellow_once_the_node_has_learnt_the_level(ushort level, string codes)
     {
         var cluster = new ReportedCluster(3);
         var sent = cluster.Reports.All.Select(

@@ -5,8 +5,8 @@ namespace TimeMachine.Core.Tests.Cluster;
 public sealed class DelayProblemsTests
 {
     [Theory]
-    [InlineData(3, "jobs_late")]
-    [InlineData(4, "links_down disk_slow jobs_late")]
+    [InlineData(0, "jobs_late")]
+    [InlineData(6, "links_down disk_slow jobs_late")]
     public void The_health_names_the_faults_that_a_report_of_its_level_carries(ushort level, string codes)
     {
         var cluster = new ReportedCluster(3);
@@ -26,14 +26,13 @@ public sealed class DelayProblemsTests
     }
 
     [Theory]
-    [InlineData(5, DiskKinds.Log, "")]
-    [InlineData(6, DiskKinds.Log, " (log disk)")]
-    [InlineData(6, DiskKinds.Data, " (data disk)")]
-    [InlineData(6, DiskKinds.Log | DiskKinds.Data, " (log and data disk)")]
-    public void The_health_says_which_disk_is_slow(ushort level, DiskKinds disks, string suffix)
+    [InlineData(DiskKinds.Log, " (log disk)")]
+    [InlineData(DiskKinds.Data, " (data disk)")]
+    [InlineData(DiskKinds.Log | DiskKinds.Data, " (log and data disk)")]
+    public void The_health_says_which_disk_is_slow(DiskKinds disks, string suffix)
     {
         var cluster = new ReportedCluster(3);
-        var slow = cluster.Reports.All[2] with { Level = new(level), IsDiskSlow = true, SlowDisks = disks };
+        var slow = cluster.Reports.All[2] with { Level = FeatureLevel.Floor, IsDiskSlow = true, SlowDisks = disks };
 
         var reports = new ClusterReports([.. cluster.Reports.All.Take(2), NodeReport.Decode(slow.Encode())!]);
 

@@ -324,19 +324,17 @@ public sealed class KeeperTests
     public void A_report_survives_its_encoding_and_a_truncated_one_is_refused()
     {
         var report = _reports[1] with { MayLead = true, ClockSkewMs = -3, Dead = [IdOf(VNode, 1)], Kept = [VNode] };
-        report = report with { LacksRoutes = true, UnappliedEntries = 5, LatenessMs = 6 };
+        report = report with { LacksRoutes = true, UnappliedEntries = 5, LatenessMs = 6, Level = FeatureLevel.Floor };
         var bytes = report.Encode();
-        var firstLength = bytes.Length - 3;
 
         var decoded = NodeReport.Decode([.. bytes, 7])!;
 
-        Assert.Equal(report, decoded with { Replicas = report.Replicas, Dead = report.Dead, Kept = report.Kept });
+        var lists = decoded with { Replicas = report.Replicas, Dead = report.Dead, Kept = report.Kept };
+        Assert.Equal(report, lists with { CutFrom = [], Disputed = [], Damaged = [] });
         Assert.Equal(report.Replicas[1], decoded.Replicas[1] with { Members = report.Replicas[1].Members });
         Assert.Equal(bytes, decoded.Encode());
-        Assert.Equal([VNode], NodeReport.Decode(bytes.AsSpan(0, firstLength))!.Kept);
-        Assert.All(
-            Enumerable.Range(0, bytes.Length).Where(count => count != firstLength),
-            count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
+        Assert.Equal([VNode], decoded.Kept);
+        Assert.All(Enumerable.Range(0, bytes.Length - 1), count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
     }
 
     private static ReplicaId IdOf(GroupId group, int node) => new(((ulong)node << 32) + (ulong)group.Value + 1);

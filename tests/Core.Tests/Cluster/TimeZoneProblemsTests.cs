@@ -5,10 +5,10 @@ namespace TimeMachine.Core.Tests.Cluster;
 public sealed class TimeZoneProblemsTests
 {
     [Theory]
-    [InlineData(4, "2026f,2026a,2026f", HealthStatus.Yellow)]
-    [InlineData(4, "2026f,2026f,2026f", HealthStatus.Green)]
-    [InlineData(4, "2026f,,2026f", HealthStatus.Green)]
-    [InlineData(3, "2026f,2026a,2026f", HealthStatus.Green)]
+    [InlineData(6, "2026f,2026a,2026f", HealthStatus.Yellow)]
+    [InlineData(6, "2026f,2026f,2026f", HealthStatus.Green)]
+    [InlineData(6, "2026f,,2026f", HealthStatus.Green)]
+    [InlineData(0, "2026f,2026a,2026f", HealthStatus.Green)]
     public void Only_reported_versions_that_differ_are_a_problem(ushort level, string versions, HealthStatus status)
     {
         var cluster = new ReportedCluster(3);

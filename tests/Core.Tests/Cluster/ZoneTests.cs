@@ -125,7 +125,7 @@ public sealed class ZoneTests
         cluster.NameZones(layout);
         cluster.SetVoters(new GroupId(group), [1, 2, 3]);
         var reports = new ClusterReports(cluster.Reports.All.Select(report => report with { LevelMax = new(2) }));
-        var admitted = new AdmittedNodes(FeatureLevel.First, new Dictionary<NodeId, AdmittedNode>());
+        var admitted = new AdmittedNodes(FeatureLevel.None, new Dictionary<NodeId, AdmittedNode>());
 
         var level = FirstStart.LevelOf(cluster.Plan with { ExpectedNodes = layout.Length }, admitted, reports);
 

@@ -12,11 +12,9 @@ internal sealed class QuietCluster
         new(Enumerable.Range(1, 3).Select(node => new Member(new((ulong)node), new(node), MemberKind.Voter)));
 
     private readonly EngineNode[] _nodes = new EngineNode[3];
-    private readonly FeatureLevel _level;
 
-    public QuietCluster(FeatureLevel level)
+    public QuietCluster()
     {
-        _level = level;
         Array.ForEach([1, 2, 3], StartEmpty);
         foreach (var core in this[1].Groups)
         {
@@ -43,7 +41,6 @@ internal sealed class QuietCluster
     public void StartEmpty(int node)
     {
         _nodes[node - 1] = new EngineNode(node, new EngineOptions(), seed: (ulong)(Now.Value + node));
-        this[node].TryFollow(_level);
         for (var group = 1; group <= GroupCount; group++)
         {
             Assert.True(this[node].Create(new GroupId(group), new ReplicaId((ulong)node), Voters, Now));

@@ -11,7 +11,7 @@ public sealed class QuietTests
     private static readonly GroupId Group = new(9);
     private static readonly RaftOptions Timing = new();
 
-    private readonly QuietCluster _cluster = new(FeatureLevel.Pulses);
+    private readonly QuietCluster _cluster = new();
 
     private bool IsConfirmed => On(1).IsLeaderConfirmed(_cluster.Now);
 
@@ -59,16 +59,6 @@ public sealed class QuietTests
         Assert.Equal(All - 1, _cluster[1].QuietCount);
         Assert.True(On(1).IsHeard(On(3).Self, last));
         Assert.False(On(1).IsHeard(On(3).Self, last + 1));
-    }
-
-    [Fact]
-    public void Below_the_level_every_group_sends_heartbeats()
-    {
-        var older = new QuietCluster(new FeatureLevel(2));
-
-        older.Run(Timing.HeartbeatMs);
-
-        Assert.Equal(4 * All, older.ListMessages().Count());
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class FlowCodecTests
     [Fact]
     public void The_rows_are_pinned()
     {
-        var vnode = new AVnode { Level = FeatureLevel.Debounce };
+        var vnode = new AVnode { Level = new FeatureLevel(4) };
         vnode.ApplyAll([.. Enumerable.Range(0, 10).Select(i => vnode.EntryOf($"{{k}}{i}", gapMs: 6))]);
         vnode.Create("a");
         vnode.Claim("a");
@@ -82,7 +82,7 @@ public sealed class FlowCodecTests
 
     private static string BytesOf(IEnumerable<JobCommand> commands)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Lanes };
+        var batch = new LevelBatch { Level = new FeatureLevel(4) };
         Assert.All(commands, command => Assert.True(batch.TryAdd(command)));
         return Convert.ToHexString(batch.Payload);
     }

@@ -332,7 +332,7 @@ public sealed class LaneClockTests
     [Fact]
     public void After_an_upgrade_one_rewind_lets_a_short_blocked_lane_come_before_long_ones()
     {
-        _vnode.Level = FeatureLevel.Lanes;
+        _vnode.Level = new FeatureLevel(4);
         var later = Enumerable.Range(0, 600).Select(i => _vnode.EntryOf($"{{{i % 150}}}{i}", HourMs));
         _vnode.ApplyAll([.. later]);
         _vnode.Enter(A);

@@ -98,9 +98,8 @@ public sealed class LaneCodecTests
 
         CallCodec.Write(writer, new SearchVNode(new VNodeQuery(QueryKind.Count, filter)));
 
-        var read = Assert.IsType<SearchVNode>(CallCodec.ReadCall(writer.WrittenMemory, FeatureLevel.LaneIds));
+        var read = Assert.IsType<SearchVNode>(CallCodec.ReadCall(writer.WrittenMemory, FeatureLevel.Floor));
         Assert.Equal(filter, read.Query.Filter);
-        Assert.Null(CallCodec.ReadCall(writer.WrittenMemory, FeatureLevel.Lanes));
         AssertPinned(SearchBytes, Convert.ToHexString(writer.Written));
     }
 
@@ -109,7 +108,7 @@ public sealed class LaneCodecTests
 
     private static string BytesOf(IEnumerable<JobCommand> commands)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.LaneOrder };
+        var batch = new LevelBatch { Level = new FeatureLevel(5) };
         Assert.All(commands, command => Assert.True(batch.TryAdd(command)));
         return Convert.ToHexString(batch.Payload);
     }

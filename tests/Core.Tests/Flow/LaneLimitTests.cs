@@ -96,7 +96,7 @@ public sealed class LaneLimitTests
     [Fact]
     public void The_upgrade_frees_a_job_whose_gap_was_shortened_at_level_4()
     {
-        _vnode.Level = FeatureLevel.Lanes;
+        _vnode.Level = new FeatureLevel(4);
         _vnode.Enter(A, gapMs: HourMs);
         _vnode.Enter(B, gapMs: HourMs);
         _vnode.Run(A);

@@ -159,7 +159,7 @@ public sealed class LaneOperationTests
     [Fact]
     public void A_cancel_that_level_4_has_begun_sends_no_job_after_the_upgrade()
     {
-        _vnode.Level = FeatureLevel.Lanes;
+        _vnode.Level = new FeatureLevel(4);
         EnterInTurn();
         _vnode.Apply(_vnode.StartOf(BulkAction.Cancel, LaneSteps.Shop));
         _vnode.StepOperation();

@@ -20,14 +20,14 @@ internal static class LaneSteps
 
     /// <summary>Writes a job as a request with a delay does.</summary>
     public static JobAnswer EnterDelayed(this AVnode vnode, string id, long delayMs = 0) =>
-        vnode.Apply(vnode.EntryOf(id, delayMs) with { HasDelay = vnode.Level >= FeatureLevel.LaneOrder });
+        vnode.Apply(vnode.EntryOf(id, delayMs) with { HasDelay = vnode.Level >= new FeatureLevel(5) });
 
     /// <returns>The number of commands.</returns>
     public static int Rewind(this AVnode vnode)
     {
         var rewinder = new LaneRewinder(vnode.Machine.VNode);
         var entryCount = vnode.Log.Count;
-        while (vnode.Level >= FeatureLevel.LaneOrder && rewinder.IsNeeded(vnode.Now))
+        while (vnode.Level >= new FeatureLevel(5) && rewinder.IsNeeded(vnode.Now))
         {
             if (rewinder.Plan(vnode.Now) is { } rewind)
             {

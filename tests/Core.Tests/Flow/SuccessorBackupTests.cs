@@ -44,39 +44,6 @@ public sealed class SuccessorBackupTests
     }
 
     [Fact]
-    public void A_cluster_of_level_4_gets_only_the_successor()
-    {
-        _old.PostponeDaily();
-        _new.Level = Level4;
-
-        Restore(Backup(), into: _new);
-
-        Assert.Equal(["tomorrow"], _new.SendAll());
-    }
-
-    [Fact]
-    public void A_cluster_of_level_4_gets_no_inherited_failure()
-    {
-        _old.Create("a");
-        _old.Run("a", OutcomeKind.Retry);
-        _old.Debounce("next", DayMs);
-        _new.Level = Level4;
-
-        Restore(Backup(), into: _new);
-
-        Assert.Empty(_new.Get("a")!.Attempts);
-    }
-
-    [Fact]
-    public void A_backup_at_level_4_has_only_the_successor()
-    {
-        _old.Level = Level4;
-        _old.BeginDaily();
-
-        Assert.Null(Assert.Single(Backup().Jobs).Row.Debounce);
-    }
-
-    [Fact]
     public void Both_versions_come_back_after_a_cancel_and_the_newest_is_new()
     {
         _old.PostponeDaily();
@@ -109,25 +76,9 @@ public sealed class SuccessorBackupTests
         Assert.All(forged, static one => Assert.False(one.IsPlausible));
     }
 
-    [Fact]
-    public void The_call_has_one_more_byte_from_level_5_on()
-    {
-        var call = new ListBackupRows { Range = new("d", "") };
-        var writer = new ByteWriter();
-
-        call.WriteFields(writer);
-        var plain = Convert.ToHexString(writer.Written);
-        writer.Clear();
-        (call with { KeepsWork = true }).WriteFields(writer);
-
-        var reader = new ByteReader(writer.Written);
-        Assert.Equal(plain + "01", Convert.ToHexString(writer.Written));
-        Assert.True(ListBackupRows.Read(ref reader).KeepsWork);
-    }
-
     private BackupPage Backup()
     {
-        var call = new ListBackupRows { Range = new("shop", ""), KeepsWork = _old.Level >= FeatureLevel.KeptWork };
+        var call = new ListBackupRows { Range = new("shop", "") };
         var rows = call.Read(_old.Machine).Last()!.Value.BodyOf(call)!.Items;
         Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode(rows), out var page));
         return page!;
@@ -142,7 +93,6 @@ public sealed class SuccessorBackupTests
             Numbered = _old.Machine.Numbered,
             VNodeCount = 1,
             Routes = new RouteTable(),
-            Level = into.Level,
             ReplacesCancelled = true,
         };
         var command = Assert.Single(restore.RequestsFor(page)).ToCommand(into.Now, salt: 1_000, default);

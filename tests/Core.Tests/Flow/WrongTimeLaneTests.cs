@@ -253,7 +253,7 @@ public sealed class WrongTimeLaneTests
 
     private void Restore(AVnode source)
     {
-        var call = new ListBackupRows { Range = new("shop", ""), KeepsWork = true };
+        var call = new ListBackupRows { Range = new("shop", "") };
         var rows = call.Read(source.Machine).Last()!.Value.BodyOf(call)!.Items;
         Assert.Equal(ErrorCode.None, BackupPage.TryRead(BackupPage.Encode(rows), out var page));
         var restore = new JobRestore
@@ -263,7 +263,6 @@ public sealed class WrongTimeLaneTests
             Numbered = source.Machine.Numbered,
             VNodeCount = 1,
             Routes = new RouteTable(),
-            Level = _vnode.Level,
         };
         var command = Assert.Single(restore.RequestsFor(page!)).ToCommand(_vnode.Now, salt: 1_000, default);
         Assert.True(_vnode.Apply(command).IsOk);

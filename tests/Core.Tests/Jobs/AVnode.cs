@@ -55,7 +55,7 @@ internal sealed class AVnode
 
     public List<JobAnswer> ApplyAll(params JobCommand[] commands)
     {
-        var batch = new CommandBatch { Level = Level };
+        var batch = new LevelBatch { Level = Level };
         foreach (var command in commands)
         {
             Assert.True(batch.TryAdd(command));

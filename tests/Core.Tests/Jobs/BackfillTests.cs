@@ -23,7 +23,7 @@ public sealed class BackfillTests
     [Fact]
     public void The_bytes_of_a_run_are_pinned()
     {
-        var batch = new CommandBatch { Level = FeatureLevel.BackfillRuns };
+        var batch = new LevelBatch { Level = new FeatureLevel(2) };
         batch.TryAdd(Sample);
 
         Assert.Equal(Golden, Convert.ToHexString(batch.Payload));

@@ -14,7 +14,7 @@ public sealed class CodecTests
     [Fact]
     public void The_bytes_of_every_command_are_pinned()
     {
-        var batch = new CommandBatch();
+        var batch = new LevelBatch { Level = FeatureLevel.None };
         foreach (var command in Samples())
         {
             Assert.True(batch.TryAdd(command));
@@ -33,7 +33,7 @@ public sealed class CodecTests
     [Fact]
     public void The_bytes_of_the_end_of_a_job_whose_route_was_replaced_are_pinned()
     {
-        var batch = new CommandBatch { Level = FeatureLevel.ReplacedRoutes };
+        var batch = new CommandBatch();
 
         batch.TryAdd(OfVersion(new EndJobWithoutRoute { RouteCreated = new CommandNumber(8) }));
 
@@ -57,7 +57,7 @@ public sealed class CodecTests
     [Fact]
     public void A_newer_version_is_refused_as_such()
     {
-        byte[] newer = [CommandBatch.Version + 1, 1, 0, 0, 0, 99];
+        byte[] newer = [(byte)(ReplayRules.Current.Version + 1), 1, 0, 0, 0, 99];
 
         Assert.Equal(ErrorCode.UnsupportedFormat, CommandBatch.TryDecode(newer, out _));
     }
@@ -98,10 +98,9 @@ public sealed class CodecTests
             Assert.True(code is ErrorCode.None or ErrorCode.MalformedFormat or ErrorCode.UnsupportedFormat);
             if (code == ErrorCode.None)
             {
-                var batch = new CommandBatch { Level = FeatureLevel.Newest };
+                var batch = new CommandBatch();
                 Assert.True(commands.All(batch.TryAdd));
-                batch.Level = CommandBatch.RulesOf(bytes);
-                Assert.Equal(bytes, batch.Payload.ToArray());
+                Assert.Equal(bytes[1..], batch.Payload[1..].ToArray());
             }
         }
     }
@@ -109,7 +108,7 @@ public sealed class CodecTests
     [Fact]
     public void A_decoder_allocates_no_more_than_the_input_allows()
     {
-        byte[] greedy = [CommandBatch.Version, 0xFF, 0xFF, 0, 0, 1, 0xFF, 0xFF, 0xFF, 0x7F];
+        byte[] greedy = [ReplayRules.Current.Version, 0xFF, 0xFF, 0, 0, 1, 0xFF, 0xFF, 0xFF, 0x7F];
         CommandBatch.TryDecode(greedy, out _);
         CallCodec.ReadCall(greedy, FeatureLevel.Newest);
         CallCodec.ReadReply(greedy);

@@ -29,14 +29,4 @@ public sealed class JobContentTests
 
         Assert.All(fields, field => Assert.NotEqual(field.GetValue(JobContent.None), field.GetValue(Full)));
     }
-
-    [Fact]
-    public void Content_can_be_reduced_to_every_older_level_but_never_loses_its_lane()
-    {
-        var levels = Enumerable.Range(0, FeatureLevel.Newest.Value + 1).Select(n => new FeatureLevel((ushort)n));
-
-        Assert.All(levels, level => Assert.True((Full with { Lane = default }).AtLevel(level).LevelNeeded <= level));
-        Assert.All(levels, level => Assert.Equal(Full.Lane, Full.AtLevel(level).Lane));
-        Assert.Same(Full, Full.AtLevel(FeatureLevel.Newest));
-    }
 }

@@ -73,7 +73,7 @@ public sealed class KeepLastTests
     [Fact]
     public void Entries_of_level_1_keep_the_job_that_finished_last()
     {
-        _vnode.Level = FeatureLevel.Schedules;
+        _vnode.Level = new FeatureLevel(1);
         Fill(keepLast: 1, count: 2);
 
         Finish(1, OutcomeKind.Complete);

@@ -233,7 +233,7 @@ public sealed class LastAttemptTests
         var content = new JobContent { Route = RouteKey.Of("d", "r"), Meta = "1"u8.ToArray() };
         var row = new JobRow { Content = content, AttemptCount = 1, Attempts = [attempt] };
 
-        var bytes = BytesOf(row.EndedAs(JobState.Delivered, FeatureLevel.LastAttempts));
+        var bytes = BytesOf(row.EndedAs(JobState.Delivered, ReplayRules.Current));
 
         Assert.Equal([attempt], JobRow.Decode(bytes)!.Attempts);
         Assert.Equal(

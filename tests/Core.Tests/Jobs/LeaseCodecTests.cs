@@ -34,7 +34,7 @@ public sealed class LeaseCodecTests
     public void The_commands_are_pinned_and_read_as_they_were_written()
     {
         JobCommand[] commands = [.. Samples, new ClaimJob { Key = Key, Route = Route, LeaseMs = 5 }];
-        var batch = new CommandBatch { Level = FeatureLevel.Pull };
+        var batch = new LevelBatch { Level = new FeatureLevel(3) };
         Assert.True(commands.All(batch.TryAdd));
 
         Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var read));
@@ -53,7 +53,7 @@ public sealed class LeaseCodecTests
     {
         var settle = (SettleLease)Samples[1] with { Details = AttemptDetails.Of("w", "T", "s"), Progress = "7" };
         JobCommand[] commands = [Noted, settle with { Error = AttemptError.Postponed }];
-        var batch = new CommandBatch { Level = FeatureLevel.WorkDetails };
+        var batch = new LevelBatch { Level = new FeatureLevel(4) };
         Assert.True(commands.All(batch.TryAdd));
 
         Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var read));
@@ -67,7 +67,7 @@ public sealed class LeaseCodecTests
     }
 
     [Fact]
-    public void The_trace_of_a_worker_is_pinned_and_needs_level_5()
+    public void The_trace_of_a_worker_is_pinned()
     {
         var lease = new LeaseId(Route, new(1), new(2), Salt: 3);
         var call = new EndLease { Key = Key, Lease = lease, Result = WorkResult.Done, TraceId = 9 };
@@ -81,11 +81,10 @@ public sealed class LeaseCodecTests
             "056400630069" + "03640072" + "0204" + "0300000000000000" + "010000" + "000000" + "00"
             + "09".PadRight(32, '0'),
             Convert.ToHexString(writer.Written));
-        Assert.Equal(new FeatureLevel(5), new SettleLease { TraceId = 9 }.LevelNeeded);
     }
 
     [Fact]
-    public void An_attempt_with_details_is_pinned_and_can_be_reduced_to_an_older_level()
+    public void An_attempt_with_details_is_pinned()
     {
         var attempt = new AttemptRecord(1, default, 0, AttemptError.Worker, 2) { Details = AttemptDetails.Of("w") };
         var writer = new ByteWriter();
@@ -95,8 +94,6 @@ public sealed class LeaseCodecTests
         var reader = new ByteReader(writer.Written);
         Assert.Equal("01" + "0100" + "0000" + "39" + "02" + "01770000", Convert.ToHexString(writer.Written));
         Assert.Equal([attempt], reader.Attempts());
-        Assert.Equal(attempt with { Details = null }, attempt.AtLevel(FeatureLevel.Pull));
-        Assert.Null((attempt with { Error = AttemptError.Declined }).AtLevel(FeatureLevel.Pull));
     }
 
     [Fact]

@@ -114,7 +114,7 @@ public sealed partial class ModelTests
     private byte[] Step(ref SplitMix64 draws)
     {
         var index = _machine.Applied + 1;
-        var batch = new CommandBatch();
+        var batch = new LevelBatch { Level = FeatureLevel.None };
         var commands = new List<JobCommand>();
         for (var count = draws.Between(1, 3); count > 0; count--)
         {

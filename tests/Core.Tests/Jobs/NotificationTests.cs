@@ -131,7 +131,7 @@ public sealed class NotificationTests
     public void The_terms_follow_the_mode_of_a_claim_and_need_a_vnode_count()
     {
         const string golden = "01010000000600000564006300690000036400720000810364006E05000000000000";
-        var batch = new CommandBatch { Level = FeatureLevel.OnDead };
+        var batch = new LevelBatch { Level = new FeatureLevel(1) };
         var claim = new ClaimJob
         {
             Key = JobKey.Of("d", "c", "i"),

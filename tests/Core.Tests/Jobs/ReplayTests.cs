@@ -16,7 +16,7 @@ public sealed class ReplayTests
     {
         var outcome = new RecordOutcome { Key = Sample.Key, Outcome = OutcomeKind.Complete, KeepsDelivered = true };
         JobCommand[] commands = [Sample, outcome with { Message = "é", TraceId = 9 }];
-        var batch = new CommandBatch { Level = FeatureLevel.History };
+        var batch = new LevelBatch { Level = new FeatureLevel(3) };
         Assert.True(commands.All(batch.TryAdd));
 
         Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(batch.Payload, out var read));

@@ -10,19 +10,16 @@ public sealed partial class ScheduleAlertTests
 {
     private static ScheduleDefinition Once => Hourly with { Timetable = Hourly.Timetable with { Count = 1 } };
 
-    [Theory]
-    [InlineData(4, 70)]
-    [InlineData(5, 310)]
-    public void The_time_before_an_opening_does_not_count(ushort level, long minute)
+    [Fact]
+    public void The_time_before_an_opening_does_not_count()
     {
-        _vnode.Level = new FeatureLevel(level);
         SetHours((300, 600));
         Put(Hourly);
 
         PassUntil(400);
 
-        Assert.Equal([minute], AlertMinutes);
-        Assert.Equal(At(minute), Row.Watch.OverdueSince);
+        Assert.Equal([310], AlertMinutes);
+        Assert.Equal(At(310), Row.Watch.OverdueSince);
     }
 
     [Fact]

@@ -298,7 +298,7 @@ public sealed partial class ScheduleAlertTests
 
     private void RunRounds()
     {
-        var planner = new SchedulePlanner(UtcOnly.Instance) { Level = _vnode.Level };
+        var planner = new SchedulePlanner(UtcOnly.Instance);
         var rounds = new ScheduleRounds(_vnode.Machine, planner, _routes);
         while (rounds.Plan(new MonoMs(1), _vnode.Now) is [var planned, ..])
         {

@@ -189,7 +189,6 @@ public sealed class ScheduleCodecTests
         Assert.True(Convert.ToHexString(bytes) == GoldenLevel3, Convert.ToHexString(bytes));
         Assert.Equal(ErrorCode.None, CommandBatch.TryDecode(bytes.AsSpan(), out var commands));
         Assert.Equal(bytes, Encode([.. commands], level: 3));
-        Assert.All(commands, command => Assert.Equal(3, command.LevelNeeded.Value));
     }
 
     [Fact]
@@ -258,7 +257,7 @@ public sealed class ScheduleCodecTests
 
     private static byte[] Encode(JobCommand[] commands, ushort level = 1)
     {
-        var batch = new CommandBatch { Level = new FeatureLevel(level) };
+        var batch = new LevelBatch { Level = new FeatureLevel(level) };
         Assert.All(commands, command => Assert.True(batch.TryAdd(command)));
         return batch.Payload.ToArray();
     }

@@ -110,7 +110,7 @@ public sealed class TraceContextTests
     }
 
     [Fact]
-    public void A_state_has_pinned_bytes_and_is_dropped_alone_below_its_level()
+    public void A_state_has_pinned_bytes()
     {
         var plain = RequestWith(new TraceContext(1, 3, 1));
         var request = plain with { Content = plain.Content with { TraceState = "a=1" } };
@@ -119,7 +119,6 @@ public sealed class TraceContextTests
         Assert.Matches("9201(00){15}03(00){7}01" + "03613D31" + "03000000", Convert.ToHexString(bytes));
         Assert.Equal("a=1", Through(request).Content.TraceState);
         Assert.Equal(plain.Fingerprint(), request.Fingerprint());
-        Assert.Equal(plain.Content, request.Content.AtLevel(new FeatureLevel(2)));
         bytes[bytes.AsSpan().IndexOf("a=1"u8)] = (byte)'\n';
         Assert.Null(CallCodec.ReadCall(bytes, FeatureLevel.Newest));
     }

@@ -49,7 +49,7 @@ public sealed class IndexBuildTests
 
     private static void ProposeSteps(LoopCluster cluster, GroupId group, int count)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Newest };
+        var batch = new CommandBatch();
         Assert.True(batch.TryAdd(new BuildIndex { Time = cluster.Wall }));
         for (var step = 0; step < count; step++)
         {

@@ -28,19 +28,15 @@ public sealed class LimitedRestartTests
     }
 
     [Theory]
-    [InlineData(3, false, 3, 0, 6)]
-    [InlineData(3, false, 0, 20, 6)]
-    [InlineData(3, false, 0, 20, 5)]
-    [InlineData(3, true, 3, 0, 6)]
-    [InlineData(3, true, 3, 0, 5)]
-    [InlineData(1, false, 3, 0, 6)]
-    [InlineData(1, false, 0, 20, 6)]
-    [InlineData(1, false, 0, 20, 5)]
-    [InlineData(1, true, 3, 0, 6)]
-    public void A_route_with_a_backlog_stays_within_its_limits(
-        int nodeCount, bool isPull, int concurrency, int rate, ushort level)
+    [InlineData(3, false, 3, 0)]
+    [InlineData(3, false, 0, 20)]
+    [InlineData(3, true, 3, 0)]
+    [InlineData(1, false, 3, 0)]
+    [InlineData(1, false, 0, 20)]
+    [InlineData(1, true, 3, 0)]
+    public void A_route_with_a_backlog_stays_within_its_limits(int nodeCount, bool isPull, int concurrency, int rate)
     {
-        var traffic = new LimitedTraffic(nodeCount, isPull, concurrency, rate, new FeatureLevel(level)) { JobMs = 150 };
+        var traffic = new LimitedTraffic(nodeCount, isPull, concurrency, rate) { JobMs = 150 };
         traffic.Create(count: 60 * nodeCount, gapMs: 0);
         traffic.Run(2_500);
 

@@ -22,9 +22,9 @@ internal sealed class LimitedTraffic
     private ulong _token = 1_000_000;
     private MonoMs _readyAt;
 
-    public LimitedTraffic(int nodeCount, bool isPull, int concurrency, int rate, FeatureLevel? levelMax = null)
+    public LimitedTraffic(int nodeCount, bool isPull, int concurrency, int rate)
     {
-        Cluster = new LoopCluster(nodeCount, levelMax: levelMax, vnodeCount: VNodeCount) { IsRecipientSilent = true };
+        Cluster = new LoopCluster(nodeCount, vnodeCount: VNodeCount) { IsRecipientSilent = true };
         var limited = NodeWorld.ARoute() with
         {
             Key = RouteKey.Of("shop", "limited"),

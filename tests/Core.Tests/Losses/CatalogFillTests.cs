@@ -88,6 +88,6 @@ public sealed class CatalogFillTests
     private void Raise()
     {
         var admission = _desk.Machine.Nodes.NewestAdmission;
-        Assert.True(_desk.Apply(new RaiseLevel { Level = FeatureLevel.Doubts, NewestAdmission = admission }).IsOk);
+        Assert.True(_desk.Apply(new RaiseLevel { Level = FeatureLevel.Floor, NewestAdmission = admission }).IsOk);
     }
 }

@@ -91,7 +91,6 @@ public sealed class DoubtTests
         vnode.Apply(Assert.Single(vnode.RestoreOf(backup).RequestsFor(backup.Jobs)).ToCommand(vnode.Now, 1, default));
         vnode.EndRetention();
 
-        Assert.True(backup.Jobs.HasDoubts);
         Assert.Equal(("in_doubt", doubted.Get("a")!.EndedAt), (ReasonOf(vnode, "a"), vnode.Get("a")!.EndedAt));
     }
 

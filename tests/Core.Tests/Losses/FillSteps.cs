@@ -17,7 +17,7 @@ internal static class FillSteps
     public static ABackup BackUp(this AVnode vnode)
     {
         var all = new ListRange("", "");
-        var jobs = new ListBackupRows { Range = all, KeepsWork = true };
+        var jobs = new ListBackupRows { Range = all };
         var schedules = new ListSchedules { Range = all };
         var lanes = new ListFixedLanes { Range = all };
         var jobBytes = BackupPage.Encode(

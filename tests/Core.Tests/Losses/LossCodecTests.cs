@@ -28,7 +28,7 @@ public sealed class LossCodecTests
     [Fact]
     public void The_bytes_of_the_commands_are_pinned()
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Doubts };
+        var batch = new CommandBatch();
         batch.TryAdd(Sample);
         var system = SystemCommandCodec.Encode(new FillCatalog { Source = Source, IsEnd = true });
 

@@ -10,7 +10,7 @@ public sealed class ApiKeyFlowTests
     private ulong _requests = 100;
 
     public ApiKeyFlowTests() =>
-        _world.RunUntil(() => _world.Nodes.TrueForAll(node => node.Core.Engine.Level >= FeatureLevel.ApiKeys));
+        _world.RunUntil(() => _world.Nodes.TrueForAll(node => node.Core.Engine.Level == FeatureLevel.Newest));
 
     [Fact]
     public void A_created_key_is_on_every_node_and_a_deleted_one_on_none()

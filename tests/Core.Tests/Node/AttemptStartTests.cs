@@ -9,13 +9,11 @@ namespace TimeMachine.Core.Tests.Node;
 /// <summary>The start of a running attempt, in each kind of read.</summary>
 public sealed class AttemptStartTests
 {
-    [Theory]
-    [InlineData(5, false)]
-    [InlineData(6, true)]
-    public void A_running_job_has_its_start_only_if_all_nodes_can_read_it(ushort level, bool hasStart)
+    [Fact]
+    public void A_running_job_has_its_start()
     {
-        var cluster = new LoopCluster(levelMax: new FeatureLevel(level)) { IsRecipientSilent = true };
-        cluster.RunUntil(() => cluster.Running.Values.All(node => node.Loop.Core.Engine.Level.Value == level));
+        var cluster = new LoopCluster { IsRecipientSilent = true };
+        cluster.RunUntil(() => cluster.Running.Values.All(node => node.Loop.Core.Engine.Level == FeatureLevel.Newest));
         cluster.Create("a", delayMs: 0);
         cluster.RunUntil(() => cluster.SentCount("a") > 0);
 
@@ -28,7 +26,7 @@ public sealed class AttemptStartTests
         Assert.All([read, listed.Items[0], found.Jobs[0], SentToAnotherNode(read)], job =>
         {
             Assert.Equal(JobState.Claimed, job.State);
-            Assert.Equal(hasStart, job.StartedAt >= job.TriggerTime);
+            Assert.True(job.StartedAt >= job.TriggerTime);
             Assert.Equal(read.StartedAt, job.StartedAt);
         });
     }

@@ -24,7 +24,7 @@ public sealed class DeadJobTests
         world.Answer(world.Ask(world.Leader!, new PutDatabase { Database = database, RequestId = new RequestId(2) }));
         world.Answer(world.Create(node, 0, "a"));
         var (row, endedAt) = (jobs.VNode.Jobs.Find(key)!, jobs.Get(key)!.CreatedAt - (30 * DayMs));
-        jobs.VNode.Jobs.Put(key, row, row.EndedAs(JobState.Dead, FeatureLevel.Newest, endedAt, endedAt));
+        jobs.VNode.Jobs.Put(key, row, row.EndedAs(JobState.Dead, ReplayRules.Current, endedAt, endedAt));
         Assert.Equal(default, jobs.PurgeFilter);
 
         world.RunUntil(() => jobs.PurgeFilter != default);

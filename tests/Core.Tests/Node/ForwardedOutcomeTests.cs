@@ -56,7 +56,7 @@ public sealed class ForwardedOutcomeTests
         const int VNode = 2;
         var world = new NodeWorld();
         var sender = world.AddReplicated(VNode);
-        world.RunUntil(() => sender.Core.Engine.Level >= FeatureLevel.OpenAttempts);
+        world.RunUntil(() => sender.Core.Engine.Level == FeatureLevel.Newest);
         var send = Begin(world, sender, VNode, DeliveryMode.AtLeastOnce);
         world.IsLost = _ => true;
         world.RunUntil(() => !sender.Leads(send.Group));

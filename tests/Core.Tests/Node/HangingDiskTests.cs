@@ -29,7 +29,7 @@ public sealed class HangingDiskTests
     [Fact]
     public void A_leader_stays_while_all_disks_hang_and_gives_way_once_the_others_are_back()
     {
-        _world.RunUntil(() => _world.Nodes.TrueForAll(static node => node.Core.Engine.Level >= FeatureLevel.DiskWaits));
+        _world.RunUntil(() => _world.Nodes.TrueForAll(static node => node.Core.Engine.Level == FeatureLevel.Newest));
         var old = _world.Leader!;
         _world.Nodes.ForEach(static node => node.IsDiskHanging = true);
 

@@ -6,19 +6,17 @@ namespace TimeMachine.Core.Tests.Node;
 public sealed partial class JobRestoreTests
 {
     [Theory]
-    [InlineData(4, 0, null)]
-    [InlineData(5, 0, 12)]
-    [InlineData(5, Hour, 12)]
-    public void A_delivered_job_keeps_its_last_attempt_at_its_level(ushort level, long aheadMs, int? durationMs)
+    [InlineData(0)]
+    [InlineData(Hour)]
+    public void A_delivered_job_keeps_its_last_attempt(long aheadMs)
     {
         _old.Now += aheadMs;
         _old.Create("a");
         _old.Resolve("a", _old.Claim("a"), OutcomeKind.Complete);
         _new.Now += 1;
-        _new.Level = new FeatureLevel(level);
 
-        Restore(PlanOf(_old) with { Level = _new.Level });
+        Restore(PlanOf(_old));
 
-        Assert.Equal(durationMs, _new.Get("a")!.LastAttempt?.DurationMs);
+        Assert.Equal(12, _new.Get("a")!.LastAttempt?.DurationMs);
     }
 }

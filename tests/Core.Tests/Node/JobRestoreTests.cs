@@ -52,17 +52,15 @@ public sealed partial class JobRestoreTests
         Assert.Equal(7, (PlanOf(_old) with { VNodeCount = 7 }).RequestsForVersions().Count);
     }
 
-    [Theory]
-    [InlineData(2, ErrorCode.MetaDeleted)]
-    [InlineData(3, ErrorCode.None)]
-    public void A_kept_job_can_be_replayed_after_a_restore_at_its_level(ushort level, ErrorCode expected)
+    [Fact]
+    public void A_kept_job_can_be_replayed_after_a_restore()
     {
         _old.Create("a");
         _old.Apply(_old.OutcomeOf("a", _old.Claim("a"), OutcomeKind.Complete) with { KeepsDelivered = true });
 
-        Restore(PlanOf(_old) with { Level = new FeatureLevel(level) });
+        Restore(PlanOf(_old));
 
-        Assert.Equal(expected, _new.Ask(JobCommandKind.Replay, "a").Code);
+        Assert.Equal(ErrorCode.None, _new.Ask(JobCommandKind.Replay, "a").Code);
     }
 
     [Theory]
@@ -329,13 +327,12 @@ public sealed partial class JobRestoreTests
     }
 
     [Theory]
-    [InlineData(9, 4, 9)]
-    [InlineData(0, 4, null)]
-    [InlineData(9, 3, null)]
-    public void A_job_that_moves_to_another_vnode_remembers_its_origin_from_level_4(int source, int level, int? origin)
+    [InlineData(9, 9)]
+    [InlineData(0, null)]
+    public void A_job_that_moves_to_another_vnode_remembers_its_origin(int source, int? origin)
     {
         _old.Create("a", Hour);
-        var plan = PlanOf(_old) with { Level = new FeatureLevel((ushort)level) };
+        var plan = PlanOf(_old);
 
         ApplyAll(plan.RequestsFor(PageOf(_old, new VNodeId(source))));
         _new.Restart();

@@ -18,25 +18,11 @@ public sealed class LevelFlowTests
     }
 
     [Fact]
-    public void A_message_is_not_written_before_the_cluster_reached_the_level_of_its_kind()
+    public void A_new_node_has_the_floor_before_any_level_is_agreed()
     {
-        var message = new NodeMessage(
-            NodeMessageKind.OpenAttempts, new NodeId(1), GroupId.System, ReplicaId.None, default);
+        var node = new TestNode(1, NodeWorld.Options).Core;
 
-        Assert.Throws<InvariantViolationException>(() => message.Encode(new()));
-        Assert.NotEmpty((message with { Level = FeatureLevel.OpenAttempts }).Encode(new()));
-    }
-
-    [Fact]
-    public void A_leader_below_the_level_of_tags_refuses_a_job_instead_of_dropping_its_tags()
-    {
-        var world = new NodeWorld(engine: new EngineOptions { LevelMax = FeatureLevel.First });
-        Assert.True(world.Answer(world.Ask(world.Leader!, NodeWorld.Put(1))).IsOk);
-
-        var plain = world.Answer(world.Create(world.Nodes[0], 0, "plain"));
-        var tagged = world.Answer(world.Create(world.Nodes[0], 0, "tagged", tags: JobTags.Of([new("customer", "7")])));
-
-        Assert.Equal((ErrorCode.None, ErrorCode.Unavailable), (plain.Code, tagged.Code));
+        Assert.Equal(FeatureLevel.Floor, node.Engine.Level);
     }
 
     [Fact]

@@ -67,12 +67,12 @@ public sealed class OperationStepTests
         var rows = new BreakableRows();
         JobStateMachine.Load(rows, NodeWorld.Options.Jobs).WriteCheckpoint();
         rows.Delete([RowSpace.Meta, (byte)'i']);
-        AddVNode(rows);
         Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
-        Assert.True(_world.Answer(Enumerable.Range(0, 600).Max(id => _world.Create(Node, Added, $"{id}"))).IsOk);
+        AddVNode(rows);
         var count = new VNodeQuery(QueryKind.Count, new JobFilter { Database = "shop" });
 
         var before = Ask(ulong.MaxValue, count);
+        Assert.True(_world.Answer(Enumerable.Range(0, 600).Max(id => _world.Create(Node, Added, $"{id}"))).IsOk);
         _world.RunUntil(() => MachineOf(Added).IsIndexed);
         var after = Ask(ulong.MaxValue - 1, count);
 
@@ -100,7 +100,7 @@ public sealed class OperationStepTests
     private void Prepare(int jobCount)
     {
         Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
-        _world.RunUntil(() => Node.Core.Engine.Level >= FeatureLevel.Search);
+        _world.RunUntil(() => Node.Core.Engine.Level == FeatureLevel.Newest);
         Assert.True(_world.Answer(Create("early", jobCount)).IsOk);
     }
 

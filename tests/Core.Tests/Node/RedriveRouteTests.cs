@@ -44,7 +44,7 @@ public sealed class RedriveRouteTests
         var filter = new JobFilter { Database = "shop" };
         var spec = new OperationSpec { Id = 1, Action = BulkAction.Redrive, Filter = filter };
         var vnode = (JobStateMachine)node.Core.Find(group)!.Machine;
-        _world.RunUntil(() => node.Core.Engine.Level >= FeatureLevel.Search);
+        _world.RunUntil(() => node.Core.Engine.Level == FeatureLevel.Newest);
         _world.IsLost = message => message.IsBatch && message.To == node.Id;
         if (isBack)
         {

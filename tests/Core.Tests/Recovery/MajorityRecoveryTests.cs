@@ -73,19 +73,18 @@ public sealed class MajorityRecoveryTests
     }
 
     [Fact]
-    public void A_node_of_an_older_level_and_the_end_of_the_versions_are_reported()
+    public void The_end_of_the_versions_is_reported()
     {
         var node = NodeOf(Voter(1, of: 3, term: 1, index: 5));
 
-        Assert.Equal((0, false), (Of([], node).TooOld.Count(), Of([126], node).IsOutOfNumbers));
-        Assert.Equal([node.Node], Of([], node with { LevelMax = new FeatureLevel(2) }).TooOld);
+        Assert.False(Of([126], node).IsOutOfNumbers);
         Assert.True(Of([127], node).IsOutOfNumbers);
     }
 
     [Fact]
     public void The_first_commands_of_a_generation_have_their_golden_bytes()
     {
-        var batch = new CommandBatch { Level = Generation.Level };
+        var batch = new Jobs.LevelBatch { Level = new FeatureLevel(3) };
         batch.TryAdd(Sample);
         var system = SystemCommandCodec.Encode(
             new RestartSystem { NumbersFrom = Sample.NumbersFrom, Time = Sample.Time });

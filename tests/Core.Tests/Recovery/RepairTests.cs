@@ -19,7 +19,7 @@ public sealed class RepairTests
 
     public RepairTests()
     {
-        _cluster = AnOldCluster(FeatureLevel.Newest);
+        _cluster = AnOldCluster();
         _leader = Assert.Single(_cluster.LeadersOf(VNode));
         _second = (_leader % 3) + 1;
         _third = (_second % 3) + 1;
@@ -161,22 +161,10 @@ public sealed class RepairTests
         Assert.StartsWith("These replicas are damaged: vnode 0 on n1.", DamageIn(cluster));
     }
 
-    [Fact]
-    public void Below_level_5_a_new_replica_replaces_the_damaged_one()
-    {
-        var cluster = AnOldCluster(new FeatureLevel(4));
-        var replica = cluster[2].Core.Find(VNode)!.Id;
-
-        cluster[2].LoseRows(VNode);
-
-        Assert.True(cluster[2].Core.Engine.IsDead(replica));
-        cluster.RunUntil(() => cluster[2].DamagedCount == 0 && cluster.IsComplete);
-    }
-
     /// <summary>No log reaches back to the job "old".</summary>
-    private static LoopCluster AnOldCluster(FeatureLevel level)
+    private static LoopCluster AnOldCluster()
     {
-        var cluster = new LoopCluster(log: ShortLog, levelMax: level);
+        var cluster = new LoopCluster(log: ShortLog);
         var index = cluster.Create("old").Version.Index;
         for (var job = 0; cluster.Running.Values.Any(node => BaseOf(node) < index); job++)
         {
@@ -185,7 +173,7 @@ public sealed class RepairTests
         }
 
         cluster.Run(3_000);
-        Assert.All(cluster.Running.Values, node => Assert.Equal(level, node.Loop.Core.Engine.Level));
+        Assert.All(cluster.Running.Values, node => Assert.Equal(FeatureLevel.Newest, node.Loop.Core.Engine.Level));
         return cluster;
 
         static LogIndex BaseOf(LoopProcess node) => node.Loop.Core.Engine.Find(VNode)!.Log.SnapshotIndex;

@@ -70,7 +70,7 @@ public sealed class SearchCodecTests
     [Theory]
     [InlineData(false, "09070101017201640000" + FilterEnd)]
     [InlineData(true, "0907010101720001640000" + FilterEnd)]
-    public void The_bytes_of_a_count_by_reason_are_pinned_and_refused_below_level_4(bool isReplayable, string golden)
+    public void The_bytes_of_a_count_by_reason_are_pinned(bool isReplayable, string golden)
     {
         var filter = new JobFilter { Database = "d", Reason = "r", IsReplayableOnly = isReplayable };
         var search = new SearchVNode(new VNodeQuery(QueryKind.Reasons, filter));
@@ -78,20 +78,11 @@ public sealed class SearchCodecTests
         var bytes = Encode(writer => CallCodec.Write(writer, search));
 
         Assert.Equal(golden, Convert.ToHexString(bytes));
-        Assert.Equal(search, CallCodec.ReadCall(bytes, FeatureLevel.Reasons));
-        Assert.Null(CallCodec.ReadCall(bytes, new FeatureLevel(3)));
+        Assert.Equal(search, CallCodec.ReadCall(bytes, FeatureLevel.Floor));
     }
 
     [Fact]
-    public void An_operation_with_a_reason_needs_level_4()
-    {
-        var start = new PutOperation { Spec = Spec with { Filter = Filter with { Reason = "r" } } };
-
-        Assert.Equal(new FeatureLevel(4), start.LevelNeeded);
-    }
-
-    [Fact]
-    public void The_bytes_of_a_starter_are_pinned_and_refused_below_level_4()
+    public void The_bytes_of_a_starter_are_pinned()
     {
         var start = new ChangeOperation(Spec with { StartedBy = "ops" });
 
@@ -99,9 +90,8 @@ public sealed class SearchCodecTests
 
         Assert.Equal(0x84, bytes[17]);
         Assert.EndsWith("036F70730000", Convert.ToHexString(bytes), StringComparison.Ordinal);
-        var read = Assert.IsType<ChangeOperation>(CallCodec.ReadCall(bytes, FeatureLevel.Starters));
+        var read = Assert.IsType<ChangeOperation>(CallCodec.ReadCall(bytes, FeatureLevel.Floor));
         Assert.Equal((BulkAction.Move, "ops"), (read.Spec.Action, read.Spec.StartedBy));
-        Assert.Null(CallCodec.ReadCall(bytes, new FeatureLevel(3)));
     }
 
     [Fact]
@@ -144,7 +134,7 @@ public sealed class SearchCodecTests
 
     private static byte[] Encode(JobCommand[] commands)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.Search };
+        var batch = new LevelBatch { Level = new FeatureLevel(1) };
         Assert.All(commands, command => Assert.True(batch.TryAdd(command)));
         return batch.Payload.ToArray();
     }

@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Tests.SystemGroup;
 /// <summary>The cluster's feature level. Two nodes are admitted; each test says which level they read.</summary>
 public sealed class LevelTests
 {
-    private static readonly FeatureLevel Older = FeatureLevel.First;
+    private static readonly FeatureLevel Older = FeatureLevel.None;
     private static readonly FeatureLevel Newer = FeatureLevel.Newest;
     private readonly SystemDesk _desk = new();
     private readonly PermitGranter _granter;

@@ -142,14 +142,9 @@ public sealed class PermitGranterTests
     }
 
     [Fact]
-    public void After_an_election_a_rate_rests_before_any_of_it_is_granted()
+    public void After_an_election_the_free_rate_is_granted_at_once()
     {
         _granter.OnRequest(Request(1), _now);
-        Assert.Equal(0, Advance().Proposal!.Permits.Single().Rate);
-        _desk.Apply(_output.Proposal!);
-
-        _now += PermitTiming.RestMs;
-        _granter.OnRequest(Request(2), _now);
 
         Assert.Equal(50, Advance().Proposal!.Permits.Single().Rate);
     }

@@ -153,10 +153,8 @@ public sealed class PermitTests
         Assert.Equal(before, world.Nodes[1].Written);
     }
 
-    [Theory]
-    [InlineData(5)]
-    [InlineData(6)]
-    public void Neither_limit_is_ever_passed_whatever_happens(ushort level)
+    [Fact]
+    public void Neither_limit_is_ever_passed_whatever_happens()
     {
         var worlds =
             from seed in Gen.ULong
@@ -175,7 +173,6 @@ public sealed class PermitTests
                 LongDelayPercent = longDelay,
                 CommitMsMax = commit,
                 TimeoutMs = timeout,
-                Level = new FeatureLevel(level),
                 Seed = seed,
             };
 

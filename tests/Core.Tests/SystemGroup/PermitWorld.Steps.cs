@@ -25,7 +25,7 @@ internal sealed partial class PermitWorld
         After(StepUs, () => Step(node, session));
         if (node.Gate.TakeRequest(Clock(node)) is { } request)
         {
-            Ask(node, request.AtLevel(Options.Level));
+            Ask(node, request);
         }
 
         Claim(node);

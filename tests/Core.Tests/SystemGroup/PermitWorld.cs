@@ -37,7 +37,6 @@ internal sealed partial class PermitWorld
         }
 
         CatchUp(Nodes[0], Log.Count);
-        Commit(new RaiseLevel { Level = options.Level, NewestAdmission = Nodes[0].Machine.Nodes.NewestAdmission });
         Commit(new PutRoute { Route = ARoute(options) });
         Nodes.ForEach(node => CatchUp(node, Log.Count));
         Elect(Nodes[0]);

@@ -24,7 +24,5 @@ internal sealed record PermitWorldOptions
     /// <summary>Whether a tenth of the attempts last until their timeout.</summary>
     public bool HasHangs { get; init; } = true;
 
-    public FeatureLevel Level { get; init; } = FeatureLevel.Newest;
-
     public ulong Seed { get; init; } = 1;
 }

@@ -143,14 +143,6 @@ public sealed class RouteEditTests
     }
 
     [Fact]
-    public void The_features_of_routes_are_listed_newest_first()
-    {
-        var levels = Array.ConvertAll(RouteFieldTable.Features, static feature => feature.Level.Value);
-
-        Assert.Equal(levels.OrderDescending(), levels);
-    }
-
-    [Fact]
     public void A_route_is_bounded_as_a_whole()
     {
         var headers = Enumerable.Range(0, 9).Select(i => new RouteHeader($"X-{i}", new string('a', 4_000)));

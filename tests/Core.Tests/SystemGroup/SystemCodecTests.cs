@@ -120,12 +120,12 @@ public sealed class SystemCodecTests
     }
 
     [Fact]
-    public void The_counts_of_sends_end_a_request_and_are_left_out_below_their_level()
+    public void The_counts_of_sends_end_a_request_that_has_any()
     {
         var counted = ARequest with { Demands = [ARequest.Demands[0] with { SendCount = 9 }] };
 
-        var bytes = Bytes(writer => PermitCodec.Write(writer, counted.AtLevel(FeatureLevel.Cooldowns)));
-        var older = Bytes(writer => PermitCodec.Write(writer, counted.AtLevel(new FeatureLevel(5))));
+        var bytes = Bytes(writer => PermitCodec.Write(writer, counted));
+        var older = Bytes(writer => PermitCodec.Write(writer, ARequest));
 
         Assert.Equal((GoldenRequest + "09", GoldenRequest), (Convert.ToHexString(bytes), Convert.ToHexString(older)));
         Assert.Equal(ErrorCode.None, PermitCodec.TryRead(bytes, out PermitRequest? read));

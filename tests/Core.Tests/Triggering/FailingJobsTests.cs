@@ -295,7 +295,6 @@ public sealed class FailingJobsTests
             return change is null ? usual : change(usual);
         });
         rig.Recipient = send => (5, IsBad(send.Key.Id) ? failure : Success);
-        Array.ForEach(rig.Nodes, static node => node.Engine.Level = FeatureLevel.Newest);
         rig.RunTo(10);
         rig.Elect(0);
         rig.StepMs = 5;

@@ -343,7 +343,6 @@ public sealed class FailingLanesTests
             return response;
         };
         _rig.ResponseMs = send => trouble == "endless body" && IsBad(send) ? TimeoutMs : 0;
-        Array.ForEach(_rig.Nodes, static node => node.Engine.Level = FeatureLevel.Newest);
         _rig.RunTo(10);
         _rig.Elect(0);
         _rig.StepMs = 5;

@@ -15,7 +15,6 @@ public sealed class LanePauseTests
     public LanePauseTests()
     {
         _rig.PutRoute("r");
-        Array.ForEach(_rig.Nodes, static node => node.Engine.Level = FeatureLevel.Newest);
         _rig.RunTo(10);
         _rig.Elect(0);
         _rig.StepMs = 5;

@@ -156,7 +156,7 @@ internal sealed class TriggerRig
 
     public JobAnswer Do(JobRequest request)
     {
-        var batch = new CommandBatch { Level = Nodes[0].Engine.Level };
+        var batch = new CommandBatch();
         batch.TryAdd(request.ToCommand(new UnixMs(BaseMs + Now), salt: 1, new CommandNumber(1_000_000)));
         Apply(batch.Payload.ToArray());
         return _applied.Answers[0].Answer;

@@ -59,29 +59,6 @@ public sealed class WorkerListsTests
         Assert.Equal((WorkerList.WorkersMax, "a"), (list.Workers.Length, list.Workers[0].Name));
     }
 
-    [Fact]
-    public async Task Below_level_5_the_list_is_refused_before_a_node_is_asked()
-    {
-        var grain = new WorkerListGrain(new OlderCluster(), null!, null!, TimeProvider.System) { Database = "shop" };
-
-        var list = await grain.ListAsync();
-
-        Assert.Equal("Workers can be listed when all nodes support feature level 5.", list.Error?.Message);
-    }
-
     private static WorkerList Merge(params WorkerReport?[] reports) =>
         WorkerLists.Merge(reports, vnodeCount: 2, static _ => true, NowMs);
-
-    private sealed class OlderCluster : ISystemGroup
-    {
-        public FeatureLevel Level => new(4);
-
-        public Task<RouteTable?> RoutesAsync() => Task.FromResult<RouteTable?>(new RouteTable());
-
-        public Task<JobAnswer> AskAsync(SystemCommand command) => throw new NotSupportedException();
-
-        public Task<long> UnfinishedAsync(RouteKey route) => throw new NotSupportedException();
-
-        public Task<DatabaseUse> UseAsync(string database) => throw new NotSupportedException();
-    }
 }

@@ -23,7 +23,7 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
 
     public int Count => 4;
 
-    public FeatureLevel Level { get; set; } = FeatureLevel.Newest;
+    public FeatureLevel Level => FeatureLevel.Newest;
 
     public Func<int, GroupCall?, bool> IsDamaged { get; set; } = static (_, _) => false;
 
@@ -45,7 +45,7 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
     public async Task<JsonObject> ReadPageAsync(string? cursor, CancellationToken token)
     {
         OnRead?.Invoke();
-        var position = BackupCursor.Decode(cursor, Count, Level >= FeatureLevel.Schedules)!;
+        var position = BackupCursor.Decode(cursor, Count)!;
         var page = position.VNode < Count || position.VNode >= BackupCursor.FirstOfSchedules(Count)
             ? await new VNodePages(this, database: "").ReadAsync(position)
             : ReadRoutes();

@@ -12,13 +12,11 @@ public sealed class PartialBackupTests
     private readonly SkippingClock _clock = new();
 
     [Theory]
-    [InlineData(0, 6)]
-    [InlineData(2, 6)]
-    [InlineData(3, 6)]
-    [InlineData(0, 0)]
-    public async Task A_damaged_vnode_is_skipped_without_a_wait(int damaged, ushort level)
+    [InlineData(0)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_damaged_vnode_is_skipped_without_a_wait(int damaged)
     {
-        _cluster.Level = new FeatureLevel(level);
         _cluster.IsDamaged = (group, _) => group == damaged;
 
         var file = await BackUpAsync();

@@ -109,7 +109,6 @@ public sealed class ClusterTests
         using var recipient = new RawRecipient(Manner.Answer);
         await using var cluster = await SiloCluster.StartAsync(nodeCount: 3);
         await PutRouteAsync(cluster, recipient.Url);
-        await UntilLevelAsync(cluster, FeatureLevel.OpenAttempts);
         var jobs = cluster.Client.Jobs("shop", "timeouts");
 
         await CreateAsync(jobs, Enumerable.Range(0, 200).Select(number => ASpec($"{number}", 5 * number)));
@@ -325,22 +324,6 @@ public sealed class ClusterTests
             {
                 return job;
             }
-        }
-    }
-
-    /// <summary>Waits until the cluster uses a feature level: a new one begins with the first.</summary>
-    private static async Task UntilLevelAsync(SiloCluster cluster, FeatureLevel level)
-    {
-        for (var poll = new Poll(); ;)
-        {
-            var view = await cluster.Client.Cluster().DescribeAsync();
-            if (view.FeatureLevel >= level.Value)
-            {
-                return;
-            }
-
-            var holders = string.Join(", ", view.FeatureLevelHeldBy);
-            await poll.PauseAsync($"held by {holders}");
         }
     }
 

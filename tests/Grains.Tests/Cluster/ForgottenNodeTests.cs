@@ -14,7 +14,6 @@ public sealed class ForgottenNodeTests
     public void A_new_node_can_take_the_name_but_gets_another_id()
     {
         Assert.Null(Forgotten.Find("b"));
-        Assert.Equal(FeatureLevel.Removals.Value, Forgotten.Level);
         Assert.Equal(3, Add(Forgotten, "b").Find("b")!.Id);
     }
 

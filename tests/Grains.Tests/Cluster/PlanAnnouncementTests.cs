@@ -13,7 +13,7 @@ public sealed class PlanAnnouncementTests
         var nodes = silos.Services.Select(services => services.GetRequiredService<LocalNode>()).ToList();
         var grain = silos.Services.First().GetRequiredService<IGrainFactory>().GetGrain<IPlanGrain>(0);
         var poll = new Poll();
-        while (!nodes.TrueForAll(node => node.Plan?.Level >= FeatureLevel.PlanNews.Value))
+        while (!nodes.TrueForAll(node => node.Plan?.Level == FeatureLevel.Newest.Value))
         {
             await poll.PauseAsync("The plan does not get the level.");
         }
@@ -32,6 +32,6 @@ public sealed class PlanAnnouncementTests
     private static bool MaySkip(PlanNews news, ClusterPlan plan)
     {
         news.OnChecked(plan.Revision);
-        return Enumerable.Range(0, 2).Any(_ => news.TrySkip(plan.Revision, plan.Level));
+        return Enumerable.Range(0, 2).Any(_ => news.TrySkip(plan.Revision));
     }
 }

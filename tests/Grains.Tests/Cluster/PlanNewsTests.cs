@@ -4,7 +4,6 @@ namespace TimeMachine.Grains.Tests.Cluster;
 
 public sealed class PlanNewsTests
 {
-    private static readonly int Level = FeatureLevel.PlanNews.Value;
     private readonly PlanNews _news = new();
 
     public PlanNewsTests() => _news.OnChecked(revision: 7);
@@ -45,9 +44,6 @@ public sealed class PlanNewsTests
     [Fact]
     public void Only_three_reads_are_skipped_after_the_last_check() => Assert.Equal(17, CountReads(turnCount: 20));
 
-    [Fact]
-    public void Below_the_level_no_read_is_skipped() => Assert.False(_news.TrySkip(revision: 7, Level - 1));
-
     private int CountReads(int turnCount) =>
-        Enumerable.Range(0, turnCount).Count(_ => !_news.TrySkip(revision: 7, Level));
+        Enumerable.Range(0, turnCount).Count(_ => !_news.TrySkip(revision: 7));
 }

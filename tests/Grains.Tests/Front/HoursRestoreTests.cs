@@ -23,22 +23,11 @@ public sealed class HoursRestoreTests
     [Fact]
     public async Task A_restore_keeps_the_hours()
     {
-        var node = new RecordingNode(FeatureLevel.OpeningHours);
+        var node = new RecordingNode();
 
         Assert.True((await RestoreAsync(node)).IsOk);
 
         Assert.True(Assert.IsType<RestoreRoute>(node.Commands[1]).Route.HasSameContent(Office));
-    }
-
-    [Fact]
-    public async Task Below_the_level_a_page_with_hours_is_refused_as_a_whole()
-    {
-        var node = new RecordingNode(new FeatureLevel(3));
-
-        var reply = await RestoreAsync(node);
-
-        Assert.Contains("feature level 4", reply.Error?.Message);
-        Assert.Empty(node.Commands);
     }
 
     [Fact]
@@ -52,11 +41,11 @@ public sealed class HoursRestoreTests
         new BackupGrain(node, node, node, TimeProvider.System)
             .RestoreAsync(new() { Data = BackupPage.Encode([Plain, Office]), Offset = 1 });
 
-    private sealed class RecordingNode(FeatureLevel level) : INode, IVNodes, ISystemGroup
+    private sealed class RecordingNode : INode, IVNodes, ISystemGroup
     {
         public int Count => 1;
 
-        public FeatureLevel Level => level;
+        public FeatureLevel Level => FeatureLevel.Floor;
 
         public List<SystemCommand> Commands { get; } = [];
 

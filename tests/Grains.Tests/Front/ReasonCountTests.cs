@@ -15,28 +15,6 @@ public sealed class ReasonCountTests
     private readonly ManualTime _time = new();
 
     [Fact]
-    public async Task Below_level_4_each_use_of_a_reason_is_refused_before_a_vnode_is_asked()
-    {
-        var vnodes = new FailingVNodes(_time) { Level = new FeatureLevel(3) };
-        var search = SearchOf(vnodes);
-        var bulk = new BulkGrain(new Searches(vnodes, _time), vnodes, _time) { Database = "shop" };
-        var window = ByReason with { DueFromMs = 1_893_456_000_000, DueToMs = 1_893_456_000_001 };
-
-        Reply[] replies =
-        [
-            await search.CountByReasonAsync(new JobSelector()),
-            await search.FindAsync(ByReason, new PageQuery()),
-            await search.CountAsync(ByReason),
-            await search.CountDueAsync(window, stepMs: 1),
-            await bulk.StartAsync(new BulkSpec { Action = BulkKind.Redrive, Selector = ByReason }),
-        ];
-
-        const string Refusal = "Jobs can be counted and selected by reason when all nodes support feature level 4.";
-        Assert.All(replies, static reply => Assert.Equal(Refusal, reply.Error?.Message));
-        Assert.Equal(0, vnodes.AskedCount);
-    }
-
-    [Fact]
     public void Events_refuse_a_reason_instead_of_ignoring_it() =>
         Assert.Equal("reason", SearchRules.CheckForEvents(ByReason)?.Details["field"]);
 
@@ -72,7 +50,7 @@ public sealed class ReasonCountTests
 
         public int Count => 40;
 
-        public FeatureLevel Level { get; init; } = FeatureLevel.Reasons;
+        public FeatureLevel Level => FeatureLevel.Floor;
 
         public int PageCount { get; init; } = 1;
 

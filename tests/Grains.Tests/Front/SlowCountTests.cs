@@ -44,7 +44,7 @@ public sealed class SlowCountTests
     {
         public int Count => jobCounts.Length;
 
-        public FeatureLevel Level => FeatureLevel.Search;
+        public FeatureLevel Level => FeatureLevel.Floor;
 
         public OperationSpec? Started { get; private set; }
 

@@ -62,12 +62,11 @@ public sealed class DamagedDiskTests : IDisposable
     [Theory]
     [InlineData("*.z", false)]
     [InlineData("current", true)]
-    public void At_level_5_a_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files, bool areLost)
+    public void A_replica_whose_store_does_not_open_gets_new_rows_under_its_id(string files, bool areLost)
     {
         _cluster.Log = _cluster.Log with { RetainBytes = 1, RetainMs = 1 };
         StartAndFill();
         AwaitCheckpoint(1);
-        _cluster[1].Core.Engine.TryFollow(FeatureLevel.Repairs);
         RecycleFirstSegment();
         _cluster.Start(2);
         _cluster.Start(3);

@@ -17,7 +17,7 @@ public sealed class DivergedReplicaTests : IDisposable
         _cluster.Start(1, forms: true);
         _cluster.PutRoute();
         _cluster.Admit(1);
-        _cluster.RunUntil(() => _cluster[1].Core.Engine.Level >= FeatureLevel.Comparisons);
+        _cluster.RunUntil(() => _cluster[1].Core.Engine.Level == FeatureLevel.Newest);
         _cluster.Create(0, "job", delayMs: 3_600_000);
         _cluster.Start(2);
         _cluster.Start(3);

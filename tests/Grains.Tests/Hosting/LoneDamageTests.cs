@@ -24,7 +24,6 @@ public sealed class LoneDamageTests : IDisposable
     {
         _cluster.Disks[1] = _disk;
         _cluster.Start(1, forms: true).Core.Engine.TryFollow(FeatureLevel.Newest);
-        _cluster.RunUntil(() => _cluster[1].Machine.Stores.WritesSeeds);
         _cluster.PutRoute();
         for (var job = 0; job < JobCount; job++)
         {

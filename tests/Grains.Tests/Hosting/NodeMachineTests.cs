@@ -48,7 +48,7 @@ public sealed class NodeMachineTests : IDisposable
         var node = _cluster.Start(1, forms: true);
         _cluster.Admit(1);
         _cluster.PutRoute();
-        _cluster.RunUntil(() => node.Core.Engine.Level >= FeatureLevel.Traces);
+        _cluster.RunUntil(() => node.Core.Engine.Level == FeatureLevel.Newest);
         var trace = new TraceContext(7, 8, 1);
         var created = _cluster.Create(2, "a", delayMs: 20, trace: trace);
 

@@ -19,7 +19,7 @@ public sealed class TooOldTests : IDisposable
         _cluster.Stop(1);
         var before = Files();
 
-        var refused = Assert.Throws<VersionTooOldException>(() => _cluster.Start(1, levelMax: FeatureLevel.First));
+        var refused = Assert.Throws<VersionTooOldException>(() => _cluster.Start(1, levelMax: FeatureLevel.Floor));
 
         Assert.StartsWith("E034", refused.Message, StringComparison.Ordinal);
         Assert.Equal(before, Files());

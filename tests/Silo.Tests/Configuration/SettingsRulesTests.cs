@@ -115,11 +115,11 @@ public sealed class SettingsRulesTests
     }
 
     [Fact]
-    public void A_cluster_that_may_not_raise_its_feature_level_cannot_wait_for_nodes()
+    public void The_feature_level_cannot_be_held_below_the_floor()
     {
-        var problem = Assert.Single(ProblemsOf("--Node:ExpectedNodes=3", "--Node:FeatureLevelMax=0"));
+        var problem = Assert.Single(ProblemsOf("--Node:FeatureLevelMax=5"));
 
-        Assert.Contains("ExpectedNodes above 1 needs a FeatureLevelMax above 0", problem, StringComparison.Ordinal);
+        Assert.Contains("FeatureLevelMax", problem, StringComparison.Ordinal);
     }
 
     [Fact]

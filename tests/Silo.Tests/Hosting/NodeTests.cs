@@ -56,14 +56,14 @@ public sealed class NodeTests
     {
         using var place = new NodePlace();
         using var other = new NodePlace();
-        await using var node = new RunningNode(place, "--Node:FeatureLevelMax=0");
+        await using var node = new RunningNode(place, "--Node:FeatureLevelMax=6");
         await node.Probe.WaitForAsync("/metrics", static () => false, "\ntimemachine_ready 1\n");
 
         await using var newer = new RunningNode(other);
         await newer.WaitForNewestLevelAsync();
 
         var (_, metrics) = await node.Probe.GetAsync("/metrics");
-        Assert.Contains("\ntimemachine_feature_level 0\n", metrics, StringComparison.Ordinal);
+        Assert.Contains("\ntimemachine_feature_level 6\n", metrics, StringComparison.Ordinal);
     }
 
     [Fact, Extended]
@@ -122,7 +122,7 @@ public sealed class NodeTests
             await node.StopAsync();
         }
 
-        await using var older = new RunningNode(place, "--Node:FeatureLevelMax=0");
+        await using var older = new RunningNode(place, "--Node:FeatureLevelMax=6");
 
         Assert.Equal(SiloProcess.NeedsDecision, await older.StatusAsync());
     }

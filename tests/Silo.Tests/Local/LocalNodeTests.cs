@@ -120,7 +120,7 @@ public sealed class LocalNodeTests : IDisposable
                 new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
         }
 
-        await using var older = new LocalApplication(Data, "LocalNode:Node:FeatureLevelMax=4");
+        await using var older = new LocalApplication(Data, "LocalNode:Node:FeatureLevelMax=6");
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(older.StartAsync);
 
         Assert.Contains(Data, refusal.Message);
@@ -132,7 +132,7 @@ public sealed class LocalNodeTests : IDisposable
     [Fact]
     public async Task A_node_that_tm_starts_has_the_last_settings_and_sends_no_webhook()
     {
-        string[] older = ["LocalNode:Node:FeatureLevelMax=4", "LocalNode:Webhooks:AllowLoopback=true"];
+        string[] older = ["LocalNode:Node:FeatureLevelMax=6", "LocalNode:Webhooks:AllowLoopback=true"];
         var arrived = new TaskCompletionSource();
         await using var recipient = await Recipient.StartAsync((_, _) => { arrived.TrySetResult(); });
         await using (var application = new LocalApplication(Data, older))

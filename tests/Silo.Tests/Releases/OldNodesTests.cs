@@ -14,6 +14,8 @@ public sealed class OldNodesTests
     [Theory]
     [InlineData("0b0856d")]
     [InlineData("d12d3968")]
+    [InlineData("27c42cc3")]
+    [InlineData("0d175f1c")]
     public async Task A_node_refuses_to_start_beside_a_running_node_of_an_old_release(string release)
     {
         await using var cluster = new RecordedCluster(release, "sqlite");
@@ -31,7 +33,7 @@ public sealed class OldNodesTests
 
         Assert.Equal(SiloProcess.NeedsDecision, await status);
         Assert.Contains(node.Log.Lines, static line => line.Contains("release (node2)", StringComparison.Ordinal));
-        Assert.Empty(await sql.ReadAsync("SELECT Name FROM TimeMachineSecrets WHERE Name LIKE 'protocol%'"));
+        Assert.Empty(await sql.ReadAsync($"SELECT Name FROM TimeMachineSecrets WHERE Name = '{OldNodes.FloorMark}'"));
     }
 
     [Fact]
@@ -42,8 +44,21 @@ public sealed class OldNodesTests
         var time = new InstantTime();
 
         await new OldNodes(cluster.Sqlite, "time-machine", time)
-            .CheckStoppedAsync(TestContext.Current.CancellationToken);
+            .CheckStoppedAsync(planLevel: 0, TestContext.Current.CancellationToken);
 
         Assert.InRange(time.Waits.Sum(static wait => wait.TotalSeconds), 15, 16);
+    }
+
+    [Fact]
+    public async Task A_running_node_of_the_last_release_delays_no_start()
+    {
+        await using var cluster = new RecordedCluster("92d50e15", "sqlite");
+        await new SqlClient(cluster.Sqlite).ReadAsync(Activate);
+        var time = new InstantTime();
+
+        await new OldNodes(cluster.Sqlite, "time-machine", time)
+            .CheckStoppedAsync(planLevel: 6, TestContext.Current.CancellationToken);
+
+        Assert.Empty(time.Waits);
     }
 }

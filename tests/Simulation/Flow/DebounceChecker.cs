@@ -87,7 +87,7 @@ internal sealed class DebounceChecker(FlowChecker flow)
         // The clocks may step back, and the job may still count from a request of an earlier round.
         id.SinceMs = id.IsWaiting ? id.SinceMs : Math.Max(id.LatestRequestMs, step.TimeMs);
         id.LatestRequestMs = Math.Max(id.LatestRequestMs, step.TimeMs);
-        id.LimitMs = id.IsWaiting && step.KeepsWork ? id.LimitMs : long.MaxValue;
+        id.LimitMs = id.IsWaiting ? id.LimitMs : long.MaxValue;
         id.IsWaiting = true;
         id.IsOwed = true;
         id.Newest = step.Number;
@@ -95,13 +95,13 @@ internal sealed class DebounceChecker(FlowChecker flow)
         id.LatestMs = Math.Max(id.LatestMs, id.TriggerMs);
         var askedMs = IsRaisedInLane(request, step) ? id.TriggerMs : request.TriggerTime.Value;
         var limitMs = Math.Min(id.LimitMs, id.SinceMs + request.WaitMaxMs ?? long.MaxValue);
-        id.LimitMs = step.KeepsWork ? limitMs : long.MaxValue;
-        id.HasHadLimit = request.WaitMaxMs is not null || (id.HasHadLimit && step.KeepsWork);
+        id.LimitMs = limitMs;
+        id.HasHadLimit |= request.WaitMaxMs is not null;
         var isRight = id.HasHadLimit ? id.TriggerMs <= Math.Min(askedMs, limitMs) : id.TriggerMs == askedMs;
         flow.Require(isRight, "debounce-wait", $"{step.Key} waits since {id.SinceMs}, and is due at {id.TriggerMs}");
         flow.CountIf(step.WasClaimed, DuringClaim);
         flow.CountIf(id.TriggerMs < askedMs, WaitCut);
-        if (step.KeepsWork && (id.HasOldRefusal || id.Successors.MayBeUnpinned(step.TimeMs)))
+        if (id.Successors.MayBeUnpinned(step.TimeMs))
         {
             id.OvertakenAt = null;
         }
@@ -112,18 +112,14 @@ internal sealed class DebounceChecker(FlowChecker flow)
     private static bool IsRaisedInLane(DebounceJob request, FlowStep step)
     {
         var raiseMs = step.Answer.TriggerTime - request.TriggerTime;
-        return step.KeepsOrder && request is { HasDelay: true, Content.Lane.IsSet: true }
+        return request is { HasDelay: true, Content.Lane.IsSet: true }
             && raiseMs > 0 && (raiseMs <= 5_000 || step.Answer.Warning == JobWarning.TimeWasRaised);
     }
 
-    /// <summary>Under the old rules, an older content may be sent only in place of a lost claim, or after an overtaken
-    /// one. <see cref="SuccessorChecker"/> has the new rules.</summary>
+    /// <summary><see cref="SuccessorChecker"/> judges which version is claimed.</summary>
     private void CheckClaim(DebouncedId id, ClaimJob claim, FlowStep step)
     {
-        var isFresh = claim.Version == id.Newest || step.WasClaimed || id.HasRefusal || step.KeepsWork;
-        flow.Require(isFresh, "debounce-stale", $"{step.Key} is claimed at {claim.Version}, not at {id.Newest}");
         flow.Require(claim.Version > id.CancelledAt, "debounce-cancel", $"{step.Key} is claimed after its cancel");
-        id.HasRefusal &= claim.Version == id.Newest;
         id.EndRound();
     }
 
@@ -131,8 +127,6 @@ internal sealed class DebounceChecker(FlowChecker flow)
     /// or before the pin ends.</summary>
     private void NoteRefusal(DebouncedId id, ClaimJob claim, FlowStep step)
     {
-        id.HasRefusal = true;
-        id.HasOldRefusal |= !step.KeepsWork;
         id.IsWaiting = false;
         var isOvertaken = step.Answer.Code == ErrorCode.VersionMismatch && claim.Version < id.Newest && id.IsOwed
             && !step.WasClaimed && Math.Max(id.TriggerMs, id.BackoffEndMs) <= step.TimeMs;
@@ -181,12 +175,6 @@ internal sealed class DebounceChecker(FlowChecker flow)
 
         /// <summary>The job is due at this time, or at an earlier one.</summary>
         public long LatestMs { get; set; }
-
-        /// <summary>Whether a refused claim may have pinned a version that is still unsent.</summary>
-        public bool HasRefusal { get; set; }
-
-        /// <summary>Whether a claim was refused under the old rules. Its pin ends when the level rises.</summary>
-        public bool HasOldRefusal { get; set; }
 
         public CommandNumber? OvertakenAt { get; set; }
 

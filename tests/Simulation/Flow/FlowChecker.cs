@@ -17,9 +17,6 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
 
     public Action<Counter> Count { get; set; } = static _ => { };
 
-    /// <summary>The level whose rules apply to the present entry.</summary>
-    public FeatureLevel Rules { get; set; }
-
     public JobCheckOptions Options => options;
 
     public long NowUs => violations.NowUs;
@@ -44,11 +41,7 @@ internal sealed class FlowChecker(JobCheckOptions options, ViolationLog violatio
             return;
         }
 
-        var step = new FlowStep(group, number, command, answer, Attempts.OpenClaimOf(command.Key))
-        {
-            KeepsWork = Rules >= FeatureLevel.KeptWork,
-            KeepsOrder = Rules >= FeatureLevel.LaneOrder,
-        };
+        var step = new FlowStep(group, number, command, answer, Attempts.OpenClaimOf(command.Key));
         Attempts.Committed(step, term);
         Lanes.Committed(step);
         if (FlowPlan.IsDebounced(command.Key.Id))

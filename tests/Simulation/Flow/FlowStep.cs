@@ -8,12 +8,6 @@ namespace TimeMachine.Simulation.Flow;
 internal sealed record FlowStep(
     GroupId Group, CommandNumber Number, KeyedCommand Command, JobAnswer Answer, CommandNumber OpenClaim)
 {
-    /// <summary>Whether the command's entry follows the rules of <see cref="FeatureLevel.KeptWork"/>.</summary>
-    public bool KeepsWork { get; init; }
-
-    /// <summary>Whether it follows the rules of <see cref="FeatureLevel.LaneOrder"/>.</summary>
-    public bool KeepsOrder { get; init; }
-
     public JobKey Key => Command.Key;
 
     public long TimeMs => Command.Time.Value;

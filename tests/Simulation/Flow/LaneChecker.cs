@@ -100,14 +100,14 @@ internal sealed class LaneChecker(FlowChecker flow)
 
     private void NoteTime(LaneModel lane, long timeMs, long latestMs)
     {
-        if (flow.Rules >= FeatureLevel.LaneOrder && lane.GapEndMs - lane.Terms.GapMs - timeMs > StepMsMin)
+        if (lane.GapEndMs - lane.Terms.GapMs - timeMs > StepMsMin)
         {
             lane.GapEndMs = timeMs + lane.Terms.GapMs;
         }
 
         foreach (var job in lane.Jobs.Values.Where(static job => job is { HasBegun: true, IsClaimed: false }))
         {
-            job.IsLeftAhead |= flow.Rules >= FeatureLevel.ConfinedTimes && job.TriggerMs - timeMs > OrderedStepMsMax;
+            job.IsLeftAhead |= job.TriggerMs - timeMs > OrderedStepMsMax;
         }
 
         // An empty lane forgets its gap then, even if the clocks step back afterwards.
@@ -120,8 +120,7 @@ internal sealed class LaneChecker(FlowChecker flow)
         var job = lane.Jobs.GetValueOrDefault(step.Key);
         if (step.WritesVersion)
         {
-            var kept = step.KeepsOrder || step.Command is WriteJob ? lane.Terms : _jobs[step.Key].Terms;
-            var terms = step.Command is WriteJob write ? write.Content.Lane : kept;
+            var terms = step.Command is WriteJob write ? write.Content.Lane : lane.Terms;
             Leave(lane, job, step);
             Enter(lane, new LaneJob(step.Key, step.Number, step.Answer.TriggerTime.Value, terms));
         }
@@ -140,12 +139,12 @@ internal sealed class LaneChecker(FlowChecker flow)
                 CheckStart(lane, job, step);
             }
 
-            if (step is { CountsAttempt: true, KeepsOrder: true } && lane.Terms.GapMs > 0)
+            if (step.CountsAttempt && lane.Terms.GapMs > 0)
             {
                 lane.GapEndMs = step.TimeMs + lane.Terms.GapMs;
             }
 
-            if (step.OpensClaim && (step.KeepsOrder || job is { IsClaimed: false, HasBegun: false }))
+            if (step.OpensClaim)
             {
                 CheckGap(lane, job, step);
             }

@@ -75,8 +75,8 @@ internal sealed class SuccessorChecker(FlowChecker flow, JobKey key)
     private void Accept(DebounceJob request, FlowStep step)
     {
         var triggerMs = step.Answer.TriggerTime.Value;
-        var isSuccessor = step.KeepsWork ? step.Answer.IsSuccessor : step.WasClaimed || _refusalsMs.Count > 0;
-        if (step is { KeepsWork: true, WasClaimed: false })
+        var isSuccessor = step.Answer.IsSuccessor;
+        if (!step.WasClaimed)
         {
             var mustKeep = _hasBegun && _keptDueMs is { } dueMs && triggerMs > Math.Max(step.TimeMs, dueMs);
             var mayKeep = (_isBehind && _hasBegun) || MayBePinned(step.TimeMs);
@@ -97,7 +97,7 @@ internal sealed class SuccessorChecker(FlowChecker flow, JobKey key)
     private void CheckClaim(ClaimJob claim, FlowStep step)
     {
         var isOld = claim.Version != _newest.Version;
-        if (isOld && step.KeepsWork)
+        if (isOld)
         {
             var isInTime = step.WasClaimed || _newest.MayExpire || _newest.TriggerMs > step.TimeMs
                 || MayBePinned(step.TimeMs);
@@ -120,8 +120,8 @@ internal sealed class SuccessorChecker(FlowChecker flow, JobKey key)
     {
         _hasBegun |= step.CountsAttempt;
         var dueMs = Math.Max(_claimDueMs, outcome.Due.Value);
-        var isReplaced = !step.KeepsWork || (_hasBegun && step.Answer.State == JobState.Scheduled);
-        var mustGoOn = step.KeepsWork && outcome.Version != _newest.Version && !_isStopped
+        var isReplaced = _hasBegun && step.Answer.State == JobState.Scheduled;
+        var mustGoOn = outcome.Version != _newest.Version && !_isStopped
             && _newest.TriggerMs > Math.Max(step.TimeMs, dueMs);
         flow.Require(!mustGoOn || !isReplaced, "debounce-kept", $"{key} is replaced before its successor is due");
         flow.CountIf(mustGoOn, WorkKept);

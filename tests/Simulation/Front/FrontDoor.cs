@@ -38,7 +38,7 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup, IPolls
     private readonly Dictionary<long, TaskCompletionSource<PollResult>> _polls = [];
     private long _lastPoll;
     private ulong _lastToken;
-    private FeatureLevel _level;
+    private FeatureLevel _level = FeatureLevel.Floor;
 
     public FrontDoor(FrontCluster cluster, SimNode home, IntakeOptions limits)
     {

@@ -64,7 +64,7 @@ internal sealed class RecordSteps(Tenant tenant)
         await new JobSteps(tenant).CreateBatchAsync(4 * Room);
         await PutLimitAsync(jobsMax: null);
 
-        var isJudged = Cluster.IsCalm && Cluster.Doors[0].Level >= FeatureLevel.GrowthLimits;
+        var isJudged = Cluster.IsCalm;
         var addedCount = tenant.Waiting.Count - waitingCount;
         var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
         var isRight = addedCount >= Room && addedCount <= addedMax;
@@ -94,11 +94,6 @@ internal sealed class RecordSteps(Tenant tenant)
     /// <summary>An empty database is deleted, and one with a route is not. A member is never forgotten.</summary>
     public async Task RemoveRecordsAsync()
     {
-        if (Cluster.Doors[0].Level < FeatureLevel.Removals)
-        {
-            return;
-        }
-
         var empty = new DatabaseSpec { Name = tenant.NewName($"{tenant.Database}-empty"), JobsMax = 1 };
         var put = tenant.NewOptions();
         tenant.Expect(await tenant.InsistAsync(node => node.Databases.PutAsync(empty, put)));

@@ -32,8 +32,7 @@ internal sealed class Tenant(FrontCluster cluster, string database)
     public FrontGrains AnyNode => Draws.Pick(cluster.Doors).Grains;
 
     /// <summary>In every other run, most jobs with a key are parked in its lane.</summary>
-    private bool HasLanes => cluster.World.Seed % 2 == 1
-        && cluster.Nodes.Exists(static node => node.Core?.Engine.Level >= FeatureLevel.Lanes);
+    private bool HasLanes => cluster.World.Seed % 2 == 1;
 
     /// <summary>Returns whether a repeat of the request may have another result.</summary>
     public static bool IsPassing(Reply reply) => reply.Error?.Code is ErrorCodes.Overloaded or ErrorCodes.Unavailable

@@ -12,7 +12,7 @@ namespace TimeMachine.Simulation.Hours;
 
 /// <summary>A client that reads forecasts and lists overdue schedules. It checks only the form of the results. Its
 /// purpose is to put these reads under the rules for each turn of a node.</summary>
-internal sealed class ForecastClient(SimRun run, ClusterPlan plan, Func<bool> hasLevel) : ISimProcess
+internal sealed class ForecastClient(SimRun run, ClusterPlan plan) : ISimProcess
 {
     private static readonly Counter Sampled = Counter.Reach("forecasts from a sample");
     private readonly Draws _draws = run.World.Draws.Hours;
@@ -36,10 +36,7 @@ internal sealed class ForecastClient(SimRun run, ClusterPlan plan, Func<bool> ha
         if (run.World.NowUs >= _nextUs)
         {
             _nextUs = run.World.NowUs + _draws.Between(1_000_000, 8_000_000);
-            if (hasLevel())
-            {
-                Ask(GroupId.Of(new VNodeId(_draws.Index(plan.Target.VNodeCount))));
-            }
+            Ask(GroupId.Of(new VNodeId(_draws.Index(plan.Target.VNodeCount))));
         }
 
         _router.Advance(Host).ForEach(result => Check(result.Token, result.Answer));

@@ -16,9 +16,6 @@ internal sealed class HoursAttempts(HoursChecker checker)
     private readonly Dictionary<JobKey, Job> _jobs = [];
     private readonly HashSet<(GroupId Group, CommandNumber Claim)> _begun = [];
 
-    /// <summary>The level whose rules apply to the present command.</summary>
-    public FeatureLevel Rules { get; set; }
-
     public void Began(GroupId group, CommandNumber claim) => _begun.Add((group, claim));
 
     public void Answered(JobKey key, in JobAnswer answer) => checker.Require(
@@ -114,7 +111,7 @@ internal sealed class HoursAttempts(HoursChecker checker)
         }
 
         job.TriedSinceMs = outcome.Error == AttemptError.Postponed ? null : job.TriedSinceMs ?? claim.Time.Value;
-        if (Rules >= FeatureLevel.Corrections && job.TriedSinceMs - outcome.Time.Value > StepMsMin)
+        if (job.TriedSinceMs - outcome.Time.Value > StepMsMin)
         {
             // The clocks have stepped back, so the time for retries begins again.
             job.TriedSinceMs = outcome.Time.Value;

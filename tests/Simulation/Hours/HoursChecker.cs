@@ -27,11 +27,9 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
 
     private static readonly Counter ClosedJudged = Counter.Judged("hours-closed");
     private static readonly Counter LateJudged = Counter.Judged("hours-late");
-    private static readonly Counter Refused = Counter.Reach("hours refused below their feature level");
     private static readonly Counter ClosedReports = Counter.Reach("reports of lateness while a route is closed");
     private readonly Dictionary<NodeId, long> _reportedUs = [];
     private readonly Dictionary<NodeId, long> _behindUs = [];
-    private bool _hasLevel;
 
     /// <summary>The due clock at the start of this turn. A peer's reading can move it after the timers.</summary>
     private long? _sampledMs;
@@ -44,15 +42,6 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
     public HoursAttempts Attempts => field ??= new HoursAttempts(this);
 
     private long NowUs => violations.NowUs;
-
-    public void EditAnswered(in JobAnswer answer)
-    {
-        Require(_hasLevel || !answer.IsOk, "hours-level", "hours are accepted below their feature level");
-        if (!_hasLevel && answer.Code == ErrorCode.Unavailable)
-        {
-            Count!(Refused);
-        }
-    }
 
     public void SendBegan(SendRecord send)
     {
@@ -90,7 +79,6 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
             return;
         }
 
-        _hasLevel |= core.Engine.Level >= FeatureLevel.OpeningHours;
         if (IsReportDue(core))
         {
             _reportedUs[core.Engine.Self] = NowUs;
@@ -137,7 +125,6 @@ internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violati
             return;
         }
 
-        Require(core.Engine.Level >= FeatureLevel.OpeningHours, "hours-level", $"node {core.Engine.Self} has {route}");
         var hours = Edits.Of(route.TimeoutMs);
         var (leastUs, mostUs) = options.CommonClock!.RangeUs(0);
         long[] timesMs = [timeMs, _sampledMs ?? timeMs, (NowUs + leastUs) / 1_000, (NowUs + mostUs) / 1_000];

@@ -85,7 +85,6 @@ internal sealed class HoursProducer(SimRun run, ClusterPlan plan, SimObserver ob
 
         void OnAnswer(JobAnswer answer)
         {
-            Checker.EditAnswered(answer);
             _revision = answer.IsOk || answer.Code == ErrorCode.VersionMismatch ? answer.Version : _revision;
             if (!answer.IsOk)
             {

@@ -18,7 +18,7 @@ internal static class HoursSetup
     /// <summary>Returns whether a seed's run has this part.</summary>
     public static bool IsFor(ulong seed) => seed % 69 is >= 25 and <= 33;
 
-    public static void Add(SimRun run, ClusterPlan plan, SimObserver observer, Func<bool> mayForecast)
+    public static void Add(SimRun run, ClusterPlan plan, SimObserver observer)
     {
         if (run.Swarm.HasLargeHerd || !IsFor(run.World.Seed))
         {
@@ -43,7 +43,7 @@ internal static class HoursSetup
             worker.Host = run.AddOutsider(address++, worker);
         }
 
-        var reader = new ForecastClient(run, plan, mayForecast);
+        var reader = new ForecastClient(run, plan);
         reader.Host = run.AddOutsider(address, reader);
     }
 }

@@ -91,7 +91,7 @@ internal static class JobMutants
             Rule = "job-model",
         },
         new("all-versions-share-a-webhook-id", "JobWrites.cs", "node.NextSalt()", "7") { Rule = "webhook-id" },
-        new("delivered-job-forgets-its-attempt", Outcome, " || vnode.Rules >= FeatureLevel.LastAttempts;", ";")
+        new("delivered-job-forgets-its-attempt", Outcome, " || !vnode.Rules.AreBefore04;", ";")
         {
             Rule = "last-attempt",
         },

@@ -18,17 +18,5 @@ internal static class LevelMutants
                         {
                             continue;
             """, "The level rises while a node of the older version is cut off.") { Rule = "level-early" },
-        new("open-attempts-told-to-old-nodes", "Triggers.cs",
-            "leader != node.Self && node.Engine.Level >= FeatureLevel.OpenAttempts", "leader != node.Self")
-        {
-            Also = ("NodeMessage.cs", "Invariant.Require(LevelOf(Kind) <= Level);", ""),
-            Rule = "node-message",
-        },
-        new("traces-written-for-old-nodes", "JobWrites.cs",
-            "request.Content.AtLevel(node.Engine.Level)", "request.Content")
-        {
-            Also = ("CommandBatch.cs", "Invariant.Require(command.LevelNeeded <= Level);", ""),
-            Rule = "unknown-kind",
-        },
     ];
 }

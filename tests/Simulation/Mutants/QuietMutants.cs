@@ -14,7 +14,5 @@ internal static class QuietMutants
         {
             Rule = "check-quorum",
         },
-        new("pulse-below-its-level", "MultiRaft.Turn.cs",
-            "if (Level >= FeatureLevel.Pulses)", "if (Level >= FeatureLevel.First)") { Rule = "peer-batch" },
     ];
 }

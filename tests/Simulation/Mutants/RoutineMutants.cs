@@ -31,8 +31,8 @@ internal static class RoutineMutants
         },
         new("first-start-ends-with-the-first-node", "FirstStart.cs",
             "planned.Count >= plan.ExpectedNodes && ", "") { Rule = TooFewCopies },
-        new("jobs-accepted-during-the-first-start", "FirstStart.cs",
-            "expectedNodes > 1 && level", "expectedNodes < 1 && level") { Rule = TooFewCopies },
+        new("jobs-accepted-during-the-first-start", "NodeContext.cs",
+            "ExpectedNodes > 1 && ", "ExpectedNodes < 1 && ") { Rule = TooFewCopies },
         new("new-disk-ready-as-a-learner", "NodeFilling.cs",
             "where member.IsVoter || mayBeLearner", "where member.IsVoter || !member.IsVoter || mayBeLearner")
         {

@@ -123,11 +123,5 @@ internal static class ScheduleMutants
         {
             Rule = "request-id",
         },
-        new("schedules-written-for-old-nodes", "ScheduleWrites.cs",
-            ": node.Engine.Level < command.LevelNeeded ? ErrorCode.Unavailable", "")
-        {
-            Also = ("CommandBatch.cs", "Invariant.Require(command.LevelNeeded <= Level);", ""),
-            Rule = "invariant: commands[position].LevelNeeded <= _vnode.Options.LevelMax",
-        },
     ];
 }

@@ -71,6 +71,6 @@ internal static class WorkerMutants
             Rule = Broken,
         },
         new("receipt-expected-from-a-plain-worker", "JobOffers.cs",
-            "= demand.SendsReceipts;", "= node.Engine.Level >= FeatureLevel.Receipts;") { Rule = Broken },
+            "= demand.SendsReceipts;", "= true;") { Rule = Broken },
     ];
 }

@@ -60,7 +60,7 @@ internal sealed class ColdFaults(SimRun run, IReadOnlyList<SimNode> nodes, Clust
             return;
         }
 
-        if (node.Core.Engine.Level >= FeatureLevel.Comparisons && ++_harmCount % 2 == 0)
+        if (++_harmCount % 2 == 0)
         {
             node.Cold.Diverge(replica.Group, replica.Id);
         }

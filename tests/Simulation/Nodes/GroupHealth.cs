@@ -160,7 +160,7 @@ public sealed class GroupHealth : IEventTarget
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
         _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)
-        && !FirstStart.IsWaiting(_run.Swarm.ExpectedNodes, _nodes[node - 1].Core!.Engine.Level)
+        && !_nodes[node - 1].Core!.IsFirstStart
         && _nodes[node - 1].Core!.Engine.Find(group) is { } raft
         && configuration.TryGet(raft.Self, out var member) && member.Kind == MemberKind.Voter
         && !(_nodes[node - 1].WritesSnapshotSlowly && NeedsSnapshot(raft));

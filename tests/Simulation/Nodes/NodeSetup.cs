@@ -84,25 +84,21 @@ public sealed class NodeSetup(
         {
             ClientCount = 12,
             CommonClock = world.CommonClock,
-            MayTag = () => !versions.IsMixed || HasLevel(nodes, FeatureLevel.Search),
-            MayReplay = () => world.Seed % 3 == 0 && HasLevel(nodes, FeatureLevel.History),
+            MayReplay = () => world.Seed % 3 == 0,
             StartMs = SimClock.EpochMs,
             DurationMs = (run.Swarm.FaultsEndUs / 1_000) - 5_000,
         };
         var load = new ClientLoad(world.Draws.Workload.Next(), options, observer);
         var clients = AddClients(run, plan, load, observer, options.ClientCount);
-        var routes = new RouteLoad(world.Draws.Workload.Next(), observer)
-        {
-            AllowsOnDead = () => HasLevel(nodes, FeatureLevel.OnDead),
-        };
+        var routes = new RouteLoad(world.Draws.Workload.Next(), observer) { AllowsOnDead = true };
         var admin = new SimAdmin(run, plan, routes, options.MayReplay) { Race = new FenceRace(run, load, clients) };
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
         AddSchedulerAndSearcher(run, plan, observer.Routes, options.MayReplay);
         observer.Jobs.Schedules.HasMixedZones = SimZones.AreMixed(world.Seed);
         observer.Jobs.Searches.Count = counter => world.Count(counter);
-        AddWorkers(run, plan, observer.Jobs.Leases, versions);
+        AddWorkers(run, plan, observer.Jobs.Leases);
         Flow.FlowSetup.Add(run, plan, observer);
-        Hours.HoursSetup.Add(run, plan, observer, () => HasLevel(nodes, FeatureLevel.Forecasts));
+        Hours.HoursSetup.Add(run, plan, observer);
         var driver = new ClusterDriver(run, plan, nodes);
         ColdFaults.Add(run, nodes, driver);
         var health = new GroupHealth(run, nodes);
@@ -133,9 +129,6 @@ public sealed class NodeSetup(
         }
     }
 
-    private static bool HasLevel(List<SimNode> nodes, FeatureLevel level) =>
-        nodes.Exists(node => node.Core?.Engine.Level >= level);
-
     private static List<SimClient> AddClients(
         SimRun run, ClusterPlan plan, ClientLoad load, SimObserver observer, int count)
     {
@@ -158,7 +151,7 @@ public sealed class NodeSetup(
         searcher.Host = run.AddOutsider(FirstClient - 3, searcher);
     }
 
-    private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker, VersionMix versions)
+    private void AddWorkers(SimRun run, ClusterPlan plan, LeaseChecker checker)
     {
         if (run.Swarm.HasLargeHerd || !HasWorkers(run.World.Seed))
         {
@@ -168,7 +161,7 @@ public sealed class NodeSetup(
         checker.Count = counter => run.World.Count(counter);
         var hasWrongClocks = run.Swarm.Faults.Any(FaultSchedule.IsClock);
         checker.ClocksRightUs = hasWrongClocks ? EpochUs + run.Swarm.FaultsEndUs + SimProducer.SettledUs : 0;
-        checker.Concurrency.Limit = versions.IsMixed || run.World.Seed % 3 == 0 ? 0 : 3 + (int)(run.World.Seed % 2);
+        checker.Concurrency.Limit = run.World.Seed % 3 == 0 ? 0 : 3 + (int)(run.World.Seed % 2);
         var producer = new SimProducer(run, plan, checker);
         producer.Host = run.AddOutsider(Producer, producer);
         for (var number = 1; number <= WorkerCount; number++)

@@ -281,7 +281,6 @@ public sealed partial class SimNode
 
     private void OnReady(RaftCore raft, RaftReady ready)
     {
-        CheckEntries(raft, ready);
         if (_watches.TryGetValue(raft.Group, out var watch))
         {
             _observer.Raft.ReadyTaken(watch, raft, ready);

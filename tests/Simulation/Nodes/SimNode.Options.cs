@@ -69,7 +69,6 @@ public sealed partial class SimNode
                 Jobs = new JobOptions
                 {
                     DrawnAgeMs = JobCheckOptions.DrawnAgeMs,
-                    LevelMax = LevelMax,
                     ClaimsMax = _run.Swarm.VNodeClaimsMax,
                     SearchRowsMax = SearchRowsMaxOf(),
                     RecentMinutesMax = Id.Value % 3,

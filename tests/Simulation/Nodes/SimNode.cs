@@ -138,11 +138,7 @@ public sealed partial class SimNode : ISimProcess, INodeClock, ILoopOutlets, INo
             }
 
             var error = isBatch ? _loop.TakeBatch(message.Bytes) : _loop.TakeMessage(Cold.Falsify(message.Bytes));
-            if (error == ErrorCode.None)
-            {
-                CheckKind(message);
-            }
-            else if (error != ErrorCode.VersionTooOld)
+            if (error is not (ErrorCode.None or ErrorCode.VersionTooOld))
             {
                 var what = isBatch ? "peer-batch" : "node-message";
                 _run.World.Violate(what, $"node {Id} refused a message of {message.From}: {error}");

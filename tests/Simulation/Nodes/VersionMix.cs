@@ -20,9 +20,8 @@ public sealed class VersionMix : IEventTarget
     private readonly IReadOnlyList<SimNode> _nodes;
     private readonly Draws _draws;
     private readonly long _upgradeUs;
-    private readonly FeatureLevel _oldLevel;
 
-    /// <summary>Draws whether the run is mixed, the older level, and when the nodes are upgraded.</summary>
+    /// <summary>Draws whether the run is mixed, and when the nodes are upgraded.</summary>
     public VersionMix(SimRun run, IReadOnlyList<SimNode> nodes, bool isMixed)
     {
         ArgumentNullException.ThrowIfNull(run);
@@ -35,7 +34,6 @@ public sealed class VersionMix : IEventTarget
         _upgradeUs = _draws.Between(UpgradeUsMin, UpgradeUsMax);
         if (IsMixed)
         {
-            _oldLevel = new FeatureLevel((ushort)_draws.Index(FeatureLevel.Newest.Value));
             run.World.Schedule(_upgradeUs, this, 0);
         }
     }
@@ -69,7 +67,7 @@ public sealed class VersionMix : IEventTarget
             { } old when old < FeatureLevel.Newest => _run.World.NowUs < _upgradeUs || _draws.Chance(1, 8),
             _ => _draws.Chance(1, 10),
         };
-        return isOld ? _oldLevel : FeatureLevel.Newest;
+        return isOld ? FeatureLevel.Floor : FeatureLevel.Newest;
     }
 
     /// <summary>Restarts the next node that runs the older version, once all others are up.</summary>

@@ -34,9 +34,6 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
     public ConcurrencyChecker Concurrency => field ??= new(violations, counter => Count(counter));
 
-    /// <summary>The level whose rules apply to the present entry.</summary>
-    public FeatureLevel Rules { get; set; }
-
     /// <summary>From this time on, no clock is wrong. Only later leases must time out punctually.</summary>
     public long ClocksRightUs { get; set; }
 
@@ -197,7 +194,7 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
 
         // These workers postpone as if they stopped, so only new progress renews the attempts.
         var isRenewed = isOpen && outcome.Error == AttemptError.Postponed && lease!.HasProgress;
-        job.FailedCount = isRenewed && Rules >= FeatureLevel.RenewedAttempts ? 0 : job.FailedCount;
+        job.FailedCount = isRenewed ? 0 : job.FailedCount;
         var isLate = job.FailedCount >= WorkPlan.AttemptsMax && state == JobState.Retrying;
         Require(!isLate, "lease-attempts", $"{outcome.Key} is tried again after {job.FailedCount} failures");
     }

@@ -109,7 +109,7 @@ public sealed class JobDraws(ulong seed, WorkloadOptions options)
             Mode = _draws.Chance(8, 10) ? (byte)0 : (byte)_draws.Between(1, 2),
             // Tag 0 would give an empty meta, which a node refuses before it reaches a vnode.
             Tag = _draws.Chance(1, 20) && _tag > 0 ? _tag : ++_tag,
-            Tags = options.MayTag() ? QueryDraws.TagsOf(_draws.Next()) : default,
+            Tags = QueryDraws.TagsOf(_draws.Next()),
             ExpireAfterMs = _draws.Chance(1, 8) ? _draws.Between(50, 20_000) : 0,
             IfMatch = kind == JobActionKind.Upsert ? Precondition(id) : default,
         };

@@ -28,8 +28,8 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
     /// <summary>Whether every route was put once and acknowledged.</summary>
     public bool AllPut => _pending.Count == 0 && Open is null;
 
-    /// <summary>Tells whether the cluster's feature level allows <c>on_dead</c>.</summary>
-    public Func<bool> AllowsOnDead { get; init; } = static () => false;
+    /// <summary>Whether routes get <c>on_dead</c>.</summary>
+    public bool AllowsOnDead { get; init; }
 
     /// <summary>Gives the recipients their tempers; call it once.</summary>
     public void SetScripts()
@@ -159,7 +159,7 @@ public sealed class RouteLoad(ulong seed, SimObserver observer)
     private RoutePlan? NextOnDead()
     {
         var (route, onDead) = RouteCatalog.Notifying.FirstOrDefault(next => _settings[next.Route].OnDead is null);
-        return route is not null && AllowsOnDead() ? _settings[route] with { OnDead = onDead } : null;
+        return route is not null && AllowsOnDead ? _settings[route] with { OnDead = onDead } : null;
     }
 
     private RoutePlan Draw()

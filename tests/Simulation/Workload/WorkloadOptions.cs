@@ -37,9 +37,6 @@ public sealed record WorkloadOptions
     /// <summary>The error that the clients' clocks share with those of the nodes, if the run has one.</summary>
     public CommonClock? CommonClock { get; init; }
 
-    /// <summary>Returns whether the cluster accepts tags yet.</summary>
-    public Func<bool> MayTag { get; init; } = static () => true;
-
     /// <summary>Whether clients replay delivered jobs.</summary>
     public Func<bool> MayReplay { get; init; } = static () => false;
 

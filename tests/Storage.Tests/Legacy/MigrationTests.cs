@@ -113,16 +113,6 @@ public sealed class MigrationTests
         Assert.Equal(usedBytes, node.Files.UsedBytes);
     }
 
-    [Fact]
-    public void A_node_that_is_held_at_an_older_feature_level_does_not_migrate()
-    {
-        var node = new OldNode(1) { Options = new OldNode(1).Options with { LevelMax = new FeatureLevel(1) } };
-
-        var refused = Assert.Throws<InvalidDataException>(node.Start);
-
-        Assert.Contains("FeatureLevelMax", refused.Message, StringComparison.Ordinal);
-    }
-
     private static bool HasSecret(OldNode node, string path) =>
         node.Files.Content(path).AsSpan().IndexOf("the-secret-of-a-release!"u8) >= 0;
 

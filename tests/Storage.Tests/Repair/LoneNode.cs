@@ -130,7 +130,7 @@ internal sealed class LoneNode : IDisposable
     public UInt128 Stop()
     {
         var hash = Jobs.ContentHash;
-        using (var log = new NewLog(Files, Log, LogSizes, FeatureLevel.LaneOrder))
+        using (var log = new NewLog(Files, Log, LogSizes, FeatureLevel.Floor))
         {
             foreach (var (group, written) in _groups)
             {
@@ -257,7 +257,7 @@ internal sealed class LoneNode : IDisposable
 
     private void Apply(JobCommand command)
     {
-        var batch = new CommandBatch { Level = FeatureLevel.LaneOrder };
+        var batch = new CommandBatch();
         batch.TryAdd(command with { Time = Now });
         Append(VNode, batch.Payload.ToArray());
     }

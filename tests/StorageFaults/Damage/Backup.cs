@@ -14,7 +14,7 @@ internal sealed record Backup(UnixMs BegunAt, int LastSerial, LogIndex Numbered,
     public static Backup Take(TrialNode node, Ledger ledger)
     {
         var begunAt = node.Wall;
-        var jobs = node.ListAll(static range => new ListBackupRows { Range = range, KeepsWork = true });
+        var jobs = node.ListAll(static range => new ListBackupRows { Range = range });
         var schedules = node.ListAll(static range => new ListSchedules { Range = range });
         List<byte[]> pages =
         [

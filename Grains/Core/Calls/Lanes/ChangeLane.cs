@@ -14,8 +14,6 @@ public sealed record ChangeLane : KeyedCall, IReturns<LaneView>
     /// <summary>Whether the limits come from a backup. They do not replace existing ones, which are newer.</summary>
     public bool IsRestore { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;
-
     public FixLane ToCommand(UnixMs time) => new() { Time = time, Key = Key, Limits = Terms, IfUnset = IsRestore };
 
     internal static ChangeLane Read(ref ByteReader reader) => new()

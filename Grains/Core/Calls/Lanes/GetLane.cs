@@ -6,8 +6,6 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Reads a lane. The key is the lane's. A lane without a row is empty, and has the default limits.</summary>
 public sealed record GetLane : KeyedRead, IReturns<LaneView>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;
-
     internal override JobAnswer Read(JobStateMachine vnode)
     {
         var jobs = vnode.VNode.Jobs;

@@ -6,8 +6,6 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Lists the lanes whose limits an operator has set, for a backup. The items have only their limits.</summary>
 public sealed record ListFixedLanes : ListCall<LaneView>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;
-
     private protected override byte Space => RowSpace.Lanes;
 
     private protected override LaneView? Find(JobStateMachine vnode, JobKey key) =>

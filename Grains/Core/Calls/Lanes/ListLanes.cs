@@ -18,8 +18,6 @@ public sealed record ListLanes(string Database, int Limit) : LongRead, IReturns<
     /// <summary>The most index rows to read, including tombstones.</summary>
     private const int RowsMax = 16_384;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
-
     internal override string Owner => Database;
 
     public override IEnumerable<JobAnswer?> Read(JobStateMachine vnode)

@@ -11,8 +11,6 @@ public sealed record FillVNode : KeyedCall
     /// <summary>The part. The leader sets its key, request id, time and route revision.</summary>
     public required FillLoss Command { get; init; }
 
-    public override FeatureLevel LevelNeeded => Command.LevelNeeded;
-
     public override int PayloadBytes => Command.Rows.Length;
 
     public FillLoss ToCommand(UnixMs time, CommandNumber routeRevision) =>

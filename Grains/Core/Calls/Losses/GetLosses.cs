@@ -6,7 +6,5 @@ namespace TimeMachine.Core.Calls;
 /// <summary>Reads what the vnode of the key has lost.</summary>
 public sealed record GetLosses : KeyedRead, IReturns<LossList>
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.Doubts;
-
     internal override JobAnswer Read(JobStateMachine vnode) => new(ErrorCode.None) { Body = vnode.VNode.Losses.All };
 }

@@ -44,10 +44,6 @@ public sealed record EndLease : LeaseCall
     /// <summary>The trace of the worker's span; 0 for that of the job.</summary>
     public UInt128 TraceId { get; init; }
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded
-        .With(FeatureLevel.WorkDetails, HasDetails || Result > WorkResult.Release)
-        .With(FeatureLevel.LastAttempts, TraceId != 0);
-
     private bool HasDetails => Details is not null || Progress is not null || TraceId != 0;
 
     internal static EndLease Read(ref ByteReader reader) => new()

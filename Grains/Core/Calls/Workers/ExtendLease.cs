@@ -12,8 +12,6 @@ public sealed record ExtendLease : LeaseCall, IReturns<LeaseView>
     /// <summary>The worker's name and progress; null for none.</summary>
     public WorkNote? Note { get; init; }
 
-    public override FeatureLevel LevelNeeded => Note?.LevelNeeded ?? base.LevelNeeded;
-
     /// <summary>A late try only renews the lease again, so a refusal need not wait for it.</summary>
     public override bool IsRead => true;
 

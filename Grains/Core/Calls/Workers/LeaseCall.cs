@@ -24,8 +24,6 @@ public abstract record LeaseCall : KeyedCall
 {
     public required LeaseId Lease { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Pull;
-
     /// <summary>The lease identifies a repeat.</summary>
     public sealed override bool IsRepeatSafe => true;
 

@@ -3,34 +3,23 @@ using TimeMachine.Core.Routing;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>The first start of a cluster ends when it gets its first feature level. The level never falls and every
-/// node knows it, so a cluster that loses nodes later does not wait again.</summary>
+/// <summary>The first start of a cluster ends when its system group agrees on a feature level. Until then, the vnodes
+/// accept no change, because it would have too few copies. The level never falls and every node knows it, so a cluster
+/// that loses nodes later does not wait again.</summary>
 public static class FirstStart
 {
     private const int SystemVotersMin = 3;
 
-    /// <summary>Returns whether the cluster accepts no jobs yet, because they would have too few copies.</summary>
-    public static bool IsWaiting(int expectedNodes, FeatureLevel level) =>
-        expectedNodes > 1 && level == FeatureLevel.First;
-
-    /// <summary>Returns what the cluster waits for, as a clause for the operator; empty if it accepts jobs.</summary>
-    public static string WaitOf(int expectedNodes, int plannedCount, FeatureLevel level)
-    {
-        if (!IsWaiting(expectedNodes, level))
-        {
-            return "";
-        }
-
-        return plannedCount < expectedNodes
-            ? $"the new cluster has {plannedCount} of the {expectedNodes} nodes that Node:ExpectedNodes names"
-            : "the new cluster does not have all replicas of its vnodes yet";
-    }
+    /// <summary>Returns what the cluster waits for, as a clause for the operator.</summary>
+    public static string WaitOf(int expectedNodes, int plannedCount) => plannedCount < expectedNodes
+        ? $"the new cluster has {plannedCount} of the {expectedNodes} nodes that Node:ExpectedNodes names"
+        : "the new cluster does not have all replicas of its vnodes yet";
 
     /// <summary>Returns the level that ends the first start; null if it is over or must go on. A cluster that expects
     /// no other node gets its level before the first admission, so no node is ready without it.</summary>
     internal static FeatureLevel? LevelOf(KeeperPlan plan, AdmittedNodes admitted, ClusterReports reports)
     {
-        if (admitted.Level > FeatureLevel.First)
+        if (admitted.Level > FeatureLevel.None)
         {
             return null;
         }
@@ -41,7 +30,7 @@ public static class FirstStart
                 && IsSpread(plan, reports)
             : admitted.Nodes.Count == 0;
         var level = planned.Min(static report => report?.LevelMax);
-        return isOver && level > FeatureLevel.First ? level : null;
+        return isOver ? level : null;
     }
 
     /// <summary>Returns false while one zone has an avoidable majority of a group's voters. That happens if the nodes

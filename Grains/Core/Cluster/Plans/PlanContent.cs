@@ -73,7 +73,7 @@ public sealed record PlanContent
         return (this with { Nodes = [.. Nodes, new(id, name, isIn, zone)] }).PlaceVNodes();
     }
 
-    /// <summary>Drops the nodes with some ids for good, and raises the feature level that this needs.</summary>
+    /// <summary>Drops the nodes with some ids for good.</summary>
     public PlanContent Forget(IReadOnlyCollection<int> ids)
     {
         var forgotten = ForgottenIds.Union(ids).ToHashSet();
@@ -86,7 +86,6 @@ public sealed record PlanContent
         {
             Nodes = [.. Nodes.Where(node => !forgotten.Contains(node.Id))],
             ForgottenIds = [.. forgotten.Order()],
-            Level = Math.Max(Level, FeatureLevel.Removals.Value),
             Revision = Revision + 1,
         };
         return next.ListMembers().Length == ListMembers().Length ? next : next.PlaceVNodes();
@@ -99,7 +98,7 @@ public sealed record PlanContent
         return nodes.SequenceEqual(Nodes) ? this : (this with { Nodes = nodes }).PlaceVNodes();
     }
 
-    /// <summary>Raises the generations of some groups, given by their numbers, and the feature level that they need.
+    /// <summary>Raises the generations of some groups, given by their numbers.
     /// Returns null if the plan already has one of them, so that no two recoveries begin the same generation.</summary>
     public PlanContent? TryRaiseGenerations(IReadOnlyDictionary<int, int> generations)
     {
@@ -110,12 +109,7 @@ public sealed record PlanContent
 
         var all = Enumerable.Range(0, VNodeCount + 1)
             .Select(group => generations.GetValueOrDefault(group, Generations.ElementAtOrDefault(group)));
-        return this with
-        {
-            Generations = [.. all],
-            Level = Math.Max(Level, Generation.Level.Value),
-            Revision = Revision + 1,
-        };
+        return this with { Generations = [.. all], Revision = Revision + 1 };
     }
 
     /// <summary>Returns the next revision, with the vnodes placed on the current members.</summary>

@@ -47,10 +47,6 @@ public sealed class MajorityRecovery
     /// <summary>An order for each group that has lost its majority, ordered by group.</summary>
     public IReadOnlyList<GroupRestart> Restarts { get; }
 
-    /// <summary>The nodes that cannot read a generation. While there is one, nothing may be restarted.</summary>
-    public IEnumerable<NodeId> TooOld =>
-        _nodes.Where(static node => node.LevelMax < Generation.Level).Select(static node => node.Node);
-
     /// <summary>Whether versions would exceed their range, after about 127 recoveries. Nothing may be restarted then.
     /// </summary>
     public bool IsOutOfNumbers => Restarts.Any(static order => order.NumbersFrom.Value > CommandNumber.IndexMax);

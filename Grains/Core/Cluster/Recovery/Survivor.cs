@@ -32,8 +32,7 @@ public sealed record Survivor
     /// <summary>The number of its unfinished jobs, or of its routes in the system group.</summary>
     public long ItemCount { get; init; }
 
-    /// <summary>The entries of its log that it has not applied. A recovery keeps them too. It is 0 below
-    /// <see cref="FeatureLevel.UnappliedCounts"/>.</summary>
+    /// <summary>The entries of its log that it has not applied. A recovery keeps them too.</summary>
     /// <remarks><see cref="NodeSurvivors"/> encodes it.</remarks>
     public long UnappliedCount { get; init; }
 

@@ -5,8 +5,7 @@ namespace TimeMachine.Core.Jobs;
 public readonly record struct AttemptRecord(
     int Number, UnixMs At, ushort HttpStatus, AttemptError Error, int DurationMs)
 {
-    /// <summary>The number under which a debounced version shows the last failure of an earlier one. It needs
-    /// <see cref="FeatureLevel.KeptWork"/>.</summary>
+    /// <summary>The number under which a debounced version shows the last failure of an earlier one.</summary>
     public const int InheritedNumber = 0;
 
     /// <summary>The longest <see cref="Message"/>, in UTF-8 bytes.</summary>
@@ -24,26 +23,6 @@ public readonly record struct AttemptRecord(
 
     /// <inheritdoc cref="AttemptDetails.ErrorType"/>
     public string? ErrorType => Details?.ErrorType;
-
-    /// <summary>Whether older versions cannot read the record; see <see cref="FeatureLevel.Pull"/>.</summary>
-    public bool IsOfWorker => Error >= AttemptError.LeaseExpired;
-
-    /// <summary>Returns the record without what a cluster at this level cannot read; null if that is all of it.
-    /// </summary>
-    internal AttemptRecord? AtLevel(FeatureLevel level)
-    {
-        if (level >= FeatureLevel.WorkDetails)
-        {
-            return this;
-        }
-
-        if (level >= FeatureLevel.Pull)
-        {
-            return Error >= AttemptError.Postponed ? null : this with { Details = null };
-        }
-
-        return IsOfWorker ? null : this with { Message = null, TraceId = 0, Details = null };
-    }
 
     /// <summary>Returns the last attempt that has begun, without the texts of its error, which may quote the meta.
     /// </summary>

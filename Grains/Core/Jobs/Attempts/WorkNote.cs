@@ -16,9 +16,6 @@ public sealed record WorkNote(string? Worker, string? Progress = null, int Seque
     /// <summary>Identifies the worker's process to a local node; null if it is unknown.</summary>
     public ulong? Process { get; init; }
 
-    /// <summary>The lowest level that reads this note.</summary>
-    public FeatureLevel LevelNeeded => FeatureLevel.WorkDetails.With(FeatureLevel.WorkerProcesses, Process is not null);
-
     /// <summary>Returns whether this note has a first name, a first process, or a newer progress.</summary>
     internal bool AddsTo(WorkNote? known) =>
         (Worker is not null && known?.Worker is null)

@@ -45,7 +45,7 @@ internal sealed class WaitTable(IRowStore store)
         }
     }
 
-    /// <summary>Writes nothing below <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// <summary>Writes nothing while all entries had the rules before 0.4.0.</summary>
     public void WriteCheckpoint()
     {
         if (Clock.IsWatching)

@@ -25,7 +25,7 @@ public sealed record AdvanceFinishedFloor : JobCommand
 
     internal override JobAnswer Apply(ApplyContext vnode)
     {
-        if (vnode.Rules >= FeatureLevel.RetentionClock)
+        if (!vnode.Rules.AreBefore04)
         {
             RaiseByClock(vnode);
             return vnode.Done();

@@ -9,8 +9,6 @@ public sealed record AdvanceLane : KeyedCommand
 {
     public override JobCommandKind Kind => JobCommandKind.AdvanceLane;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
-
     /// <summary>The lane's step when the leader read it. The command is refused if the lane has another.</summary>
     public CommandNumber Step { get; init; }
 

@@ -17,8 +17,6 @@ public sealed record AdvanceOperation : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.AdvanceOperation;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Search;
-
     /// <summary>The number of the command that started the operation.</summary>
     public CommandNumber Operation { get; init; }
 
@@ -104,7 +102,7 @@ public sealed record AdvanceOperation : JobCommand
         return vnode.Done();
     }
 
-    private static bool KeepsOrder(ApplyContext vnode) => vnode.Rules >= FeatureLevel.LaneOrder;
+    private static bool KeepsOrder(ApplyContext vnode) => !vnode.Rules.AreBefore04;
 
     private JobAnswer ReleaseLanes(ApplyContext vnode, OperationRow operation)
     {
@@ -176,7 +174,7 @@ public sealed record AdvanceOperation : JobCommand
     private bool ChangeMeant(ApplyContext vnode, OperationRow operation, OperationItem item, JobRow row)
     {
         var spec = operation.Spec;
-        if (vnode.Rules < FeatureLevel.KeptWork)
+        if (vnode.Rules.AreBefore04)
         {
             var isFollowed = row.Version == item.MovedVersion && spec.Filter.Due.Contains(row.TriggerTime);
             return (row.NewestVersion < operation.Start || isFollowed) && Change(vnode, spec, item, row);

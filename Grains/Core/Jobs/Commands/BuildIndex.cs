@@ -10,8 +10,6 @@ public sealed record BuildIndex : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.BuildIndex;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Search;
-
     internal static BuildIndex Read(in CommandHead head, ref ByteReader reader)
     {
         reader.Closed(0, 0);

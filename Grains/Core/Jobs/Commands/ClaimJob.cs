@@ -49,11 +49,6 @@ public sealed record ClaimJob : VersionCommand
     /// <summary>Whether the worker begins the job only after an <see cref="ExtendClaim"/> is committed.</summary>
     public bool AwaitsReceipt { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First
-        .With(FeatureLevel.OnDead, OnDead is not null)
-        .With(FeatureLevel.Pull, LeaseMs > 0)
-        .With(FeatureLevel.Receipts, AwaitsReceipt);
-
     internal static ClaimJob Read(in CommandHead head, ref ByteReader reader) => new()
     {
         Head = head,

@@ -67,9 +67,9 @@ public abstract record ClientCommand : KeyedCommand
         return CheckMemory(vnode, row);
     }
 
-    /// <summary>Below <see cref="FeatureLevel.KeptWork"/>, a job with a successor is about to be claimed.</summary>
+    /// <summary>By the rules before 0.4.0, a job with a successor is about to be claimed.</summary>
     private protected bool IsBusy(ApplyContext vnode, JobRow row) =>
-        vnode.Jobs.IsClaimed(Key) || (row.Successor is not null && vnode.Rules < FeatureLevel.KeptWork);
+        vnode.Jobs.IsClaimed(Key) || (row.Successor is not null && vnode.Rules.AreBefore04);
 
     /// <summary>Checks that the job can remember one more request.</summary>
     private protected JobAnswer? CheckMemory(ApplyContext vnode, JobRow row, int reserve = 0) =>

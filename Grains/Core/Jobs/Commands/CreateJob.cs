@@ -20,7 +20,7 @@ public sealed record CreateJob : WriteJob
         }
 
         if (row.Successor is { } successor && successor.Fingerprint == Fingerprint
-            && vnode.Rules >= FeatureLevel.KeptWork && !vnode.IsExpired(successor))
+            && !vnode.Rules.AreBefore04 && !vnode.IsExpired(successor))
         {
             return vnode.Fences.Check(row.Route, RouteRevision) ?? AcceptSuccessor(vnode, row, successor);
         }

@@ -9,8 +9,6 @@ public sealed record DebounceJob : WriteJob
 {
     public override JobCommandKind Kind => JobCommandKind.Debounce;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Debounce, isUsed: true);
-
     /// <summary>The job is due at most this long after the first request that is still unsent, in ms; null for no
     /// limit.</summary>
     public long? WaitMaxMs { get; init; }
@@ -93,7 +91,7 @@ public sealed record DebounceJob : WriteJob
         var successor = RowAfter(vnode, old.Successor?.Debounce);
         var answer = NewVersion(vnode, old, successor.TriggerTime);
         answer = answer with { EarlierAttempts = vnode.Jobs.AttemptsOf(Key, old) };
-        if (vnode.Rules >= FeatureLevel.KeptWork)
+        if (!vnode.Rules.AreBefore04)
         {
             answer = answer.AsSuccessor();
         }
@@ -114,7 +112,7 @@ public sealed record DebounceJob : WriteJob
         var since = unsent is { UnsentSince.Value: > 0 } earlier ? earlier.UnsentSince : Time;
         var state = new DebounceState { UnsentSince = since };
         var waitEnd = since + WaitMaxMs;
-        if (vnode.Rules >= FeatureLevel.KeptWork)
+        if (!vnode.Rules.AreBefore04)
         {
             state = (state with { WaitEnd = waitEnd ?? default }).WithWaitOf(unsent);
             waitEnd = state.WaitEnd == default ? null : state.WaitEnd;

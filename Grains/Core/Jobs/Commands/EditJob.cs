@@ -6,8 +6,6 @@ public sealed record EditJob : WriteJob
 {
     public override JobCommandKind Kind => JobCommandKind.Edit;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.Edits, isUsed: true);
-
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         if (!TryFind(vnode, out var row, out var answer))

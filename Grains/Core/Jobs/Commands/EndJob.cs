@@ -56,8 +56,6 @@ public sealed record EndJobWithoutRoute : EndJob
     /// route meanwhile does not end.</summary>
     public CommandNumber RouteCreated { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.ReplacedRoutes, IsReplaced);
-
     private bool IsReplaced => RouteCreated != CommandNumber.None;
 
     private protected override EndJob ReadRest(ref ByteReader reader) => this with { RouteCreated = reader.Number() };

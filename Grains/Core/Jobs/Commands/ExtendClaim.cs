@@ -10,8 +10,6 @@ public sealed record ExtendClaim : KeyedCommand
 {
     public override JobCommandKind Kind => Note is null ? JobCommandKind.ExtendClaim : JobCommandKind.ExtendNotedClaim;
 
-    public override FeatureLevel LevelNeeded => Note?.LevelNeeded ?? FeatureLevel.Pull;
-
     public CommandNumber Claim { get; init; }
 
     public int LeaseMs { get; init; }

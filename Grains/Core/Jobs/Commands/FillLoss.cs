@@ -30,8 +30,6 @@ public sealed record FillLoss : KeyedCommand
 {
     public override JobCommandKind Kind => JobCommandKind.FillLoss;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Doubts;
-
     public FillSource Source { get; init; }
 
     public FillPart Part { get; init; }

@@ -9,8 +9,6 @@ public sealed record FixLane : KeyedCommand
 {
     public override JobCommandKind Kind => JobCommandKind.FixLane;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.LaneLimits;
-
     /// <summary>The default value removes the fixed limits.</summary>
     public LaneTerms Limits { get; init; }
 

@@ -10,8 +10,6 @@ public sealed record ForgetLeftovers : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.ForgetLeftovers;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Leftovers;
-
     /// <summary>The starts of the operations. One that still needs steps stays.</summary>
     public IReadOnlyList<CommandNumber> Operations { get; init; } = [];
 

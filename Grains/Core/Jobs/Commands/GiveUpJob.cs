@@ -8,8 +8,6 @@ public sealed record GiveUpJob : ClientCommand
 {
     public override JobCommandKind Kind => JobCommandKind.GiveUp;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Lanes;
-
     internal static GiveUpJob Read(in CommandHead head, ref ByteReader reader) =>
         new() { Head = head, Key = reader.Key(), IfMatch = reader.OptionalNumber() };
 
@@ -47,7 +45,7 @@ public sealed record GiveUpJob : ClientCommand
         }
 
         // A successor replaces the dead version at once.
-        answer = row.Successor is { } successor && vnode.Rules >= FeatureLevel.KeptWork
+        answer = row.Successor is { } successor && !vnode.Rules.AreBefore04
             ? SameVersion(vnode, successor, JobState.Scheduled)
             : SameVersion(vnode, row, JobState.Dead);
         vnode.EmitDisarmed(Key, row);

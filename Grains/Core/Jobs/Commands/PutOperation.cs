@@ -11,8 +11,6 @@ public sealed record PutOperation : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.PutOperation;
 
-    public override FeatureLevel LevelNeeded => Spec.LevelNeeded(isChecked: SeenStart is not null);
-
     public required OperationSpec Spec { get; init; }
 
     /// <summary>The most jobs that the operation covers in this vnode.</summary>

@@ -65,12 +65,6 @@ public record RecordOutcome : VersionCommand
     /// </summary>
     public long ClosedMs { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First
-        .With(FeatureLevel.Pull, Error >= AttemptError.LeaseExpired)
-        .With(FeatureLevel.History, Flags > NothingFlag)
-        .With(FeatureLevel.OpeningHours, HasHours)
-        .With(FeatureLevel.WorkDetails, Flags >= DetailsFlag || Error >= AttemptError.Postponed);
-
     private protected override int ResponseMs => HttpStatus == 0 ? 0 : DurationMs;
 
     private protected bool IsForReplay => KeepsDelivered && Outcome == OutcomeKind.Complete;
@@ -215,7 +209,7 @@ public record RecordOutcome : VersionCommand
             state = JobState.Scheduled;
         }
 
-        var keepsAttempts = JobRow.KeepsAttempts(state) || IsForReplay || vnode.Rules >= FeatureLevel.LastAttempts;
+        var keepsAttempts = JobRow.KeepsAttempts(state) || IsForReplay || !vnode.Rules.AreBefore04;
         var next = row with
         {
             AttemptCount = attemptCount,
@@ -263,7 +257,7 @@ public record RecordOutcome : VersionCommand
     /// deployments would keep a job alive that always fails.</summary>
     private bool RenewsAttempts(ApplyContext vnode, JobRow row, string? progress) =>
         Error == AttemptError.Postponed
-        && vnode.Rules >= FeatureLevel.RenewedAttempts
+        && !vnode.Rules.AreBefore04
         && (progress != row.Content.Progress || Due - Time > StopDelayMs);
 
     private JobState NextState(OpenClaim claim, int failedCount) => Outcome switch
@@ -291,7 +285,7 @@ public record RecordOutcome : VersionCommand
 
         // A new leader does not know when the old one has sent the request, so the time of the claim counts.
         var isInherited = Error == AttemptError.LeaderLost && claim.LeaseMs == 0;
-        var at = isInherited && vnode.Rules >= FeatureLevel.LastAttempts ? claim.At : At;
+        var at = isInherited && !vnode.Rules.AreBefore04 ? claim.At : At;
         attempts.Add(RecordOf(vnode, row, claim.Attempt) with { At = at, Details = details });
         return attempts;
     }
@@ -333,7 +327,7 @@ public record RecordOutcome : VersionCommand
 
     /// <summary>An attempt that has reported no trace belongs to that of its job.</summary>
     private protected virtual UInt128 TraceIdOf(ApplyContext vnode, JobRow row) =>
-        TraceId == 0 && vnode.Rules >= FeatureLevel.LastAttempts ? row.Content.Trace.TraceId : TraceId;
+        TraceId == 0 && !vnode.Rules.AreBefore04 ? row.Content.Trace.TraceId : TraceId;
 
     private AttemptRecord RecordOf(ApplyContext vnode, JobRow row, int number) =>
         new(number, At, HttpStatus, Error, DurationMs) { Message = Message, TraceId = TraceIdOf(vnode, row) };

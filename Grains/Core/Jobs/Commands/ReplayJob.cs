@@ -6,8 +6,6 @@ public sealed record ReplayJob : RescheduleJob
 {
     public override JobCommandKind Kind => JobCommandKind.Replay;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.History, isUsed: true);
-
     internal override JobAnswer Apply(ApplyContext vnode)
     {
         if (!TryFind(vnode, out var row, out var answer))

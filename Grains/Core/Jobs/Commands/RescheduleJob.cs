@@ -14,8 +14,6 @@ public abstract record RescheduleJob : ClientCommand
     /// <summary>The revision of the leader's route table.</summary>
     public CommandNumber RouteRevision { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First.With(FeatureLevel.LaneOrder, HasDelay);
-
     internal static T Read<T>(in CommandHead head, ref ByteReader reader)
         where T : RescheduleJob, new() => new()
         {
@@ -44,7 +42,7 @@ public abstract record RescheduleJob : ClientCommand
             return MoveSuccessor(vnode, row, successor, InOrder(vnode, successor, triggerTime));
         }
 
-        if (!row.Content.Lane.IsSet || vnode.Rules < FeatureLevel.LaneOrder)
+        if (!row.Content.Lane.IsSet || vnode.Rules.AreBefore04)
         {
             return Write(vnode, row, triggerTime, due: triggerTime);
         }
@@ -95,7 +93,7 @@ public abstract record RescheduleJob : ClientCommand
             Content = row.IsUnfinished ? content.WithProgress(null) : content with { ExpireAfterMs = 0 },
             Requests = Remember(vnode, row, answer),
         });
-        if (vnode.Rules >= FeatureLevel.FollowMoves)
+        if (!vnode.Rules.AreBefore01)
         {
             vnode.Operations.OnRescheduled(Key, row.Version, vnode.Number);
         }
@@ -149,6 +147,6 @@ public abstract record RescheduleJob : ClientCommand
         }
 
         var hasRun = !row.IsUnfinished && row.LastClaim != CommandNumber.None;
-        return hasRun && vnode.Rules >= FeatureLevel.LaneOrder ? row.LastClaim : row.LaneRank;
+        return hasRun && !vnode.Rules.AreBefore04 ? row.LastClaim : row.LaneRank;
     }
 }

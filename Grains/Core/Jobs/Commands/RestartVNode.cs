@@ -8,8 +8,6 @@ public sealed record RestartVNode : JobCommand
 {
     public override JobCommandKind Kind => JobCommandKind.Restart;
 
-    public override FeatureLevel LevelNeeded => Generation.Level;
-
     /// <summary>The log index from which new versions, offsets and event positions are counted.</summary>
     public LogIndex NumbersFrom { get; init; }
 

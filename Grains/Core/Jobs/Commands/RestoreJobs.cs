@@ -94,7 +94,7 @@ public sealed record RestoreJobs : KeyedCommand
 
     /// <summary>All jobs of a block get one version, so those of a lane keep their old ranks.</summary>
     private static JobContent ContentOf(ApplyContext vnode, JobKey key, JobRow row) =>
-        row.Content.Lane.IsSet && vnode.Rules >= FeatureLevel.LaneOrder
+        row.Content.Lane.IsSet && !vnode.Rules.AreBefore04
             ? vnode.LaneWrites.WithLimitsOfLane(key, row.Content) with { LaneRank = row.LaneRank }
             : row.Content;
 

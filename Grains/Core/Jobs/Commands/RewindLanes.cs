@@ -10,8 +10,6 @@ public sealed record RewindLanes : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.RewindLanes;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.LaneOrder;
-
     /// <summary>At most <see cref="LanesMax"/>.</summary>
     public IReadOnlyList<JobKey> Lanes { get; init; } = [];
 

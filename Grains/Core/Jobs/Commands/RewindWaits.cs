@@ -12,8 +12,6 @@ public sealed record RewindWaits : JobCommand
 
     public override JobCommandKind Kind => JobCommandKind.RewindWaits;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Corrections;
-
     public IReadOnlyList<JobKey> Schedules { get; init; } = [];
 
     public IReadOnlyList<JobKey> Jobs { get; init; } = [];

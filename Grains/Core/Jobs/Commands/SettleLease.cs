@@ -11,10 +11,6 @@ public sealed record SettleLease : RecordOutcome
 
     public override JobCommandKind Kind => JobCommandKind.SettleLease;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded
-        .With(FeatureLevel.Pull, isUsed: true)
-        .With(FeatureLevel.LastAttempts, TraceId != 0);
-
     /// <summary>The route for which the worker has presented the lease. It must be the job's.</summary>
     public RouteKey Route { get => _route; init => _route = value; }
 
@@ -113,7 +109,7 @@ public sealed record SettleLease : RecordOutcome
         var attempts = BegunAttemptsOf(row);
         attempts[^1] = attempts[^1] with { Error = AttemptError.None };
         var last = Array.FindLastIndex(attempts, attempt => attempt.Number == row.AttemptCount);
-        if (vnode.Rules >= FeatureLevel.LastAttempts && last >= 0)
+        if (!vnode.Rules.AreBefore04 && last >= 0)
         {
             attempts = [.. attempts[..last], Completed(attempts[last])];
         }

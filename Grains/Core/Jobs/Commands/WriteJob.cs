@@ -19,8 +19,6 @@ public abstract record WriteJob : ClientCommand
 
     public UInt128 Fingerprint { get; init; }
 
-    public override FeatureLevel LevelNeeded => Content.LevelNeeded.With(FeatureLevel.LaneOrder, HasDelay);
-
     internal override bool NeedsRetention => false;
 
     internal static T? Read<T>(in CommandHead head, ReadOnlyMemory<byte> payload, ref ByteReader reader)

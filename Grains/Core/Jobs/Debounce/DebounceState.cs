@@ -15,8 +15,7 @@ internal sealed record DebounceState
     /// <summary>The time of the first request that this version stands for; 0 if it was not debounced itself.</summary>
     public UnixMs UnsentSince { get; init; }
 
-    /// <summary>The earliest end of a longest wait among those requests; 0 for none. It needs
-    /// <see cref="FeatureLevel.KeptWork"/>.</summary>
+    /// <summary>The earliest end of a longest wait among those requests; 0 for none.</summary>
     public UnixMs WaitEnd { get; init; }
 
     /// <summary>The end of the backoff that an earlier version has earned.</summary>
@@ -25,7 +24,7 @@ internal sealed record DebounceState
     /// <summary>Whether the version was pinned for its claim; see <see cref="Pins"/>.</summary>
     public bool IsPinned { get; init; }
 
-    /// <summary>The number of pins since the job's last claim. It needs <see cref="FeatureLevel.KeptWork"/>.</summary>
+    /// <summary>The number of pins since the job's last claim.</summary>
     public int PinCount { get; init; }
 
     /// <summary>When the last of these pins began.</summary>

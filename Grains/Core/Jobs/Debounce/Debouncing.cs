@@ -15,7 +15,7 @@ internal static class Debouncing
     /// would expire unsent.</summary>
     public static bool TakesOver(ApplyContext vnode, JobRow old, JobRow successor)
     {
-        if (vnode.Rules < FeatureLevel.KeptWork || !old.IsUnfinished)
+        if (vnode.Rules.AreBefore04 || !old.IsUnfinished)
         {
             return true;
         }
@@ -27,7 +27,7 @@ internal static class Debouncing
 
     /// <summary>Returns whether a waiting version gives way to its successor instead of being claimed.</summary>
     public static bool GivesWay(ApplyContext vnode, JobRow row) =>
-        vnode.Rules >= FeatureLevel.KeptWork
+        !vnode.Rules.AreBefore04
         && row.Successor is { } successor
         && !Pins.IsPinned(vnode, row)
         && (TakesOver(vnode, row, successor) || (Pins.IsLeftOver(vnode, row) && !vnode.IsExpired(successor)));
@@ -36,7 +36,7 @@ internal static class Debouncing
     /// successor replaces is not retried, so the job is then scheduled.</summary>
     public static JobState ReportedState(ApplyContext vnode, JobKey key, JobRow before, JobState state)
     {
-        var isReplaced = vnode.Rules >= FeatureLevel.KeptWork
+        var isReplaced = !vnode.Rules.AreBefore04
             && before.Successor is { } successor
             && vnode.Jobs.Find(key) is { IsUnfinished: true } waiting
             && TakesOver(vnode, waiting, successor);
@@ -95,7 +95,7 @@ internal static class Debouncing
             vnode.Output.CreatedCount++;
         }
 
-        if (vnode.Rules >= FeatureLevel.KeptWork && old?.Route == next.Route && LastFailureOf(old) is { } failure)
+        if (!vnode.Rules.AreBefore04 && old?.Route == next.Route && LastFailureOf(old) is { } failure)
         {
             next = next with { Attempts = [failure with { Number = AttemptRecord.InheritedNumber }] };
         }
@@ -118,7 +118,7 @@ internal static class Debouncing
             EndedClaim = isReported ? old.LastClaim : CommandNumber.None,
             EndedState = old.State,
         };
-        if (vnode.Rules >= FeatureLevel.KeptWork && old.IsUnfinished)
+        if (!vnode.Rules.AreBefore04 && old.IsUnfinished)
         {
             // A claim is not an attempt, so the requests of a version that is still scheduled are unsent.
             if (old.State == JobState.Scheduled)
@@ -147,7 +147,7 @@ internal static class Debouncing
     {
         { HasOwnAttempts: false } => old.Debounce?.NotBefore ?? default,
         { Attempts: [.., { Error: AttemptError.Postponed }] } => default,
-        { FailedCount: 0, LastClaim.Value: 0 } when vnode.Rules >= FeatureLevel.KeptWork => default,
+        { FailedCount: 0, LastClaim.Value: 0 } when !vnode.Rules.AreBefore04 => default,
         _ => old.Due,
     };
 

@@ -19,7 +19,7 @@ internal static class Pins
         }
 
         // A step of the clocks in either direction ends the pin.
-        return vnode.Rules < FeatureLevel.KeptWork
+        return vnode.Rules.AreBefore04
             || (state.PinCount > 0 && Math.Abs(vnode.Time - state.PinnedAt) < FirstMs << (state.PinCount - 1));
     }
 
@@ -34,7 +34,7 @@ internal static class Pins
         }
 
         var pinned = state with { IsPinned = true };
-        if (vnode.Rules >= FeatureLevel.KeptWork)
+        if (!vnode.Rules.AreBefore04)
         {
             pinned = pinned with { PinCount = Math.Min(state.PinCount + 1, CountMax), PinnedAt = vnode.Time };
         }

@@ -6,7 +6,7 @@ internal sealed class LanePlaces(ApplyContext vnode)
 {
     private LaneTable Lanes => vnode.Jobs.Lanes;
 
-    private bool KeepsOrder => vnode.Rules >= FeatureLevel.LaneOrder;
+    private bool KeepsOrder => !vnode.Rules.AreBefore04;
 
     /// <summary>Returns the row of a job that is about to wait: parked, or with a place.</summary>
     public JobRow Place(JobKey job, JobRow? old, JobRow next)

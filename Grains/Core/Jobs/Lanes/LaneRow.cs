@@ -34,8 +34,8 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>The database, the collection and the clustering key of the lane's jobs.</summary>
     public JobKey Key => key;
 
-    /// <summary>Whether the row has version 2, which needs <see cref="FeatureLevel.LaneOrder"/>. Only such a lane is in
-    /// the index of waits.</summary>
+    /// <summary>Whether the row has version 2, which the rules before 0.4.0 do not write. Only such a lane is in the
+    /// index of waits.</summary>
     public bool IsUpgraded { get; set; }
 
     /// <summary>The limits in force.</summary>
@@ -71,8 +71,8 @@ internal sealed class LaneRow(JobKey key)
     /// <summary>No job begins before this time.</summary>
     public UnixMs GapEnd { get; set; }
 
-    /// <summary>The last job that was written with a delay, until it begins or leaves. Only the rules below
-    /// <see cref="FeatureLevel.ConfinedTimes"/> read it.</summary>
+    /// <summary>The last job that was written with a delay, until it begins or leaves. Only the rules before 0.5.0
+    /// read it.</summary>
     public DelayedWrite? LastDelayed { get; set; }
 
     /// <summary>The trigger time of the first parked job, or a slightly earlier one before a refill; 0 for none.

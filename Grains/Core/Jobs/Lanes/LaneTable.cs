@@ -92,8 +92,8 @@ internal sealed class LaneTable(IRowStore store, RowProbe probe, DatabaseCounts 
     /// <summary>Returns the end of an open lane's gap before the present command.</summary>
     public UnixMs StoredGapEndOf(LaneRow lane) => _open[lane.Key].Stored.GapEnd;
 
-    /// <summary>Notes the time of a command that has the rules of <see cref="FeatureLevel.LaneOrder"/>. From then on,
-    /// each lane that is written is upgraded.</summary>
+    /// <summary>Notes the time of a command that has the rules of 0.4.0 or later. From then on, each lane that is
+    /// written is upgraded.</summary>
     public void NoteTime(CommandNumber command, UnixMs time)
     {
         Clock.Note(command, time, hasOldRows: IsUsed);

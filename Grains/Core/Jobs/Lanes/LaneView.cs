@@ -9,7 +9,7 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// <param name="HolderCount">The number of places that are taken.</param>
 public sealed record LaneView(JobKey Key, LaneTerms Terms, long ParkedCount, int HolderCount) : IListItem
 {
-    /// <summary>In the byte of the state: the fields of <see cref="FeatureLevel.LaneLimits"/> follow.</summary>
+    /// <summary>In the byte of the state: further fields follow.</summary>
     private const byte ExtendedFlag = 0x80;
 
     /// <summary>The trigger time of the first job that waits for a place; 0 if none waits, or it is unknown.</summary>

@@ -8,7 +8,7 @@ internal sealed class LaneWrites(ApplyContext vnode)
 {
     private LaneTable Lanes => vnode.Jobs.Lanes;
 
-    private bool KeepsOrder => vnode.Rules >= FeatureLevel.LaneOrder;
+    private bool KeepsOrder => !vnode.Rules.AreBefore04;
 
     /// <summary>Applies a create, a replacement or a debounce, and adds a warning about a likely mistake.</summary>
     public JobAnswer Apply(WriteJob write)

@@ -12,7 +12,7 @@ internal sealed class WrongTimes(ApplyContext vnode)
     private const int FallMsMax = LogClock.PauseMsMax;
 
     /// <summary>Whether the present rules confine wrong times. The older ones keep the order at any price.</summary>
-    public bool AreConfined => vnode.Rules >= FeatureLevel.ConfinedTimes;
+    public bool AreConfined => !vnode.Rules.AreBefore05;
 
     /// <summary>Returns whether a holder has begun under a clock that was far ahead. No other job begins so long before
     /// its trigger time.</summary>

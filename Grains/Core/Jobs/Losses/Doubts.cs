@@ -14,17 +14,11 @@ internal static class Doubts
     public static bool IsInDoubt(JobRow row) =>
         row is { State: JobState.Unknown, Attempts: [.., { Error: AttemptError.InDoubt }] } && row.FinishedAt == Never;
 
-    /// <summary>Returns whether a row needs <see cref="FeatureLevel.Doubts"/>.</summary>
-    public static bool AreInHistoryOf(JobRow row) =>
-        new List<AttemptRecord>(row.Attempts).Exists(static attempt => attempt.Error == AttemptError.InDoubt)
-        || (row.Successor is { } successor && AreInHistoryOf(successor));
-
     /// <summary>Returns whether an outdated row must be put in doubt. A dead job may have been redriven and delivered
     /// since, and the next bulk redrive would send it again.</summary>
     public static bool CanApplyTo(JobRow row) => row.IsUnfinished || (row.KeepsBody && !IsInDoubt(row));
 
-    /// <summary>Returns the row of a job in doubt, which needs <see cref="FeatureLevel.Doubts"/>. Of a
-    /// debounced job, only the newest version remains.</summary>
+    /// <summary>Returns the row of a job in doubt. Of a debounced job, only the newest version remains.</summary>
     /// <param name="row">The row as a store or a backup has it.</param>
     /// <param name="time">The time of the repair or the restore.</param>
     public static JobRow Of(JobRow row, UnixMs time)
@@ -43,6 +37,6 @@ internal static class Doubts
             Debounce = null,
             Requests = row.Requests,
         };
-        return inDoubt.EndedAs(JobState.Unknown, FeatureLevel.Doubts, endedAt: time, retainedFrom: Never);
+        return inDoubt.EndedAs(JobState.Unknown, ReplayRules.Current, endedAt: time, retainedFrom: Never);
     }
 }

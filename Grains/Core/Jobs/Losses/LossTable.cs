@@ -3,9 +3,9 @@ using TimeMachine.Core.Encoding;
 
 namespace TimeMachine.Core.Jobs.Losses;
 
-/// <summary>Stores the <see cref="LossList"/> of a vnode. Its row needs <see cref="FeatureLevel.Doubts"/>.</summary>
-/// <remarks>A restart after a lost majority may be applied below that level, so it writes no row. It counts as a loss
-/// of all keys, and enters the row with the next change. Format: docs/formats/keyspace.md.</remarks>
+/// <summary>Stores the <see cref="LossList"/> of a vnode.</summary>
+/// <remarks>A restart after a lost majority is older than this row, so it writes none. It counts as a loss of all
+/// keys, and enters the row with the next change. Format: docs/formats/keyspace.md.</remarks>
 internal sealed class LossTable(ApplyContext vnode)
 {
     public static readonly byte[] StateKey = [RowSpace.Meta, (byte)'x'];

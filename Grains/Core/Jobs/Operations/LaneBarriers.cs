@@ -24,7 +24,7 @@ internal sealed class LaneBarriers(ApplyContext vnode)
     /// <summary>Returns the operation that prevents a job from taking a place; null if there is none.</summary>
     public OperationRow? FindBlocking(JobKey job, JobRow row)
     {
-        for (var i = 0; i < Operations.RunningCount && vnode.Rules >= FeatureLevel.LaneOrder; i++)
+        for (var i = 0; i < Operations.RunningCount && !vnode.Rules.AreBefore04; i++)
         {
             var operation = Operations.Running(i);
             if (operation.IsChanging && Operations.MatchesKey(i, job) && Blocks(operation, job, row))

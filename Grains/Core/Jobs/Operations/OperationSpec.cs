@@ -51,12 +51,6 @@ public sealed record OperationSpec
         return (mine.Length == 0 || theirs.Length == 0 || mine == theirs) && (ChangesTimes || other.ChangesTimes);
     }
 
-    /// <summary>Returns the level that a start or a stop needs, with or without a check for conflicts.</summary>
-    internal FeatureLevel LevelNeeded(bool isChecked) => Filter.LevelNeeded
-        .With(FeatureLevel.CheckedStarts, isChecked)
-        .With(FeatureLevel.History, Action == BulkAction.Replay)
-        .With(FeatureLevel.Starters, StartedBy.Length > 0);
-
     internal static OperationSpec Read(ref ByteReader reader)
     {
         var id = reader.U128();

@@ -40,7 +40,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
 
     public UInt128 Hash { get; private set; }
 
-    /// <summary>Whether the present command follows <see cref="FeatureLevel.KeptWork"/>.</summary>
+    /// <summary>Whether the present command has the rules of 0.4.0 or later.</summary>
     public bool SeesSuccessors { get; set; }
 
     /// <summary>All operations, in the order of their starts.</summary>
@@ -59,7 +59,7 @@ internal sealed class OperationTable(IRowStore store, RowProbe probe)
     public List<OperationRow> Of(string database) =>
         new List<OperationRow>(_rows.Values).FindAll(row => row.Spec.Filter.Database == database);
 
-    /// <summary>The time of the present command; 0 below <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// <summary>The time of the present command; 0 by the rules before 0.4.0.</summary>
     public UnixMs Time { get; set; }
 
     /// <summary>Returns whether an unknown operation may start. It may not if it is so old that the vnode could have

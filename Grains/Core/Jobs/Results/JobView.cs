@@ -59,8 +59,7 @@ public sealed record JobView : IListItem
     /// <summary>Whether the job was cancelled during its open attempt.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>The random part of the <c>webhook-id</c>. Only the read of a single job has it, from
-    /// <see cref="FeatureLevel.History"/> on.</summary>
+    /// <summary>The random part of the <c>webhook-id</c>. Only the read of a single job has it.</summary>
     public ulong? Salt { get; init; }
 
     /// <summary>The worker that runs the job; null if there is none, or it has given no name.</summary>

@@ -10,8 +10,8 @@ internal sealed class FinishedJobs(IRowStore store, RowProbe probe, JobOptions o
     public static readonly byte[] StateKey = [RowSpace.Meta, (byte)'f'];
     private const byte FormatVersion = 1;
 
-    /// <summary>Whether the cluster is known to have <see cref="FeatureLevel.StoredSums"/>. Until then, checkpoints and
-    /// snapshots must stay readable by older nodes.</summary>
+    /// <summary>Whether an entry had the rules of 0.4.0 or later. Until then, the sums stay in memory and in the meta
+    /// row.</summary>
     private bool _hasRows;
 
     /// <summary>Delivered, cancelled and expired jobs.</summary>
@@ -42,9 +42,9 @@ internal sealed class FinishedJobs(IRowStore store, RowProbe probe, JobOptions o
     }
 
     /// <summary>Moves sums from memory to rows. It is called before the commands of each entry.</summary>
-    public void BeginEntry(FeatureLevel rules)
+    public void BeginEntry(ReplayRules rules)
     {
-        _hasRows |= rules >= FeatureLevel.StoredSums;
+        _hasRows |= !rules.AreBefore04;
         if (_hasRows)
         {
             Done.MoveToRows(options.RecentMinutesMax);

@@ -31,7 +31,7 @@ internal sealed record JobRow
     public UnixMs Due { get; init; }
 
     /// <summary>The time from which the wait for a retry was computed. It is 0 if there was none, while the job has a
-    /// place in a lane, and below <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// place in a lane, and by the rules before 0.4.0.</summary>
     public UnixMs ArmedAt { get; init; }
 
     public UnixMs CreatedAt { get; init; }
@@ -191,7 +191,7 @@ internal sealed record JobRow
     /// <paramref name="isForReplay"/> is set. Otherwise the rules decide whether it keeps its last attempt.</summary>
     public JobRow EndedAs(
         JobState state,
-        FeatureLevel rules,
+        ReplayRules rules,
         UnixMs endedAt = default,
         UnixMs retainedFrom = default,
         bool isForReplay = false) => this with
@@ -327,8 +327,8 @@ internal sealed record JobRow
     private JobContent ContentOfFinished(bool isForReplay) =>
         isForReplay ? Content.WithProgress(null) : Content.WithoutBody();
 
-    private AttemptRecord[] HistoryOfFinished(FeatureLevel rules) =>
-        rules >= FeatureLevel.LastAttempts && AttemptRecord.LastOf(Attempts, AttemptCount) is { } last ? [last] : [];
+    private AttemptRecord[] HistoryOfFinished(ReplayRules rules) =>
+        !rules.AreBefore04 && AttemptRecord.LastOf(Attempts, AttemptCount) is { } last ? [last] : [];
 
     private static bool IsTime(UnixMs time) => time.Value is >= 0 and <= TimeMsMax;
 }

@@ -4,7 +4,7 @@ using TimeMachine.Core.Encoding;
 namespace TimeMachine.Core.Jobs;
 
 /// <summary>A <see cref="FinishedSum"/> for each minute, in memory and in the order of time.</summary>
-/// <remarks>Below <see cref="FeatureLevel.StoredSums"/> this holds the whole retention, which may be a million minutes.
+/// <remarks>By the rules before 0.4.0, this holds the whole retention, which may be a million minutes.
 /// So a minute takes only 32 bytes, and an insert moves only the minutes of one block.</remarks>
 internal sealed class MinuteSums
 {

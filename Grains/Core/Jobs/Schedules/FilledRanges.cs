@@ -75,7 +75,7 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
     public TimeRange? Gap { get; init; }
 
     /// <summary>The latest skipped time that the cursor has returned over, apart from outages and duplicates; 0 for
-    /// none. That needs <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// none.</summary>
     public UnixMs SkippedThrough { get; init; }
 
     private int Flags => (Forgotten is null ? 0 : ForgottenFlag)
@@ -120,8 +120,7 @@ public sealed record FilledRanges(ImmutableArray<FilledRange> Ranges, TimeRange?
         return Gap?.From > time ? Gap.Value.From - 1 : Forgotten!.Value.To;
     }
 
-    /// <summary>Begins to record the gap, if a range is about to be forgotten. That needs
-    /// <see cref="FeatureLevel.Corrections"/>.</summary>
+    /// <summary>Begins to record the gap, if a range is about to be forgotten.</summary>
     internal FilledRanges WithGapRecorded() =>
         Gap is null && Ranges.Length >= RangesMax - 1 ? this with { Gap = default(TimeRange) } : this;
 

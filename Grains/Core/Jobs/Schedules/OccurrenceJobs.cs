@@ -19,7 +19,7 @@ internal readonly struct OccurrenceJobs(ApplyContext vnode, JobKey schedule)
         }
 
         var (jobs, finished) = (new OccurrenceJobs(vnode, key), row.Finished.RemoveAll(known => known.Name == name));
-        var place = vnode.Rules >= FeatureLevel.KeepNewest ? jobs.PlaceOf(nominal, finished) : finished.Length;
+        var place = !vnode.Rules.AreBefore01 ? jobs.PlaceOf(nominal, finished) : finished.Length;
         finished = finished.Insert(place, new FinishedOccurrence(name, state));
         var excess = Math.Clamp(finished.Length - row.Definition.KeepLast, 0, ErasedMax);
         foreach (var old in finished.AsSpan(0, excess))

@@ -161,7 +161,7 @@ internal readonly struct ScheduleAlerts(ApplyContext vnode, JobKey schedule)
     /// <summary>Returns whether a job is a run whose success also counts for a time after its start. That holds if the
     /// schedule is overdue, or if the time had to give way to the run.</summary>
     private bool IsCoveringRun(ScheduleRow row, string name) =>
-        vnode.Rules >= FeatureLevel.OpenAlerts
+        !vnode.Rules.AreBefore04
         && OccurrenceId.IsRun(name)
         && (row.Watch.IsOverdue || row.Definition.Overlap != OverlapPolicy.Allow);
 

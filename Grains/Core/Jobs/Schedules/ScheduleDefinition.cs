@@ -63,15 +63,6 @@ public sealed record ScheduleDefinition
     /// <summary>Null if the schedule sends no alerts.</summary>
     public AlertTerms? Alert { get; init; }
 
-    /// <summary>The lowest feature level at which the definition may be written.</summary>
-    public FeatureLevel LevelNeeded => FeatureLevel.Schedules
-        .With(FeatureLevel.ScheduleOptions, PausesWithRoute || !Content.Tags.IsEmpty)
-        .With(FeatureLevel.ScheduleOptions, Timetable is not { Dialect: CronDialect.None, Calendar: null })
-        .With(FeatureLevel.Alerts, Alert is not null)
-        .With(FeatureLevel.Lanes, Content.Lane.IsSet)
-        .With(FeatureLevel.OpenAlerts, Alert is { OnRecovery: true })
-        .With(FeatureLevel.ReplacedRuns, ReplacesRetries);
-
     /// <summary>The size of the parts that can be large: the timetable, the content and the alert.</summary>
     internal int Bytes
     {

@@ -18,9 +18,6 @@ public sealed class SchedulePlanner(ITimeZones zones)
     /// <summary>Identifies the time-zone data in rows; never 0.</summary>
     public ulong Edition { get; } = XxHash32.HashToUInt32(System.Text.Encoding.UTF8.GetBytes(zones.Version)) + 1UL;
 
-    /// <summary>The cluster's feature level.</summary>
-    public FeatureLevel Level { get; set; } = FeatureLevel.Newest;
-
     /// <summary>Returns a command that creates one job, skips times, or only says when to look again.</summary>
     public AdvanceSchedule Plan(JobKey key, ScheduleRow row, UnixMs now, bool isRoutePaused = false)
     {
@@ -32,7 +29,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
             Step = row.Step,
             ZoneEdition = timetable.Zone == UtcOnly.Id ? 0 : Edition,
             Missed = row.IsSuspended ? new MissedTimes(now, SkipReason.Paused) : row.Missed,
-            CutsDelay = Level >= FeatureLevel.ScheduleBounds && !HasSleptPastEnd(key, row),
+            CutsDelay = !HasSleptPastEnd(key, row),
         };
         if (row.State == ScheduleState.Deleted || row.CountLeft == 0)
         {
@@ -84,7 +81,7 @@ public sealed class SchedulePlanner(ITimeZones zones)
         return row;
     }
 
-    /// <summary>A lower level has planned this job for after the end. Cut now, it would count as missed.</summary>
+    /// <summary>An older release has planned this job for after the end. Cut now, it would count as missed.</summary>
     private static bool HasSleptPastEnd(JobKey key, ScheduleRow row) =>
         row.Definition.Timetable.End is var end && end != default && row.WakeAt > end
         && row.WakeAt == new JobDelay(row.Definition.DelayMsOf(key), End: default).CreationOf(row.Next);

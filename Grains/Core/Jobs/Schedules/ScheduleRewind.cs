@@ -27,7 +27,7 @@ internal static class ScheduleRewind
 
     /// <summary>Returns whether a nominal time ran under a wrong clock, and now lies in the future again.</summary>
     public static bool IsLeftAhead(ApplyContext vnode, ScheduleRow row, UnixMs nominal) =>
-        vnode.Rules >= FeatureLevel.Corrections && IsAhead(row, nominal, vnode.Time);
+        !vnode.Rules.AreBefore04 && IsAhead(row, nominal, vnode.Time);
 
     public static ScheduleRow Apply(ApplyContext vnode, JobKey key, ScheduleRow row)
     {

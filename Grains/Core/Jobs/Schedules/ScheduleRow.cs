@@ -150,12 +150,6 @@ public sealed record ScheduleRow
         && Watch.IsPlausible && (Definition.Alert is not null || Watch == default)
         && (State == ScheduleState.Active || Watch.Awaited == default);
 
-    internal FeatureLevel LevelNeeded => Definition.LevelNeeded.With(
-        FeatureLevel.ScheduleBounds,
-        Array.Exists([.. Skips], static (SkippedTimes run) => run.Reason == SkipReason.Updated))
-        .With(FeatureLevel.OpenAlerts, Watch.Closed != default)
-        .With(FeatureLevel.Corrections, Settled.Gap is not null || Settled.SkippedThrough != default);
-
     internal NewestOccurrence? Newest { get; init; }
 
     internal RequestMemory Requests { get; init; }

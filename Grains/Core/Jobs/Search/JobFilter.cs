@@ -41,12 +41,6 @@ public sealed record JobFilter
     /// <summary>The job's <see cref="FailureReason"/>; empty for any job.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>The lowest feature level at which other nodes can read this filter.</summary>
-    public FeatureLevel LevelNeeded => FeatureLevel.Search
-        .With(FeatureLevel.History, IsReplayableOnly)
-        .With(FeatureLevel.Reasons, Reason.Length > 0)
-        .With(FeatureLevel.LaneIds, LaneId.Length > 0);
-
     /// <summary>The states that a matching job can have.</summary>
     public StateSet PossibleStates => States
         .Intersect(Finished == TimeWindow.Always ? StateSet.All : StateSet.Finished)

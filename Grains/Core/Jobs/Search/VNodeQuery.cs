@@ -55,9 +55,7 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     public long StepCount => StepMs <= 0 ? 0 : ((Filter.Due.To - Filter.Due.From - 1) / StepMs) + 1;
 
     /// <summary>The lowest feature level at which other nodes can read this query.</summary>
-    public FeatureLevel LevelNeeded => Filter.LevelNeeded
-        .With(FeatureLevel.Reasons, Kind == QueryKind.Reasons)
-        .With(FeatureLevel.Undecided, Kind == QueryKind.Undecided);
+    public FeatureLevel LevelNeeded => FeatureLevel.Floor.With(FeatureLevel.Undecided, Kind == QueryKind.Undecided);
 
     internal static VNodeQuery Read(ref ByteReader reader)
     {

@@ -107,7 +107,7 @@ internal sealed class Eraser(
     }
 
     /// <summary>The store is merged, but the pass must not count.</summary>
-    private void EndOverdueStore() => Skip("it still has an old bulk operation. Those expire from feature level 6 on");
+    private void EndOverdueStore() => Skip("it still has an old bulk operation");
 
     private void EndStore() => Continue(next: null, Loop.Now + (PeriodMs / PausesPart / Loop.Core.Replicas.Count));
 }

@@ -26,8 +26,8 @@ public interface IRowDisk
     {
     }
 
-    /// <summary>Sets the cluster's feature level, and whether this node is the only voter of all its groups.</summary>
-    public void Configure(FeatureLevel level, bool isOnlyCopy)
+    /// <summary>Sets whether this node is the only voter of all its groups.</summary>
+    public void Configure(bool isOnlyCopy)
     {
     }
 

@@ -43,13 +43,9 @@ public sealed record BackupPage
     /// </summary>
     public IReadOnlyList<(JobKey Key, LaneTerms Terms)> FixedLanes { get; init; } = [];
 
-    /// <summary>Whether a job has a lane. A restore must not drop that, so it needs <see cref="FeatureLevel.Lanes"/>.
-    /// </summary>
+    /// <summary>Whether a job has a lane.</summary>
     public bool HasLanes => new List<StoredJob>(Jobs).Exists(
         static job => job.Row.Content.Lane.IsSet || job.Row.Successor is { Content.Lane.IsSet: true });
-
-    /// <summary>Whether a job is or was in doubt, which needs <see cref="FeatureLevel.Doubts"/>.</summary>
-    public bool HasDoubts => new List<StoredJob>(Jobs).Exists(static job => Doubts.AreInHistoryOf(job.Row));
 
     /// <summary>Counts the jobs of a database, or all jobs if it is null.</summary>
     public int CountJobs(string? database)
@@ -68,12 +64,11 @@ public sealed record BackupPage
     /// <summary>The vnode that held the jobs; null if the backup has not recorded it.</summary>
     internal VNodeId? VNode { get; init; }
 
-    /// <summary>Encodes a page of jobs. Their vnode needs <see cref="FeatureLevel.Origins"/>.</summary>
+    /// <summary>Encodes a page of jobs.</summary>
     public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId? vnode = null) =>
         Encode(BackupKind.Jobs, jobs, WriteJob, vnode);
 
-    /// <summary>Like the other overload, with lanes that need <see cref="FeatureLevel.LaneLimits"/>. They are part of a
-    /// page of jobs, so that every release of <c>tm</c> passes them on.</summary>
+    /// <summary>Like the other overload, with lanes that have fixed limits.</summary>
     public static byte[] Encode(IReadOnlyList<BackupRow> jobs, VNodeId vnode, IReadOnlyList<LaneView> fixedLanes) =>
         Encode(BackupKind.Jobs, jobs, WriteJob, vnode, fixedLanes);
 

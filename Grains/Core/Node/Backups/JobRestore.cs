@@ -54,7 +54,7 @@ public sealed record JobRestore
     /// </summary>
     public IReadOnlySet<JobKey> Cancelled { get; init; } = new HashSet<JobKey>();
 
-    /// <summary>Whether the limits of databases apply. It needs <see cref="FeatureLevel.GrowthLimits"/>.</summary>
+    /// <summary>Whether the limits of databases apply.</summary>
     public bool ChecksLimits { get; init; }
 
     /// <summary>Routes that have sent nothing since the backup began.</summary>
@@ -67,9 +67,6 @@ public sealed record JobRestore
 
     /// <summary>The routes of this cluster, including those restored from the backup.</summary>
     public required RouteTable Routes { get; init; }
-
-    /// <summary>The cluster's feature level. Jobs lose the fields that it does not allow.</summary>
-    public FeatureLevel Level { get; init; } = FeatureLevel.Newest;
 
     /// <summary>The log index from which new versions are counted.</summary>
     public LogIndex NumbersFrom => Numbered + VersionsApart;
@@ -233,8 +230,7 @@ public sealed record JobRestore
     private JobContent ContentOf(in StoredJob job, VNodeId? source)
     {
         var origin = job.Row.Content.OriginVNode ?? (ushort?)source?.Value;
-        var content = job.Row.Content with { OriginVNode = origin == VNodeOf(job.Key).Value ? null : origin };
-        return content.AtLevel(Level);
+        return job.Row.Content with { OriginVNode = origin == VNodeOf(job.Key).Value ? null : origin };
     }
 
     /// <summary>Restores only the successor if the earlier version cannot continue, or may have been replaced.
@@ -248,30 +244,13 @@ public sealed record JobRestore
         }
 
         var successor = Prepare(new StoredJob(job.Key, next, IsClaimed: false), source);
-        var goesOn = Level >= FeatureLevel.KeptWork && row.IsUnfinished && next.Due > Now;
+        var goesOn = row.IsUnfinished && next.Due > Now;
         return goesOn ? row.WithSuccessor(successor) : successor with { Requests = row.Requests };
     }
 
     private JobRow Prepare(in StoredJob job, VNodeId? source)
     {
         var row = Adapt(job, source);
-        if (Level < FeatureLevel.KeptWork && row.Attempts is [{ Number: AttemptRecord.InheritedNumber }, ..])
-        {
-            row = row with { Attempts = new List<AttemptRecord>(row.Attempts)[1..] };
-        }
-
-        if (Level < FeatureLevel.WorkDetails)
-        {
-            var all = new List<AttemptRecord>(row.Attempts).ConvertAll(one => one.AtLevel(Level));
-            row = row with { Attempts = all.FindAll(static one => one.HasValue).ConvertAll(static one => one!.Value) };
-        }
-
-        var keepsHistory = JobRow.KeepsAttempts(row.State) || (row.IsReplayable && Level >= FeatureLevel.History);
-        if (!keepsHistory && Level < FeatureLevel.LastAttempts)
-        {
-            row = row.EndedAs(row.State, Level, row.EndedAt, row.FinishedAt);
-        }
-
         var isOverdue = row.Due <= Now;
         if (!row.IsUnfinished || !(isOverdue || job.IsClaimed))
         {
@@ -280,7 +259,7 @@ public sealed record JobRestore
 
         if (row.Due < ExpireBefore)
         {
-            return row.EndedAs(JobState.Expired, Level);
+            return row.EndedAs(JobState.Expired, ReplayRules.Current);
         }
 
         // An attempt that was open when the route was paused may have arrived.

@@ -23,14 +23,6 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        // A trace may be dropped, but a job without its tags would escape searches and bulk operations.
-        if ((!request.Content.Tags.IsEmpty && node.Engine.Level < FeatureLevel.Search)
-            || node.Engine.Level < request.KindLevel)
-        {
-            OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
-            return;
-        }
-
         if (isNewWork && node.KnownRoutes.RefusalFor(group, request.Content.Route) != ErrorCode.None)
         {
             routeWaits.Defer(new WriteCall(this, token, group, request), request.Content.Route, now, output);
@@ -49,11 +41,8 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        var asked = request.LevelNeeded <= node.Engine.Level
-            ? request
-            : request with { Content = request.Content.AtLevel(node.Engine.Level) };
-        var command = asked.ToCommand(time, node.NextSalt(), node.Routes.Revision);
-        if (request.MayBeDelayedInLane && node.Engine.Level >= FeatureLevel.LaneOrder)
+        var command = request.ToCommand(time, node.NextSalt(), node.Routes.Revision);
+        if (request.MayBeDelayedInLane)
         {
             command = command with { HasDelay = true };
         }

@@ -27,7 +27,7 @@ internal sealed class KeyReads(NodeContext node) : IWaiterOwner
     {
         var read = _reads.Take(token);
         var found = answer.IsOk ? Look(read.Group, read.Call, now, output) : answer;
-        node.Calls.Answer(read.Token, OlderViews.AtLevel(found, node.Engine.Level), output);
+        node.Calls.Answer(read.Token, found, output);
     }
 
     /// <summary>Reads the rows that are applied so far, without confirming that this node leads.</summary>

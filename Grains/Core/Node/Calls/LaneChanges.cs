@@ -8,7 +8,7 @@ internal sealed class LaneChanges(NodeContext node, LimitedWrites limited) : IWr
     public void Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output)
     {
         var change = (ChangeLane)call;
-        if (node.Engine.Level < change.LevelNeeded || !node.Clock.TryNow(group, now, out var time))
+        if (!node.Clock.TryNow(group, now, out var time))
         {
             OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
             return;

@@ -59,7 +59,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
         {
             if (ReadOn(list, now, output) is { } answer)
             {
-                node.Calls.Answer(list.Read.Token, OlderViews.AtLevel(answer, node.Engine.Level), output);
+                node.Calls.Answer(list.Read.Token, answer, output);
                 return;
             }
 

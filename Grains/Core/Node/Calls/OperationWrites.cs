@@ -9,7 +9,7 @@ internal sealed class OperationWrites(NodeContext node)
 {
     public void Serve(ulong token, GroupId group, ChangeOperation call, MonoMs now, NodeOutput output)
     {
-        if (node.Engine.Level < call.LevelNeeded || !node.Clock.TryNow(group, now, out var time))
+        if (!node.Clock.TryNow(group, now, out var time))
         {
             OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
             return;

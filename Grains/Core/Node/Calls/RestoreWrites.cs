@@ -12,10 +12,9 @@ internal sealed class RestoreWrites(NodeContext node, LimitedWrites limited) : I
         // With an old route table, a fence could stop the block halfway. Its stored jobs would count as skipped.
         var hasRoutes = node.Gate.IsConfirmed(now);
         var hasTime = node.Clock.TryNow(group, now, out var time);
-        var hasLevel = call is not FillVNode || call.LevelNeeded <= node.Engine.Level;
         var refusal = call.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest
             : node.Room.IsFull(group, now) ? ErrorCode.StorageFull
-            : hasTime && hasRoutes && hasLevel ? ErrorCode.None
+            : hasTime && hasRoutes ? ErrorCode.None
             : ErrorCode.Overloaded;
         if (refusal != ErrorCode.None)
         {

@@ -21,7 +21,6 @@ internal sealed class ScheduleWrites(
 
         var hasTime = node.Clock.TryNow(group, now, out var time);
         var refusal = command is null || request.PayloadBytes > JobContent.MetaBytesMax ? ErrorCode.InvalidRequest
-            : node.Engine.Level < command.LevelNeeded ? ErrorCode.Unavailable
             : !hasTime ? ErrorCode.Overloaded
             : RefusalOf(group, command, now, output);
         if (refusal != ErrorCode.None)
@@ -31,7 +30,7 @@ internal sealed class ScheduleWrites(
         }
 
         command = command! with { Time = time, RouteRevision = node.Routes.Revision, Salt = node.NextSalt() };
-        if (command is PutSchedule put && node.Engine.Level >= FeatureLevel.ScheduleBounds)
+        if (command is PutSchedule put)
         {
             var found = reads.Look(group, new GetSchedule { Key = put.Key }, now, output);
             if (found.Code is not (ErrorCode.None or ErrorCode.ScheduleNotFound))

@@ -1,5 +1,4 @@
 using TimeMachine.Core.Calls;
-using TimeMachine.Core.Cluster;
 
 namespace TimeMachine.Core.Node;
 
@@ -64,8 +63,7 @@ internal sealed class VNodeCalls : IWriteOwner
     {
         switch (call)
         {
-            case JobRequest or RestoreJobBlock
-                when FirstStart.IsWaiting(_node.Options.System.ExpectedNodes, _node.Engine.Level):
+            case { IsRead: false } when _node.IsFirstStart:
                 OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
                 break;
             case KeyedCall { IsNewWork: true } when _node.Replicas[group].Store.IsBehind:

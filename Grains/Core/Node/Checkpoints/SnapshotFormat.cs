@@ -15,7 +15,7 @@ internal static class SnapshotFormat
 
     public const int KeyBytesMax = 64 * 1024;
 
-    /// <summary>Only a meta row can be this large: it lists the routes and databases of a vnode, and below
-    /// <see cref="FeatureLevel.StoredSums"/> each minute of its retention.</summary>
+    /// <summary>Only a meta row can be this large: it lists the routes and databases of a vnode, and in old data
+    /// each minute of its retention.</summary>
     public const int ValueBytesMax = 512 * 1024 * 1024;
 }

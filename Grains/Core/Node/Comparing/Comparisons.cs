@@ -39,7 +39,7 @@ internal sealed class Comparisons(NodeContext node) : Duty
         _nextAt = now + _intervalMs;
         EndAll();
         var replicas = node.Replicas.InOrder;
-        if (node.Engine.Level >= FeatureLevel.Comparisons && replicas.Count > 0)
+        if (replicas.Count > 0)
         {
             _turn = (_turn + 1) % replicas.Count;
             foreach (var group in ListDisputed().Union([replicas[_turn].Group]))
@@ -101,8 +101,7 @@ internal sealed class Comparisons(NodeContext node) : Duty
 
     private ErrorCode Respond(in NodeMessage request, NodeOutput output)
     {
-        var maySend = node.Engine.Level >= FeatureLevel.Comparisons && request.From != node.Self;
-        if (maySend && IntactReplicaOf(request.Group) is { } replica)
+        if (request.From != node.Self && IntactReplicaOf(request.Group) is { } replica)
         {
             var body = MarksOf(replica).Encode();
             output.Messages.Add(node.Messenger.Wrap(request.From, NodeMessageKind.HashResponse, request.Group, body));

@@ -48,7 +48,7 @@ internal sealed class BulkOperations(NodeContext node) : VNodeDuty<Upkeep>(node)
         {
             End(upkeep.Group);
         }
-        else if (Node.Clock.TryNow(upkeep.Group, now, out var time) && Node.Engine.Level >= FeatureLevel.Search
+        else if (Node.Clock.TryNow(upkeep.Group, now, out var time)
             && Node.Routes.Revision >= upkeep.Jobs.RouteFloor)
         {
             ProposeStep(upkeep, time, now, output);

@@ -51,7 +51,7 @@ internal sealed class LaneRounds(NodeContext node) : VNodeDuty<LaneRounds.LedLan
 
     protected override void Step(LedLanes led, MonoMs now, NodeOutput output)
     {
-        if (!Node.Clock.TryNow(led.Group, now, out var time) || Node.Engine.Level < FeatureLevel.Lanes)
+        if (!Node.Clock.TryNow(led.Group, now, out var time))
         {
             led.RetryAt = now + RetryMs;
         }
@@ -81,16 +81,13 @@ internal sealed class LaneRounds(NodeContext node) : VNodeDuty<LaneRounds.LedLan
         _clockCheckAt = Led.Count > 0 ? now + ClockCheckEveryMs : MonoMs.Never;
         foreach (var led in Led.Values)
         {
-            if (Node.Clock.TryNow(led.Group, now, out var time) && NeedsRewind(led, time))
+            if (Node.Clock.TryNow(led.Group, now, out var time) && led.Rewinder.IsNeeded(time))
             {
                 led.HasMore = true;
                 QueueRound(led, now);
             }
         }
     }
-
-    private bool NeedsRewind(LedLanes led, UnixMs time) =>
-        Node.Engine.Level >= FeatureLevel.LaneOrder && led.Rewinder.IsNeeded(time);
 
     private void QueueRound(LedLanes led, MonoMs now)
     {
@@ -106,7 +103,7 @@ internal sealed class LaneRounds(NodeContext node) : VNodeDuty<LaneRounds.LedLan
     private List<JobCommand> Plan(LedLanes led, UnixMs time)
     {
         List<JobCommand> commands = [.. LanePlanner.Plan(led.Jobs.VNode, time, out var hasMore)];
-        var needsRewind = NeedsRewind(led, time);
+        var needsRewind = led.Rewinder.IsNeeded(time);
         if (needsRewind && led.Rewinder.Plan(time) is { } rewind)
         {
             commands.Add(rewind);

@@ -27,7 +27,7 @@ internal sealed class Leftovers(NodeContext node) : VNodeDuty<Leftovers.Work>(no
 
     protected override Work? TryBegin(GroupReplica replica, JobStateMachine jobs, MonoMs now)
     {
-        if (!HasLeftovers(jobs) || Node.Engine.Level < FeatureLevel.Leftovers)
+        if (!HasLeftovers(jobs))
         {
             return null;
         }

@@ -15,7 +15,7 @@ internal sealed class MarkRenewals(NodeContext node) : VNodeDuty<MarkRenewals.Pa
 
     protected override Pass? TryBegin(GroupReplica replica, JobStateMachine jobs, MonoMs now)
     {
-        if (jobs.ParkedCount == 0 || Node.Engine.Level < FeatureLevel.Leftovers)
+        if (jobs.ParkedCount == 0)
         {
             return null;
         }
@@ -87,7 +87,6 @@ internal sealed class MarkRenewals(NodeContext node) : VNodeDuty<MarkRenewals.Pa
         }
 
         _batch.Clear();
-        _batch.Level = Node.Engine.Level;
         var isWhole = commands.TrueForAll(_batch.TryAdd);
         Invariant.Require(isWhole);
         return TryProposeEntry(pass, _batch.Payload, now);

@@ -47,27 +47,17 @@ internal sealed class Quotas(NodeContext node, LimitedWrites writes) : Duty
         }
 
         writes.ResumeDeferred(now, output);
-        if (_rounds.HasRequests && node.Engine.Level >= FeatureLevel.Contacts)
+        if (_rounds.HasRequests)
         {
             _rounds.NoteContacts(node.Peers, now);
         }
 
-        var hasAnswers = node.Engine.Level >= FeatureLevel.UsageChecks;
-        _usage.HasNews |= _rounds.Advance(now, node.Routes.Revision, hasAnswers, _questions);
+        _usage.HasNews |= _rounds.Advance(now, node.Routes.Revision, _questions);
         foreach (var (room, round) in _questions)
         {
-            var check = _usage.CheckOf(room, round, isAnswer: false);
             _writer.Clear();
-            if (hasAnswers)
-            {
-                check.Write(_writer);
-            }
-            else
-            {
-                UsageReports.Write(_writer, [(room.Name, check.Applied + check.Pending)], isWhole: false);
-            }
-
-            PostToPeers(hasAnswers ? NodeMessageKind.UsageCheck : NodeMessageKind.DatabaseUsage, output);
+            _usage.CheckOf(room, round, isAnswer: false).Write(_writer);
+            PostToPeers(NodeMessageKind.UsageCheck, output);
         }
 
         _questions.Clear();

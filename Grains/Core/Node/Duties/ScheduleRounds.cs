@@ -132,7 +132,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
             var command = planner.Plan(keys[i], row, time, IsRoutePaused(row)) with
             {
                 IsRouteDeleted = IsRouteDeleted(routes, row),
-                Closed = planner.Level >= FeatureLevel.OpenAlerts ? _hours.Of(row, time) : default,
+                Closed = _hours.Of(row, time),
                 AwaitedSince = row.Watch.AwaitedSince,
             };
             var suspends = command.ZoneEdition == ScheduleRow.SuspendedEdition;
@@ -167,8 +167,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         }
     }
 
-    private bool NeedsHours(ScheduleRow row, UnixMs time) =>
-        planner.Level >= FeatureLevel.OpenAlerts && (row.Watch.FollowsHours || row.Deadline <= time);
+    private static bool NeedsHours(ScheduleRow row, UnixMs time) => row.Watch.FollowsHours || row.Deadline <= time;
 
     /// <summary>A table that is older than the schedule says nothing about its route.</summary>
     private bool IsRoutePaused(ScheduleRow row) => routes.Revision < row.RouteRevision

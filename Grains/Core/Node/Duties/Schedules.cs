@@ -42,7 +42,6 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
 
         _nextRoundAt = MonoMs.Never;
         _routesSeen = Node.Routes.Revision;
-        _planner.Level = Node.Engine.Level;
         _schedulesLeft = SchedulesPerTurn;
         var first = _firstPlanned;
         var isAnyWaiting = false;
@@ -122,8 +121,7 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
     private MonoMs RunRound(LedSchedules led, MonoMs now, NodeOutput output)
     {
         const int BlockedRetryMs = 100;
-        if (!Node.Clock.TryNow(led.Group, now, out var time) || Node.Room.IsFull(led.Group, now)
-            || Node.Engine.Level < FeatureLevel.Schedules)
+        if (!Node.Clock.TryNow(led.Group, now, out var time) || Node.Room.IsFull(led.Group, now))
         {
             return now + BlockedRetryMs;
         }

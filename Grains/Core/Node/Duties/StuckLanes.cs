@@ -86,7 +86,7 @@ internal sealed class StuckLanes(NodeContext node) : VNodeDuty<StuckLanes.Pass>(
     {
         foreach (var holder in lane.Holders.FindAll(holder => !vnode.Jobs.IsClaimed(holder.Position.Job)))
         {
-            if (WrongTimes.IsLeftAhead(holder, time) && Node.Engine.Level >= FeatureLevel.ConfinedTimes)
+            if (WrongTimes.IsLeftAhead(holder, time))
             {
                 // Any command that visits the lane takes the place away.
                 return new RewindLanes { Time = time, Lanes = [lane.Key] };
@@ -115,8 +115,7 @@ internal sealed class StuckLanes(NodeContext node) : VNodeDuty<StuckLanes.Pass>(
             return isProven ? end : null;
         }
 
-        var isReplaced = row.RouteRevision < route.Created && Node.Engine.Level >= FeatureLevel.ReplacedRoutes;
-        return isReplaced ? end with { RouteCreated = route.Created } : null;
+        return row.RouteRevision < route.Created ? end with { RouteCreated = route.Created } : null;
     }
 
     internal sealed class Pass(GroupReplica replica) : VNodeWork(replica, new RowWait(FetchPriority.Bulk))

@@ -24,7 +24,7 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
         if (node.Gate.TakeRequest(now) is { } request)
         {
             node.Gate.AskBy(Cadence.Next(now, node.Clock.Due.Own(now), PermitTiming.RequestEveryMs));
-            Send(request.AtLevel(node.Engine.Level) with { LevelMax = node.Engine.LevelMax }, now, output);
+            Send(request with { LevelMax = node.Engine.LevelMax }, now, output);
         }
     }
 
@@ -96,6 +96,7 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
             node.Routes.Losses = machine.Routes.Losses;
         }
 
+        node.HasAgreedLevel |= machine.Level != FeatureLevel.None;
         node.Engine.TryFollow(machine.Level);
     }
 

@@ -38,7 +38,6 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        node.Trigger.Level = node.Engine.Level;
         if (node.Proposer.HasWork)
         {
             node.Trigger.HastenOutcomes();
@@ -310,7 +309,7 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
     {
         if (node.Messenger.LeaderOf(open.Group) is { } leader)
         {
-            if (leader != node.Self && node.Engine.Level >= FeatureLevel.OpenAttempts)
+            if (leader != node.Self)
             {
                 Tell(leader, NodeMessageKind.OpenAttempts, open.Group, open.Encode(), output);
             }

@@ -26,8 +26,7 @@ internal sealed class WaitRewinds(NodeContext node) : VNodeDuty<WaitRewinds.Rewi
 
     /// <summary>Returns whether a schedule is ahead of a corrected clock, and is about to be rewound.</summary>
     public bool WillRewind(GroupId group, ScheduleRow row, UnixMs time) =>
-        Node.Engine.Level >= FeatureLevel.Corrections
-        && ScheduleRewind.IsNeeded(row with { IsWaiting = false }, time)
+        ScheduleRewind.IsNeeded(row with { IsWaiting = false }, time)
         && Led.TryGetValue(group, out var rewind)
         && (rewind.IsRunning || rewind.Rewinder.IsNeeded(time));
 
@@ -78,9 +77,7 @@ internal sealed class WaitRewinds(NodeContext node) : VNodeDuty<WaitRewinds.Rewi
     }
 
     private bool IsNeeded(Rewind rewind, MonoMs now, out UnixMs time) =>
-        Node.Clock.TryNow(rewind.Group, now, out time)
-        && Node.Engine.Level >= FeatureLevel.Corrections
-        && rewind.Rewinder.IsNeeded(time);
+        Node.Clock.TryNow(rewind.Group, now, out time) && rewind.Rewinder.IsNeeded(time);
 
     internal sealed class Rewind(GroupReplica replica, ApplyContext vnode)
         : VNodeWork(replica, new RowWait(FetchPriority.Due))

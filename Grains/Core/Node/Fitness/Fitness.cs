@@ -78,7 +78,7 @@ internal sealed class Fitness : Duty
         _stalled.Observe(DataDisk.IsStalled(now), now);
         Disks.Advance(now);
         var isHurried = Disks.AreSuspected && now - _lastRound >= HurriedMs;
-        if ((now >= _nextRound || isHurried) && _node.Engine.Level >= FeatureLevel.Contacts)
+        if (now >= _nextRound || isHurried)
         {
             _lastRound = now;
             _nextRound = Cadence.Next(now, _node.Clock.Due.Own(now), IntervalMs);
@@ -116,7 +116,7 @@ internal sealed class Fitness : Duty
 
         var heard = _peers.FindAll(peer => _node.Peers.IsHeard(peer, now));
         var takesLeaders = TakesLeaders(now);
-        DiskWaits? waits = _node.Engine.Level >= FeatureLevel.DiskWaits ? Disks.WaitsOf(now) : null;
+        var waits = Disks.WaitsOf(now);
         foreach (var peer in _peers)
         {
             var session = _node.Gate.Session ^ _node.Peers.LossCountOf(peer);

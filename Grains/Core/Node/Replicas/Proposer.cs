@@ -27,7 +27,6 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
     public void Add(GroupReplica replica, JobCommand command, Waiter waiter, MonoMs now, NodeOutput output)
     {
         command = trigger.WithRetention(command);
-        replica.Batch.Level = engine.Level;
         if (HasManyLargeRows(replica) || !replica.Batch.TryAdd(command))
         {
             Propose(replica, now, output);

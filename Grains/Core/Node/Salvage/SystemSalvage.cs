@@ -74,7 +74,7 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
 
         // The level may be lost. A node that is alone has no older peer, so it need not wait for its next start.
         var isAlone = !rows.HasGapIn(SystemRows.NodeSpace) && system.Nodes.List().Count() == 1;
-        system.Raise(isAlone && system.Level == FeatureLevel.First ? FeatureLevel.RestorePauses : FeatureLevel.Doubts);
+        system.Raise(isAlone && system.Level == FeatureLevel.None ? FeatureLevel.RestorePauses : FeatureLevel.Floor);
         system.RecordLoss(now);
         var uncertain = system.Routes.List()
             .Where(route => hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))

@@ -46,7 +46,7 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
     {
         State.Clock = saved.Clock;
         State.LastRestart = saved.LastRestart;
-        State.Rules = FeatureLevel.LaneOrder;
+        State.Rules = ReplayRules.Current;
         State.Jobs.Finished.BeginEntry(State.Rules);
         State.Jobs.Finished.Clock = saved.Jobs.Finished.Clock;
         State.Jobs.RaiseFloors(saved.Jobs.Floors);

@@ -49,15 +49,13 @@ internal sealed class UsageRounds(ulong seed)
     /// <summary>Begins, repeats and ends rounds.</summary>
     /// <param name="now">The present time.</param>
     /// <param name="revision">The revision of the route table.</param>
-    /// <param name="hasAnswers">False if the cluster's level is too low for answers. A round then ends at once.</param>
     /// <param name="questions">Receives the rounds whose question is to be sent to all other nodes.</param>
     /// <returns>Whether a round has ended and confirmed something.</returns>
-    public bool Advance(
-        MonoMs now, CommandNumber revision, bool hasAnswers, List<(DatabaseRoom Room, ulong Number)> questions)
+    public bool Advance(MonoMs now, CommandNumber revision, List<(DatabaseRoom Room, ulong Number)> questions)
     {
         foreach (var room in _requested)
         {
-            var awaited = hasAnswers ? Peers.FindAll(peer => !_silent.Contains(peer)) : [];
+            var awaited = Peers.FindAll(peer => !_silent.Contains(peer));
             _open.Add(new Round(room, ++_lastNumber, room.Unconfirmed, awaited, now)
             {
                 SendAt = now,

@@ -187,7 +187,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         LeaseMs = claim.LeaseMs,
         TimeoutMs = claim.Route.TimeoutMs,
         Content = claim.Content,
-        LapseCount = node.Engine.Level >= FeatureLevel.WorkDetails ? claim.LapseCount : 0,
+        LapseCount = claim.LapseCount,
     };
 
     /// <summary>Sends the jobs that were just handed over, and returns the slots that will bring no job.</summary>

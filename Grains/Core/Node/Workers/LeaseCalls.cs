@@ -15,8 +15,7 @@ internal sealed class LeaseCalls(NodeContext node, Leases leases) : IWaiterOwner
 
     public void Serve(ulong token, GroupId group, LeaseCall call, MonoMs now, NodeOutput output)
     {
-        var isReady = node.Engine.Level >= call.LevelNeeded && leases.Knows(group);
-        if (!isReady || !node.Clock.TryNow(group, now, out var time))
+        if (!leases.Knows(group) || !node.Clock.TryNow(group, now, out var time))
         {
             OpenCalls.Refuse(token, ErrorCode.Overloaded, output);
             return;

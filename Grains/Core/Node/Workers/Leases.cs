@@ -387,7 +387,7 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
             return lease.IsAtWorker;
         }
 
-        return node.Engine.Level < FeatureLevel.Contacts || node.Peers.IsSteadySince(front, at, now);
+        return node.Peers.IsSteadySince(front, at, now);
     }
 
     private readonly record struct ClaimedJob(

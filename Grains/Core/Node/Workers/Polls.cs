@@ -87,7 +87,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         }
 
         // Announcements reach both instances of a route. Our workers send receipts, so their polls will use this one.
-        var routes = present.ConvertAll(key => Use(key, offersReceipts: true, now, output));
+        var routes = present.ConvertAll(key => Use(key, sendsReceipts: true, now, output));
         _watches.Add(new WorkerWatch(token, routes, missing, now + Math.Max(WaitMsMin, watch.WaitMs)));
     }
 
@@ -165,7 +165,6 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
         node.IsLeaving || !node.Gate.IsConfirmed(now) ? ErrorCode.Unavailable
         : !node.Routes.TryGet(key, out var route) ? ErrorCode.RouteNotFound
         : !route.IsPull ? ErrorCode.InvalidRequest
-        : node.Engine.Level < FeatureLevel.Pull ? ErrorCode.Unavailable
         : _waiting.HasRoom(key) ? ErrorCode.None
         : ErrorCode.Overloaded;
 
@@ -180,9 +179,8 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     }
 
     /// <summary>Returns the state of a route for which a worker waits, and has its jobs announced.</summary>
-    private RoutePolls Use(RouteKey key, bool offersReceipts, MonoMs now, NodeOutput output)
+    private RoutePolls Use(RouteKey key, bool sendsReceipts, MonoMs now, NodeOutput output)
     {
-        var sendsReceipts = offersReceipts && node.Engine.Level >= FeatureLevel.Receipts;
         if (!_routes.TryGetValue((key, sendsReceipts), out var route))
         {
             route = new RoutePolls(key, _memory) { SendsReceipts = sendsReceipts };

@@ -109,7 +109,6 @@ internal sealed class Releases(NodeContext node) : Duty
     {
         var time = node.Clock.TryNow(release.Group, now, out var due) ? due : node.Clock.Due.Own(now);
         _batch.Clear();
-        _batch.Level = node.Engine.Level;
         _batch.TryAdd(node.Trigger.WithRetention(new RecordOutcome
         {
             Time = time,

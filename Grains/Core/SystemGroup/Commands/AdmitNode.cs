@@ -9,8 +9,6 @@ public sealed record AdmitNode : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.AdmitNode;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     public required string Name { get; init; }
 
     /// <summary>The node's id; none takes the next free one.</summary>

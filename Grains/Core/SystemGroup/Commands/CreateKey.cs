@@ -15,7 +15,7 @@ public sealed record CreateKey : SystemCommand
 
     public override SystemCommandKind Kind => SystemCommandKind.CreateKey;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.ApiKeys.With(FeatureLevel.ManyKeys, AllowsMany);
+    public override FeatureLevel LevelNeeded => FeatureLevel.Floor.With(FeatureLevel.ManyKeys, AllowsMany);
 
     /// <summary>The key; its revision is ignored.</summary>
     public required ApiKey ApiKey { get; init; }

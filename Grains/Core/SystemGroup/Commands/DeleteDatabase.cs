@@ -10,8 +10,6 @@ public sealed record DeleteDatabase : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.DeleteDatabase;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Removals;
-
     public required string Name { get; init; }
 
     /// <summary>The expected revision; null for any.</summary>

@@ -9,8 +9,6 @@ public sealed record DeleteKey : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.DeleteKey;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.ApiKeys;
-
     public required string KeyId { get; init; }
 
     internal static DeleteKey Read(ref ByteReader reader) =>

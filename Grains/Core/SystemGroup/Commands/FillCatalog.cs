@@ -14,7 +14,7 @@ public sealed record FillCatalog : SystemCommand
     public override SystemCommandKind Kind => SystemCommandKind.FillCatalog;
 
     public override FeatureLevel LevelNeeded =>
-        FeatureLevel.Doubts.With(FeatureLevel.RestorePauses, Route is { IsPausedByRestore: true });
+        FeatureLevel.Floor.With(FeatureLevel.RestorePauses, Route is { IsPausedByRestore: true });
 
     public FillSource Source { get; init; }
 

@@ -11,8 +11,6 @@ public sealed record ForgetNode : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.ForgetNode;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Removals;
-
     public NodeId Node { get; init; }
 
     internal static ForgetNode Read(ref ByteReader reader) =>

@@ -13,8 +13,6 @@ public sealed record GrantPermits : SystemCommand
 
     public override SystemCommandKind Kind => SystemCommandKind.GrantPermits;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     /// <summary>The number of the grant, by which the granter sees that it was applied.</summary>
     public long Grant { get; init; }
 

@@ -10,8 +10,6 @@ public sealed record MarkRouteDeleting : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.MarkRouteDeleting;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     public RouteKey Key { get; init; }
 
     /// <summary>The expected revision; null for any.</summary>

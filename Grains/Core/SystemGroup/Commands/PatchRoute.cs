@@ -9,8 +9,6 @@ public sealed record PatchRoute : EditRoute
 {
     public override SystemCommandKind Kind => SystemCommandKind.PatchRoute;
 
-    public override RouteFeature? NewestFeature => RouteFieldTable.NewestFeatureOf(Route, patched: Fields);
-
     internal static PatchRoute Read(ref ByteReader reader) => new()
     {
         Route = RouteCodec.ReadDraft(ref reader)!,

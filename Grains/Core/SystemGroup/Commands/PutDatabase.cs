@@ -10,8 +10,6 @@ public sealed record PutDatabase : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.PutDatabase;
 
-    public override FeatureLevel LevelNeeded => Database.KeepsDelivered ? FeatureLevel.History : FeatureLevel.First;
-
     /// <summary>The record; its revision is ignored.</summary>
     public required Database Database { get; init; }
 

@@ -12,8 +12,6 @@ public sealed record RaiseLevel : SystemCommand
 
     public override SystemCommandKind Kind => SystemCommandKind.RaiseLevel;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     /// <summary>The cluster's new level.</summary>
     public FeatureLevel Level { get; init; }
 
@@ -40,9 +38,9 @@ public sealed record RaiseLevel : SystemCommand
             return new JobAnswer(ErrorCode.VersionMismatch);
         }
 
-        // A restart below this level could not record its loss, and an empty group always restarts below it.
+        // A restart at a low level could not record its loss, and an empty group always restarts at one.
         var wasRestarted = system.NumbersAhead > 0 && number.Index.Value >= RestartedIndexMin;
-        if (wasRestarted && system.Level < FeatureLevel.Doubts && Level >= FeatureLevel.Doubts)
+        if (wasRestarted && !SystemStateMachine.RecordsLosses(system.Level) && SystemStateMachine.RecordsLosses(Level))
         {
             system.RecordLoss(system.Clock.Last);
         }

@@ -7,9 +7,10 @@ namespace TimeMachine.Core.SystemGroup;
 /// every revision that was lost with the majority. Nodes and vnodes may know those, and refuse older ones.</summary>
 public sealed record RestartSystem : SystemCommand
 {
-    public override SystemCommandKind Kind => SystemCommandKind.Restart;
+    /// <summary>The level that has introduced generations. Raising the group to it is a released rule.</summary>
+    private static readonly FeatureLevel LevelOfGenerations = new(3);
 
-    public override FeatureLevel LevelNeeded => Generation.Level;
+    public override SystemCommandKind Kind => SystemCommandKind.Restart;
 
     /// <summary>The log index from which new revisions are counted.</summary>
     public LogIndex NumbersFrom { get; init; }
@@ -26,8 +27,8 @@ public sealed record RestartSystem : SystemCommand
     internal override JobAnswer Apply(SystemStateMachine system, CommandNumber number)
     {
         system.Routes.Advance(number);
-        system.Raise(LevelNeeded);
-        if (system.Level >= FeatureLevel.Doubts)
+        system.Raise(LevelOfGenerations);
+        if (SystemStateMachine.RecordsLosses(system.Level))
         {
             system.RecordLoss(Time);
         }

@@ -13,8 +13,6 @@ public sealed record RestoreRoute : WriteRoute
 
     public override SystemCommandKind Kind => SystemCommandKind.RestoreRoute;
 
-    public override FeatureLevel LevelNeeded => base.LevelNeeded.With(FeatureLevel.GrowthLimits, ChecksLimits);
-
     /// <summary>The log index from which new revisions are counted, if the group's index is lower.</summary>
     public LogIndex NumbersFrom { get; init; }
 

@@ -9,8 +9,6 @@ public sealed record RetireNode : SystemCommand
 {
     public override SystemCommandKind Kind => SystemCommandKind.RetireNode;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     public required string Name { get; init; }
 
     internal static RetireNode Read(ref ByteReader reader) => new() { Name = AdmitNode.Read(ref reader).Name };

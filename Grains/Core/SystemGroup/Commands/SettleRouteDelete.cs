@@ -7,8 +7,6 @@ namespace TimeMachine.Core.SystemGroup;
 /// remembered for that request.</summary>
 public abstract record SettleRouteDelete : SystemCommand
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     public RouteKey Key { get; init; }
 
     /// <summary>The revision of the mark. Null is possible in the format, and matches no mark.</summary>

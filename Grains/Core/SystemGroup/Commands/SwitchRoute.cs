@@ -6,8 +6,6 @@ namespace TimeMachine.Core.SystemGroup;
 /// <summary>Pauses or resumes a route. The answer has the route's revision.</summary>
 public abstract record SwitchRoute : SystemCommand
 {
-    public override FeatureLevel LevelNeeded => FeatureLevel.First;
-
     public RouteKey Key { get; init; }
 
     /// <summary>The revision that the client named. It is stored, but has no effect.</summary>

@@ -10,10 +10,8 @@ public abstract record WriteRoute : SystemCommand
     /// <summary>The leader's default limit of routes per database; 0 for no limit.</summary>
     public int RoutesMax { get; init; }
 
-    /// <summary>The newest feature that the command uses; null if all nodes can apply it.</summary>
-    public virtual RouteFeature? NewestFeature => RouteFieldTable.NewestFeatureOf(Route, patched: RouteFields.None);
-
-    public override FeatureLevel LevelNeeded => NewestFeature?.Level ?? FeatureLevel.First;
+    public override FeatureLevel LevelNeeded =>
+        FeatureLevel.Floor.With(FeatureLevel.RestorePauses, Route.IsPausedByRestore);
 
     public override SystemCommand WithRoutesMax(int routesMax) => this with { RoutesMax = routesMax };
 

@@ -207,12 +207,12 @@ public sealed partial class PermitGranter
         }
 
         var slots = isPull && !_takeover.KnowsLeases(now) ? 0 : free.Slots;
-        var rate = _takeover.KnowsCooldowns(now) ? free.Rate - permits.RestingRate(now) : 0;
+        var rate = free.Rate - permits.RestingRate(now);
         return new PermitAmount(slots, rate).AtLeast(default);
     }
 
     /// <summary>Keeps the rate that cools down in a record, so that the next granter can grant all other free rate at
-    /// once. A granter of an older version takes this record for that of a silent holder.</summary>
+    /// once.</summary>
     private void RecordCooldown(RoutePermits permits, PermitAmount limit, MonoMs now)
     {
         var rate = Math.Min(permits.RestingRate(now), permits.Unrecorded(limit).Rate);

@@ -31,7 +31,7 @@ public sealed partial class PermitGranter
     private readonly RoundPace _proposalPace = new();
     private Term _term;
     private MonoMs _electedAt;
-    private Takeover _takeover = new(default, FeatureLevel.First);
+    private Takeover _takeover = new(default);
     private ulong _lastRead;
     private bool _isReading;
     private MonoMs _readAt;
@@ -79,7 +79,7 @@ public sealed partial class PermitGranter
         IsLeading = true;
         _term = term;
         _electedAt = now;
-        _takeover = new Takeover(now, _machine.Level);
+        _takeover = new Takeover(now);
         var routes = new List<RouteKey>(_book.Routes);
         routes.Sort();
         foreach (var route in routes)

@@ -5,18 +5,12 @@ namespace TimeMachine.Core.SystemGroup;
 
 /// <summary>The first second of a granter, in which the records may not show all units that are taken.</summary>
 /// <param name="electedAt">When the granter began.</param>
-/// <param name="level">The cluster's feature level at that time.</param>
-internal sealed class Takeover(MonoMs electedAt, FeatureLevel level)
+internal sealed class Takeover(MonoMs electedAt)
 {
     private bool _haveAllReported;
 
     /// <summary>By this time, each earlier cooldown has ended, and each holder with a permit has reported.</summary>
     public MonoMs EndsAt { get; } = electedAt + PermitTiming.RestMs;
-
-    /// <summary>A granter of an older version records no cooldowns. Its last one is over before the level can rise and
-    /// the granter can change again: that takes 2 s of reports in a cluster, and two restarts of a single node.
-    /// </summary>
-    public bool KnowsCooldowns(MonoMs now) => level >= FeatureLevel.Cooldowns || now >= EndsAt;
 
     /// <summary>Inherited leases precede their record, so only the holders' reports show them.</summary>
     public bool KnowsLeases(MonoMs now) => _haveAllReported || now >= EndsAt;

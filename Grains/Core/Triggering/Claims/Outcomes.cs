@@ -29,8 +29,7 @@ internal sealed class Outcomes(
 
         var isOfJob = NoteResult(claim, result);
         var kind = AttemptPolicy.Judge(claim.Mode, result.Verdict, hasBegun: !result.WroteNothing, isOfJob);
-        var hasHistory = buffer.Level >= FeatureLevel.History
-            && (kind != OutcomeKind.Complete || policy.KeepsDelivered(claim.Route!.Key));
+        var hasHistory = kind != OutcomeKind.Complete || policy.KeepsDelivered(claim.Route!.Key);
         var outcome = claim.OutcomeOf(kind) with
         {
             Time = claim.Group.IsOver ? DueNowOf(claim) : claim.Group.Clock.Now,
@@ -40,7 +39,7 @@ internal sealed class Outcomes(
             WroteNothing = result.WroteNothing,
             KeepsDelivered = hasHistory && kind == OutcomeKind.Complete,
             Message = hasHistory ? result.Message : null,
-            TraceId = hasHistory || buffer.Level >= FeatureLevel.LastAttempts ? result.TraceId : 0,
+            TraceId = result.TraceId,
             OpenedAt = claim.OpenedAt,
         };
         Resolve(claim, policy.WithRetry(outcome, claim.Terms, DueNowOf(claim) + DelayMs(claim, kind, result)));

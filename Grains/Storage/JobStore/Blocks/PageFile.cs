@@ -223,7 +223,7 @@ internal sealed class PageFile(IStorageFile file, Action<PageFile>? closed = nul
 
         bytes.CopyTo(whole[within..]);
         var length = Math.Max(held, within + bytes.Length);
-        _foundSeed ??= Shared is { WritesSeeds: true } ? Seed : 0;
+        _foundSeed ??= Seed;
         var crc = Crc32C.Of(whole[..length], SeedOf(page, _foundSeed.Value));
         BinaryPrimitives.WriteUInt32LittleEndian(whole[length..], crc);
         return length + CrcBytes;

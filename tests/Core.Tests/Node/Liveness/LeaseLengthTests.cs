@@ -96,15 +96,13 @@ public sealed class LeaseLengthTests
     }
 
     [Fact]
-    public void No_time_limit_needs_its_level_and_a_pull_route()
+    public void No_time_limit_needs_a_pull_route()
     {
         var webhook = NodeWorld.ARoute() with { TimeoutMs = RouteLimits.NoTimeoutMs };
         var pull = webhook with { WebhookUrl = "", LeaseMs = LeaseMs };
 
         Assert.False(RouteCodec.IsValid(webhook));
         Assert.False(RouteCodec.IsValid(pull with { TimeoutMs = RouteLimits.PullTimeoutMsMax + 1 }));
-        Assert.Equal(new FeatureLevel(6), new PutRoute { Route = pull }.LevelNeeded);
-        Assert.Equal(new FeatureLevel(6), new PatchRoute { Route = pull, Fields = RouteFields.TimeoutMs }.LevelNeeded);
     }
 
     /// <summary>Begins a job in a vnode with one voter, whose leader no stall can change.</summary>

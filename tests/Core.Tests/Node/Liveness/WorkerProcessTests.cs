@@ -90,7 +90,7 @@ public sealed class WorkerProcessTests
     }
 
     [Fact]
-    public void A_note_with_a_process_has_its_own_bytes_and_level()
+    public void A_note_with_a_process_has_its_own_bytes()
     {
         var writer = new ByteWriter();
         var note = Note with { Progress = "1", Sequence = 2 };
@@ -100,8 +100,6 @@ public sealed class WorkerProcessTests
 
         Assert.Equal("0177" + "0131" + "8280808008" + "0807060504030201", Convert.ToHexString(writer.Written));
         Assert.Equal(note, WorkNote.Read(ref reader));
-        Assert.Equal(new FeatureLevel(6), new ExtendClaim { Note = note }.LevelNeeded);
-        Assert.Equal(new FeatureLevel(6), new ExtendLease { Key = default, Lease = default, Note = note }.LevelNeeded);
     }
 
     private (PullWorld Pull, PulledJob Job) Begin(

@@ -146,11 +146,6 @@ public sealed class OpeningHoursTests
         rig.RunTo(10);
         rig.Elect(0);
         rig.StepMs = 10;
-        foreach (var node in rig.Nodes)
-        {
-            node.Engine.Level = FeatureLevel.Newest;
-        }
-
         return rig;
     }
 }

@@ -8,11 +8,8 @@ public sealed partial class JobChecker
 {
     private const long StepMsMin = 5_000;
 
-    /// <summary>Whether the present entry has the rules of <see cref="FeatureLevel.Corrections"/>.</summary>
-    internal bool FollowsCorrections { get; private set; }
-
     /// <summary>Returns whether a time is so far ahead of a command's that the clock must have stepped back.</summary>
-    internal bool IsTakenBack(long earlierMs, long timeMs) => FollowsCorrections && earlierMs - timeMs > StepMsMin;
+    internal static bool IsTakenBack(long earlierMs, long timeMs) => earlierMs - timeMs > StepMsMin;
 
     private void Rewound(RewindWaits rewind)
     {

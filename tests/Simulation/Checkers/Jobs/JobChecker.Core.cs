@@ -53,10 +53,6 @@ public sealed partial class JobChecker
             return;
         }
 
-        rows.Rules = CommandBatch.RulesOf(payload.Span);
-        Leases.Rules = rows.Rules;
-        Flow.Rules = rows.Rules;
-        FollowsCorrections = rows.Rules >= FeatureLevel.Corrections;
         for (var i = 0; i < commands.Count; i++)
         {
             if (commands[i] is KeyedCommand pulled && WorkPlan.Has(pulled.Key))
@@ -76,7 +72,6 @@ public sealed partial class JobChecker
             if (commands[i] is KeyedCommand timed && HoursPlan.Has(timed.Key))
             {
                 AgeOf(group, timed.Time.Value);
-                Hours.Attempts.Rules = rows.Rules;
                 Hours.Attempts.Committed(group, CommandNumber.At(index, i), timed, output.Answers[i].Answer);
                 continue;
             }

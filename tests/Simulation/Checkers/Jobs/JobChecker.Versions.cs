@@ -66,7 +66,7 @@ public sealed partial class JobChecker
             Duplicates.Allow(DuplicateCause.Redriven);
             old.IsOfAnyLife = true;
             (old.RedrivenAt, old.DueMs) = (fact.Number, Math.Max(fact.TimeMs, old.TriggerMs));
-            old.ArmedMs = FollowsCorrections ? fact.TimeMs : 0;
+            old.ArmedMs = fact.TimeMs;
         }
 
         if (fact.Kind == JobActionKind.Cancel)
@@ -168,7 +168,7 @@ public sealed partial class JobChecker
         {
             var earliestMs = IsTakenBack(version.DueMs, fact.TimeMs) ? version.TriggerMs : version.DueMs;
             version.DueMs = Math.Max(earliestMs, fact.NextDueMs);
-            version.ArmedMs = FollowsCorrections ? fact.TimeMs : 0;
+            version.ArmedMs = fact.TimeMs;
             Duplicates.Allow(DuplicateCause.Failed);
         }
 

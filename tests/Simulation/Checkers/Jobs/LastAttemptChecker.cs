@@ -29,8 +29,7 @@ public static class LastAttemptChecker
             return;
         }
 
-        var isKept = rows.Rules >= FeatureLevel.LastAttempts || !job.Content.Meta.IsEmpty;
-        if (isKept ? !IsOf(outcome, job.LastAttempt) : job.Attempts.Count > 0)
+        if (!IsOf(outcome, job.LastAttempt))
         {
             violations.Add(Rule, $"{JobOracle.Describe(job)} shows {job.LastAttempt} after {outcome}");
         }

@@ -58,7 +58,7 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         if (success is { } delivered && model?.Terms is not null)
         {
             var isRun = ((KeyedCommand)command).Key.Id.Contains("@run-", StringComparison.Ordinal);
-            var coversWait = isRun && jobs.Operations.RowsOf(group).Rules >= FeatureLevel.OpenAlerts
+            var coversWait = isRun
                 && (model.HasAlerted || model.Schedule.Definition.Overlap != OverlapPolicy.Allow);
             Succeeded(model, delivered.Nominal, command.Time, coversWait);
         }
@@ -214,8 +214,8 @@ public sealed class AlertChecker(JobChecker jobs, ViolationLog violations, Reach
         }
     }
 
-    private bool IsLeftAhead(AlertModel model, UnixMs nominal, UnixMs time) =>
-        jobs.IsTakenBack(nominal.Value, Math.Max(time.Value, model.Schedule.Cursor.Reached.Value));
+    private static bool IsLeftAhead(AlertModel model, UnixMs nominal, UnixMs time) =>
+        JobChecker.IsTakenBack(nominal.Value, Math.Max(time.Value, model.Schedule.Cursor.Reached.Value));
 
     private bool HasOpenJob(ScheduleModel schedule) => schedule.Jobs.Exists(job => IsOpen(job.Key));
 

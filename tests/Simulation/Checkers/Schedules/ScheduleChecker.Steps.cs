@@ -78,7 +78,7 @@ public sealed partial class ScheduleChecker
             return;
         }
 
-        if (!jobs.IsTakenBack(schedule.Cursor.Reached.Value, time.Value) || since >= schedule.Cursor.Reached
+        if (!JobChecker.IsTakenBack(schedule.Cursor.Reached.Value, time.Value) || since >= schedule.Cursor.Reached
             || since < schedule.Cursor.Since)
         {
             violations.Add("schedule-update", $"{schedule} returns from {schedule.Cursor} to {since} at {time}");
@@ -160,7 +160,7 @@ public sealed partial class ScheduleChecker
     {
         var definition = schedule.Definition;
         if (definition.Overlap != OverlapPolicy.Allow && schedule.Jobs is [.., var last] && IsOpen(last.Key)
-            && !_redriven.Contains(last.Key) && !jobs.IsTakenBack(last.Due.Value, step.Time.Value))
+            && !_redriven.Contains(last.Key) && !JobChecker.IsTakenBack(last.Due.Value, step.Time.Value))
         {
             violations.Add("schedule-overlap", $"{created.Key} is created while {last.Key} is unfinished");
         }

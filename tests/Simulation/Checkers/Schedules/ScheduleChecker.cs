@@ -192,7 +192,7 @@ public sealed partial class ScheduleChecker(
     {
         if (asked is RunSchedule { IfIdle: true } && schedule.Jobs is [.., var newest] && IsOpen(newest.Key)
             && !_redriven.Contains(newest.Key) && schedule.Written[^1] == newest.Key
-            && !jobs.IsTakenBack(newest.Due.Value, asked.Time.Value))
+            && !JobChecker.IsTakenBack(newest.Due.Value, asked.Time.Value))
         {
             violations.Add("schedule-overlap", $"a run of {schedule} starts beside {newest.Key}");
         }

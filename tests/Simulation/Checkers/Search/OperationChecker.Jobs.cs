@@ -75,7 +75,7 @@ public sealed partial class OperationChecker
     {
         foreach (var operation in _vnodes[rows.Group].Operations)
         {
-            if (rows.Rules >= FeatureLevel.FollowMoves && operation.Owed.ContainsKey(key)
+            if (operation.Owed.ContainsKey(key)
                 && operation.First.Spec.Action is BulkAction.Cancel or BulkAction.Delete
                 && (old < operation.Start || old == operation.Followed.GetValueOrDefault(key)))
             {

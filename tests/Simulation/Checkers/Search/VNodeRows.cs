@@ -68,9 +68,6 @@ public sealed class VNodeRows
         }
     }
 
-    /// <summary>The level whose rules apply to the next entry.</summary>
-    public FeatureLevel Rules { get; set; }
-
     /// <summary>Returns whether a job finished before one of the floors of the retention.</summary>
     public static bool MayBeOver(JobView job, PurgeFilter floors) =>
         job.EndedAt != default && (job.EndedAt < floors.FinishedFloor || job.EndedAt < floors.DeadFloor);
@@ -83,9 +80,8 @@ public sealed class VNodeRows
             return Machine;
         }
 
-        var batch = new CommandBatch { Level = FeatureLevel.Newest };
+        var batch = new CommandBatch();
         Invariant.Require(commands.Take(count).All(batch.TryAdd));
-        batch.Level = Rules;
         Machine.WriteCheckpoint();
         var copy = JobStateMachine.Load(_store.Clone(), Options);
         copy.Apply(copy.Applied + 1, default, EntryKind.Commands, batch.Payload.ToArray(), new ApplyOutput());

@@ -62,7 +62,7 @@ internal sealed class SimDrains(SimTasks tasks, ClusterPlan plan, IReadOnlyList<
         }
 
         var isLeaving = _processes.GetValueOrDefault(node.Loop!)?.IsLeaving ?? node.IsStopping;
-        var description = new NodeDescription { Report = [], CanDrain = true, IsLeaving = isLeaving };
+        var description = new NodeDescription { Report = [], IsLeaving = isLeaving };
         var report = NodeReports.Of(node.Loop!, isLeaving);
         await TravelAsync();
         return new DescribedNode(report, description);

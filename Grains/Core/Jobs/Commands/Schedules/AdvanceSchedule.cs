@@ -23,10 +23,6 @@ public sealed record AdvanceSchedule : KeyedCommand
 
     public override JobCommandKind Kind => JobCommandKind.AdvanceSchedule;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules
-        .With(FeatureLevel.ScheduleBounds, CutsDelay)
-        .With(FeatureLevel.OpenAlerts, Closed != default);
-
     /// <summary>The <see cref="ScheduleRow.Step"/> that the leader saw.</summary>
     public CommandNumber Step { get; init; }
 
@@ -138,7 +134,7 @@ public sealed record AdvanceSchedule : KeyedCommand
 
         var row = new ScheduleAlerts(vnode, Key).AlertIfLate(stored with { Watch = WithClosedTime(stored.Watch) });
         row = row with { Step = vnode.Number, ZoneEdition = ZoneEdition };
-        if (vnode.Rules >= FeatureLevel.Corrections)
+        if (!vnode.Rules.AreBefore04)
         {
             row = row with { Settled = row.Settled.WithGapRecorded() };
         }

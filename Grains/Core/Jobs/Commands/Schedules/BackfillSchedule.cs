@@ -16,8 +16,6 @@ public sealed record BackfillSchedule : ScheduleCommand
     public override JobCommandKind Kind =>
         Later.IsEmpty ? JobCommandKind.BackfillSchedule : JobCommandKind.BackfillRun;
 
-    public override FeatureLevel LevelNeeded => Later.IsEmpty ? FeatureLevel.Schedules : FeatureLevel.BackfillRuns;
-
     /// <summary>The first time.</summary>
     public Occurrence Occurrence { get; init; }
 

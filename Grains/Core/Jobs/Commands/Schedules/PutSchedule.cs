@@ -12,16 +12,12 @@ public sealed record PutSchedule : ScheduleCommand
 
     public override JobCommandKind Kind => JobCommandKind.PutSchedule;
 
-    public override FeatureLevel LevelNeeded => Definition.LevelNeeded
-        .With(FeatureLevel.ScheduleBounds, Switch is not null);
-
     public required ScheduleDefinition Definition { get; init; }
 
     /// <summary>Whether a schedule with another definition is left as it is.</summary>
     public bool OnlyCreates { get; init; }
 
-    /// <summary>The leader sets it from <see cref="FeatureLevel.ScheduleBounds"/> on. Without it, the command has the
-    /// effect of the lower levels.</summary>
+    /// <summary>The leader sets it. The commands of releases before 0.2.0 lack it, and keep their effect.</summary>
     public TimetableSwitch? Switch { get; init; }
 
     internal override bool NeedsRetention => false;

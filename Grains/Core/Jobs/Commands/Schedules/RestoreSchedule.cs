@@ -9,8 +9,6 @@ public sealed record RestoreSchedule : ScheduleCommand
 {
     public override JobCommandKind Kind => JobCommandKind.RestoreSchedule;
 
-    public override FeatureLevel LevelNeeded => ScheduleRow.Decode(Row)?.LevelNeeded ?? FeatureLevel.Schedules;
-
     /// <summary>The encoded <see cref="ScheduleRow"/>. A malformed one is refused when it is applied.</summary>
     public ReadOnlyMemory<byte> Row { get; init; }
 
@@ -65,7 +63,7 @@ public sealed record RestoreSchedule : ScheduleCommand
             RestoredAt = Time,
             IsWaiting = false,
         };
-        if (vnode.Rules >= FeatureLevel.Corrections && ScheduleRewind.IsNeeded(row, Time))
+        if (!vnode.Rules.AreBefore04 && ScheduleRewind.IsNeeded(row, Time))
         {
             // The backup was made while the clocks were ahead.
             row = ScheduleRewind.Apply(vnode, Key, row);

@@ -9,8 +9,6 @@ public sealed record RunSchedule : ScheduleCommand
 {
     public override JobCommandKind Kind => IfIdle ? JobCommandKind.RunIdleSchedule : JobCommandKind.RunSchedule;
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules.With(FeatureLevel.OpenAlerts, IfIdle);
-
     /// <summary>Whether the run is refused with <see cref="ErrorCode.TooLate"/> while a job is unfinished.</summary>
     public bool IfIdle { get; init; }
 

@@ -17,8 +17,6 @@ public abstract record ScheduleCommand : KeyedCommand
     /// <summary>The random part of the <c>webhook-id</c>, if the command creates a job.</summary>
     public ulong Salt { get; init; }
 
-    public override FeatureLevel LevelNeeded => FeatureLevel.Schedules;
-
     /// <summary>Sets the common fields of a decoded command.</summary>
     private protected Target Common
     {
