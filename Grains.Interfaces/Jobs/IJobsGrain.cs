@@ -75,7 +75,8 @@ public interface IJobsGrain : IGrainWithStringKey
     [Alias("replay")]
     public Task<JobReply> ReplayAsync(string id, RequestOptions? options = null);
 
-    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven.</summary>
+    /// <summary>Makes a job dead that waits for another attempt, which frees its slot in a lane. It can be redriven.
+    /// </summary>
     [ResponseTimeout("00:00:10")]
     [Alias("give-up")]
     public Task<JobReply> GiveUpAsync(string id, RequestOptions? options = null);

@@ -128,7 +128,8 @@ public sealed record Job
     [Id(27)]
     public JobSuccessor? Successor { get; init; }
 
-    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. A job keeps it even without <see cref="Attempts"/>.</summary>
+    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. A job
+    /// keeps it even without <see cref="Attempts"/>.</summary>
     [Id(29)]
     public Attempt? LastAttempt { get; init; }
 

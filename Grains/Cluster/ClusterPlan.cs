@@ -37,6 +37,9 @@ public sealed record ClusterPlan
     [Id(6)]
     public byte[] ShardMap { get; init; } = [];
 
+    /// <inheritdoc cref="FeatureLevel.Floor"/>
+    public const int LevelFloor = FeatureLevel.FloorValue;
+
     /// <summary>A feature level that the cluster has reached. The system group decides the level; this copy is for
     /// nodes that have not opened their disks.</summary>
     [Id(7)]

@@ -19,7 +19,9 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
 
     public async Task<WatchReply> WatchAsync(WatchSpec watch, CancellationToken cancellationToken = default)
     {
-        if ((NameRules.Check("db", Database) ?? WatchRules.Check(watch) ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null)) is { } error)
+        var error = NameRules.Check("db", Database) ?? WatchRules.Check(watch)
+            ?? (vnodes.Count == 0 ? Replies.ErrorOf(ErrorCode.Unavailable) : null);
+        if (error is not null)
         {
             return new WatchReply { Error = error };
         }

@@ -1,9 +1,9 @@
-using TimeMachine.Core.Primitives;
+using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Silo.Sql;
 
-/// <summary>Finds running nodes that work below <see cref="FeatureLevel.Floor"/>. They would end at the first message
-/// of this node.</summary>
+/// <summary>Finds running nodes that work below <see cref="ClusterPlan.LevelFloor"/>. They would end at the first
+/// message of this node.</summary>
 /// <remarks>While the plan has a lower level, each node of this release writes a mark before it joins. So while there
 /// is no mark, each active member is an old one. A killed member stays active in the table, but its heartbeat there
 /// stops.</remarks>
@@ -30,7 +30,7 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, TimeProvide
     {
         var secrets = new SqlSecrets(database);
         await secrets.EnsureTableAsync(cancellation);
-        if (planLevel < FeatureLevel.Floor.Value)
+        if (planLevel < ClusterPlan.LevelFloor)
         {
             await WaitAsync(secrets, cancellation);
             await secrets.ReadOrMakeAsync(cluster, FloorMark, cancellation);
@@ -56,8 +56,8 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, TimeProvide
                 var names = string.Join(", ", active.Select(static member => member.Name).Distinct().Order());
                 throw new SqlMismatchException(
                     $"The cluster has running nodes of an older release ({names}), which work below feature "
-                    + $"level {FeatureLevel.Floor}. Stop all nodes, then start them with this release. To avoid the "
-                    + "stop, first upgrade to 0.5.0 and let the level rise. No stored job was changed. See "
+                    + $"level {ClusterPlan.LevelFloor}. Stop all nodes, then start them with this release. To avoid "
+                    + "the stop, first upgrade to 0.5.0 and let the level rise. No stored job was changed. See "
                     + "docs/upgrade.md.");
             }
 

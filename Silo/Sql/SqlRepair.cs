@@ -1,4 +1,3 @@
-using TimeMachine.Core.Primitives;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Sealing;
 using TimeMachine.Silo.Links;
@@ -80,7 +79,7 @@ internal sealed record SqlRepair
             secrets.TryAdd(OldNodes.Mark, known.Identity!);
         }
 
-        if (known.Plan?.Level < FeatureLevel.Floor.Value && !found.Secrets.ContainsKey(OldNodes.FloorMark))
+        if (known.Plan?.Level < ClusterPlan.LevelFloor && !found.Secrets.ContainsKey(OldNodes.FloorMark))
         {
             secrets.TryAdd(OldNodes.FloorMark, known.Identity!);
         }

@@ -71,7 +71,8 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     public IEnumerable<AttemptResponse>? Attempts =>
         IsCompact && job.Meta.IsEmpty ? null : job.Attempts.IsDefault ? [] : job.Attempts.Select(Describe);
 
-    /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. A job keeps it even without <c>attempts</c>.</summary>
+    /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. A job
+    /// keeps it even without <c>attempts</c>.</summary>
     public AttemptResponse? LastAttempt => !isForOlderTool && job.LastAttempt is { } last ? Describe(last) : null;
 
     /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.

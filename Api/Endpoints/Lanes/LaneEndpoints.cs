@@ -27,7 +27,8 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
 
     /// <summary>Set the limits of a lane</summary>
     /// <remarks>The limits apply at once, and hold until you delete them: no job changes them, and they outlast the
-    /// lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap.</remarks>
+    /// lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap.
+    /// </remarks>
     [Body("""{"concurrency":4}""")]
     [WithoutRead("LaneChange", OwnLimits)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseBytesFull)]

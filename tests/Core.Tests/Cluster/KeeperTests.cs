@@ -334,7 +334,8 @@ public sealed class KeeperTests
         Assert.Equal(report.Replicas[1], decoded.Replicas[1] with { Members = report.Replicas[1].Members });
         Assert.Equal(bytes, decoded.Encode());
         Assert.Equal([VNode], decoded.Kept);
-        Assert.All(Enumerable.Range(0, bytes.Length - 1), count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
+        Assert.All(
+            Enumerable.Range(0, bytes.Length - 1), count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
     }
 
     private static ReplicaId IdOf(GroupId group, int node) => new(((ulong)node << 32) + (ulong)group.Value + 1);

@@ -67,12 +67,13 @@ public sealed class OperationStepTests
         var rows = new BreakableRows();
         JobStateMachine.Load(rows, NodeWorld.Options.Jobs).WriteCheckpoint();
         rows.Delete([RowSpace.Meta, (byte)'i']);
-        Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
+        var (old, source) = (JobStateMachine.Load(rows, NodeWorld.Options.Jobs), new Jobs.AVnode());
+        Assert.All(Enumerable.Range(1, 600), id => Assert.True(old.VNode.Apply(source.CreateOf($"{id}"), id).IsOk));
+        old.WriteCheckpoint();
         AddVNode(rows);
         var count = new VNodeQuery(QueryKind.Count, new JobFilter { Database = "shop" });
 
         var before = Ask(ulong.MaxValue, count);
-        Assert.True(_world.Answer(Enumerable.Range(0, 600).Max(id => _world.Create(Node, Added, $"{id}"))).IsOk);
         _world.RunUntil(() => MachineOf(Added).IsIndexed);
         var after = Ask(ulong.MaxValue - 1, count);
 

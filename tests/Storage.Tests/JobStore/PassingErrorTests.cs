@@ -16,6 +16,7 @@ public sealed class PassingErrorTests
     private readonly Dictionary<long, UInt128> _hashes = [];
     private readonly StoredDisk _stored;
     private readonly List<byte[]> _parts = [];
+    private bool _isBadSector;
 
     public PassingErrorTests()
     {
@@ -44,7 +45,7 @@ public sealed class PassingErrorTests
         {
             using var run = new ReplicaRun(files);
             Assert.Equal(_hashes[Stored], run.Machine.RecomputeContentHash());
-        }, disk => Assert.Equal(_stored.Files, new StoredDisk(disk).Files));
+        }, disk => Assert.Equal(FixedFilesOf(_stored), FixedFilesOf(new StoredDisk(disk))));
 
     [Theory]
     [InlineData(1)]
@@ -130,6 +131,11 @@ public sealed class PassingErrorTests
         return run;
     }
 
+    /// <summary>A filter on a bad sector is built again, and can then be smaller.</summary>
+    private Dictionary<string, byte[]> FixedFilesOf(StoredDisk disk) => disk.Files.ToDictionary(
+        static file => file.Key,
+        file => _isBadSector && file.Key.EndsWith(".keys", StringComparison.Ordinal) ? [] : file.Value);
+
     private void ShouldHaveACheckpoint(SimFileSystem disk)
     {
         using var run = new ReplicaRun(disk);
@@ -147,6 +153,7 @@ public sealed class PassingErrorTests
             var disk = _stored.Copy();
             var files = new FailingFileSystem(disk);
             var kind = FailingFileSystem.Errors[++nth % FailingFileSystem.Errors.Count];
+            _isBadSector = Core.Loop.BadSector.IsCauseOf(kind());
             files.Fail(nth, isArmedAtOnce ? errorCount : 0, kind);
 
             var error = Record.Exception(() => work(files, () => files.Fail(nth, errorCount, kind)));
