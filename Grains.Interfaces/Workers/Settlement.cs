@@ -35,7 +35,7 @@ public sealed record Settlement([property: Id(0)] string Lease, [property: Id(1)
     public string? Progress { get; init; }
 
     /// <summary>The trace of the worker's span, as 32 hexadecimal digits in lower case; null for the trace of the job.
-    /// It is dropped unless <see cref="PullReply.AcceptsTraceIds"/> is set.</summary>
+    /// </summary>
     [Id(8)]
     public string? TraceId { get; init; }
 }

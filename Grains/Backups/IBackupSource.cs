@@ -30,8 +30,6 @@ public enum PageFailure
 
 /// <summary>The facts that a backup needs to skip a group.</summary>
 /// <param name="VNodeCount">The number of vnodes.</param>
-/// <param name="Level">The cluster's feature level.</param>
 /// <param name="LeaderlessVNodes">The vnodes that have no leader.</param>
 /// <param name="HasSystemLeader">Whether the system group has a leader.</param>
-public sealed record ClusterLayout(
-    int VNodeCount, int Level, IReadOnlyList<int> LeaderlessVNodes, bool HasSystemLeader);
+public sealed record ClusterLayout(int VNodeCount, IReadOnlyList<int> LeaderlessVNodes, bool HasSystemLeader);

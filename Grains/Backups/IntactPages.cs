@@ -143,9 +143,6 @@ internal sealed class IntactPages(IBackupSource source, TimeSpan patience, TimeP
 
     private GroupId GroupAt(string? cursor) => PositionOf(cursor).GroupOf(_layout!.VNodeCount);
 
-    private BackupCursor PositionOf(string? cursor)
-    {
-        return BackupCursor.Decode(cursor, _layout!.VNodeCount) ?? throw new InvalidDataException(
-            "A part of the cluster cannot be read, and only a newer version can skip it.");
-    }
+    private BackupCursor PositionOf(string? cursor) => BackupCursor.Decode(cursor, _layout!.VNodeCount)
+        ?? throw new InvalidDataException("A part of the cluster cannot be read, and only a newer tm can skip it.");
 }

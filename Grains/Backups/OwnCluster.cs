@@ -38,7 +38,6 @@ internal sealed class OwnCluster(IGrainFactory grains, NodeServiceOptions option
         var leaderless = cluster.VNodes.Where(static vnode => vnode.Leader is null);
         return new ClusterLayout(
             cluster.VNodeCount,
-            cluster.FeatureLevel,
             [.. leaderless.Select(static vnode => vnode.Number)],
             HasSystemLeader: cluster.SystemLeader is not null);
     }

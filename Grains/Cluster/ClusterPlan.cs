@@ -9,6 +9,9 @@ namespace TimeMachine.Grains.Cluster;
 [Alias("timemachine.plan")]
 public sealed record ClusterPlan
 {
+    /// <inheritdoc cref="FeatureLevel.Floor"/>
+    public const int LevelFloor = FeatureLevel.FloorValue;
+
     /// <summary>Increases with every change that other nodes must see.</summary>
     [Id(0)]
     public int Revision { get; init; }
@@ -36,9 +39,6 @@ public sealed record ClusterPlan
     /// <summary>The placement of the vnodes, in the format of docs/formats/shard-map.md.</summary>
     [Id(6)]
     public byte[] ShardMap { get; init; } = [];
-
-    /// <inheritdoc cref="FeatureLevel.Floor"/>
-    public const int LevelFloor = FeatureLevel.FloorValue;
 
     /// <summary>A feature level that the cluster has reached. The system group decides the level; this copy is for
     /// nodes that have not opened their disks.</summary>

@@ -20,7 +20,7 @@ public static class PlanChange
 
     /// <summary>Adds a node that has started, and plans replicas for it if it joins by itself. A node that cannot read
     /// the cluster's feature level is not added.</summary>
-    /// <remarks>An empty <paramref name="zone"/> means none. Null keeps the zone: version 0.1.0 names none.</remarks>
+    /// <remarks>An empty <paramref name="zone"/> means none. Null keeps the zone.</remarks>
     public static ClusterPlan Register(
         ClusterPlan plan, string node, bool joins, FeatureLevel levelMax, string? zone = null)
     {

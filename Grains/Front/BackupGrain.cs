@@ -65,7 +65,7 @@ internal sealed class BackupGrain(
 
     public async Task<RestoreReply> RestoreAsync(RestoreSpec page)
     {
-        if (RestoreRules.Check(page) is { } invalid)
+        if ((RestoreRules.Check(page) ?? Replies.OfFirstStart(vnodes.FirstStartWait, "restore")) is { } invalid)
         {
             return new RestoreReply { Error = invalid };
         }

@@ -37,7 +37,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
         });
 
     public Task<HistogramReply> CountDueAsync(JobSelector selector, long stepMs) =>
-        searches.RunAsync(Database, SearchRules.Check(selector, stepMs) ?? SearchRules.Check(selector), async search =>
+        searches.RunAsync(Database, SearchRules.Check(selector, stepMs), async search =>
         {
             var filter = FilterOf(selector);
             filter = filter with { States = filter.States.Intersect(StateSet.Unfinished) };

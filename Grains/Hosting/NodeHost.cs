@@ -66,8 +66,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <summary>The cluster's feature level as known here. It only rises, and any thread may read it.</summary>
     internal FeatureLevel Level => _machine.Loop.Core.Engine.Level;
 
-    /// <summary>Whether the cluster is in its first start. It never begins again, and any thread may read this.
-    /// </summary>
+    /// <summary>Whether the cluster is in its first start. Any thread may read this.</summary>
     internal bool IsFirstStart => _machine.Loop.Core.IsFirstStart;
 
     /// <summary>The handles of the open replicas.</summary>

@@ -15,7 +15,8 @@ internal sealed partial class FormatMigration(
 
     /// <summary>Converts the directories if they are in an older format. The log and <c>/readyz</c> show the progress.
     /// </summary>
-    public void Run(NodeMachineOptions node, IFileSystem files, CancellationToken token)
+    /// <returns>Whether they were converted.</returns>
+    public bool Run(NodeMachineOptions node, IFileSystem files, CancellationToken token)
     {
         var migration = new Migration(files, new MigrationOptions
         {
@@ -23,14 +24,13 @@ internal sealed partial class FormatMigration(
             LogDirectory = node.LogDirectory,
             Log = node.Log,
             JobStore = node.JobStore,
-            
 
             // All nodes share the last key, which is the cluster's own. The leader encrypts again with the first one.
             Seal = new RouteSeal([options.RouteKeys[^1]]).Seal,
         });
         if (!migration.IsNeeded)
         {
-            return;
+            return false;
         }
 
         using var locked = DirectoryLock.Take(node.DataDirectory, node.LogDirectory);
@@ -48,6 +48,7 @@ internal sealed partial class FormatMigration(
             }
         });
         LogMigrated(local.Name);
+        return true;
     }
 
     [LoggerMessage(LogLevel.Information, "Node {Node} converts '{Directory}' from format 1. The old files stay until "

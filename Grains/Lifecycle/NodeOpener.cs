@@ -93,16 +93,19 @@ internal sealed partial class NodeOpener(
             plan = await plans.RegisterAsync(token);
         }
 
-        _plan = plan;
-        _machine = OptionsOf(plan, new NodeId(plan.Find(local.Name)!.Id), forms: !plan.IsFormed).Within(memory);
+        Use(plan);
     }
 
-    public Task MigrateAsync(CancellationToken token)
+    /// <summary>Converts old files, and raises the plan of old data to the floor. That keeps older releases out, and
+    /// lets the other new nodes start.</summary>
+    public async Task MigrateAsync(CancellationToken token)
     {
         readiness.Note("the node reads its disk");
         OfflineRepair.CheckFinished(_machine!, _files);
-        migration.Run(_machine!, _files, token);
-        return Task.CompletedTask;
+        if (migration.Run(_machine!, _files, token) || _plan!.Level is > 0 and < ClusterPlan.LevelFloor)
+        {
+            Use(await plans.RaiseToFloorAsync(token));
+        }
     }
 
     public Task OpenDiskAsync()
@@ -174,6 +177,12 @@ internal sealed partial class NodeOpener(
         }
     }
 
+    private void Use(ClusterPlan plan)
+    {
+        _plan = plan;
+        _machine = OptionsOf(plan, new NodeId(plan.Find(local.Name)!.Id), forms: !plan.IsFormed).Within(memory);
+    }
+
     private NodeMachineOptions OptionsOf(ClusterPlan plan, NodeId self, bool forms)
     {
         var sizes = options.Log.ToOptions(0);
@@ -200,11 +209,12 @@ internal sealed partial class NodeOpener(
                 },
                 System = new SystemOptions
                 {
-                    ExpectedNodes = options.Node.ExpectedNodes,
+                    // A level in the plan proves that the first start is over, even if this node has lost its replica.
+                    ExpectedNodes = plan.Level > 0 ? 1 : options.Node.ExpectedNodes,
                     IsAlone = options.Use != NodeUse.Cluster,
                     KeepsLevel = options.Use == NodeUse.Inspection,
                 },
-                    Engine = new EngineOptions
+                Engine = new EngineOptions
                 {
                     LevelMax = local.LevelMax,
                     BatchBytesMax = PeerLinks.BatchBytesMax,

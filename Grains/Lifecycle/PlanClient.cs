@@ -51,6 +51,15 @@ internal sealed partial class PlanClient(
             : throw new VersionTooOldException(new FeatureLevel((ushort)plan.Level), levelMax);
     }
 
+    /// <summary>Raises the plan to <see cref="FeatureLevel.Floor"/>, and returns it.</summary>
+    public Task<ClusterPlan> RaiseToFloorAsync(CancellationToken token) => UntilAnsweredAsync(
+        async () =>
+        {
+            await Plan.RaiseLevelAsync(FeatureLevel.Floor.Value);
+            return await EnterAsync();
+        },
+        token);
+
     /// <summary>Waits until the groups of a new cluster are on this disk, and only then lets other nodes join. If the
     /// disk is lost earlier, no data is lost.</summary>
     public async Task<ClusterPlan> ConfirmFormedAsync(NodeHost host, CancellationToken token)

@@ -95,8 +95,7 @@ internal static class Replies
         Message = $"{feature} when all nodes support feature level {level}.",
     };
 
-    /// <summary>Returns the refusal of a new job or schedule if the cluster's first start waits for something.
-    /// </summary>
+    /// <summary>Returns the refusal of a change if the cluster's first start waits for something.</summary>
     public static ErrorReply? OfFirstStart(string wait, string kind) => wait.Length == 0
         ? null
         : ErrorOf(ErrorCode.Unavailable) with { Message = $"No {kind} is accepted, because {wait}." };

@@ -45,6 +45,14 @@ public static class OfflineRepair
             throw new FormatException($"--last-copy takes the number of a vnode, from 0 to {plan!.VNodeCount - 1}.");
         }
 
+        // The repaired files have the floor's level, so the other nodes could not work with this one.
+        if (plan is { Nodes.Count: > 1, Level: < ClusterPlan.LevelFloor })
+        {
+            throw new InvalidDataException(
+                $"A repair needs feature level {ClusterPlan.LevelFloor}, and the cluster is at {plan.Level}. Upgrade "
+                + "all nodes first. Nothing was changed.");
+        }
+
         var known = plan?.Find(node.Node.Name);
         var report = new NodeRepair(RealFileSystem.EndingTheProcess(), new RepairOptions
         {

@@ -27,8 +27,8 @@ internal sealed partial class ClusterRecovery(IRecoveryPorts cluster, ILogger lo
             return Refusal(
                 ErrorCodes.Unavailable,
                 $"These nodes count as running, but have not listed their replicas: {string.Join(", ", silent)}. Wait "
-                + "until they have started or are declared dead. Upgrade a node of an older version. If a node lacks "
-                + "its job stores, put them back or stop it.");
+                + "until they have started or are declared dead. If a node lacks its job stores, put them back "
+                + "or stop it.");
         }
 
         var recovery = new MajorityRecovery(PlanChange.MapOf(plan), plan.Generations, answers.OfType<NodeSurvivors>());
@@ -89,8 +89,7 @@ internal sealed partial class ClusterRecovery(IRecoveryPorts cluster, ILogger lo
         return TryAsync(node, name => cluster.RestartAsync(name, order.Encode()));
     }
 
-    /// <summary>Returns the default value if a node does not answer. A node of an older version lacks the grain.
-    /// </summary>
+    /// <summary>Returns the default value if a node does not answer.</summary>
     private async Task<T?> TryAsync<T>(string node, Func<string, Task<T>> ask)
     {
         try

@@ -98,7 +98,7 @@ internal sealed partial class LocalSqlFile(string path, SiloSettings settings, I
     }
 
     private static bool IsKept(string name, string value) =>
-        (name is ClusterSecret.Name or SqlContent.IdentityName or OldNodes.Mark or OldNodes.FloorMark
+        (name is ClusterSecret.Name or SqlContent.IdentityName or OldNodes.Mark
             || name.StartsWith(ClusterSecret.RouteKeyName, StringComparison.Ordinal))
         && Convert.TryFromBase64String(value, new byte[SqlSecrets.SecretBytes], out var byteCount)
         && byteCount == SqlSecrets.SecretBytes;

@@ -4,18 +4,23 @@ namespace TimeMachine.Silo.Sql;
 
 /// <summary>Finds running nodes that work below <see cref="ClusterPlan.LevelFloor"/>. They would end at the first
 /// message of this node.</summary>
-/// <remarks>While the plan has a lower level, each node of this release writes a mark before it joins. So while there
-/// is no mark, each active member is an old one. A killed member stays active in the table, but its heartbeat there
-/// stops.</remarks>
-internal sealed class OldNodes(SqlDatabase database, string cluster, TimeProvider time)
+/// <remarks>A killed member stays active in the table, but its heartbeat there stops. A running member is an old one
+/// if the mark is missing, or if the plan stays at a level below the floor: a node of this release raises it right
+/// after it has joined.</remarks>
+/// <param name="database">The cluster's database.</param>
+/// <param name="cluster">The cluster's id.</param>
+/// <param name="readLevel">Reads the plan's level; 0 for none.</param>
+/// <param name="time">The clock for the waits.</param>
+internal sealed class OldNodes(SqlDatabase database, string cluster, Func<Task<int>> readLevel, TimeProvider time)
 {
     /// <summary>A member writes a heartbeat every 5 s, and Orleans ignores one that has missed three.</summary>
-    private const int WaitSecondsMax = 15;
+    private const int SilenceSeconds = 15;
 
-    /// <summary>The name of the mark in the table of secrets. Its value has no meaning.</summary>
-    public const string FloorMark = "level-6";
+    /// <summary>How long a running member may take to raise the plan's level.</summary>
+    private const int RaiseSeconds = 30;
 
-    /// <summary>A node of 0.5.0 starts beside running nodes only if it finds this mark.</summary>
+    /// <summary>The name of the mark in the table of secrets, which each node since 0.1.0 writes before it joins. Its
+    /// value has no meaning.</summary>
     public const string Mark = "protocol-2";
 
     private const string ReadActive = """
@@ -23,42 +28,45 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, TimeProvide
         WHERE DeploymentId = @cluster AND Status = 3
         """;
 
-    /// <summary>Writes the marks when no old node can be running. After old nodes were killed, that takes 15 s.
+    /// <summary>Writes the mark when no old node can be running. After old nodes were killed, that takes 15 s.
     /// </summary>
     /// <exception cref="SqlMismatchException">An old node is running.</exception>
-    public async Task CheckStoppedAsync(int planLevel, CancellationToken cancellation)
+    public async Task CheckStoppedAsync(CancellationToken cancellation)
     {
         var secrets = new SqlSecrets(database);
         await secrets.EnsureTableAsync(cancellation);
-        if (planLevel < ClusterPlan.LevelFloor)
-        {
-            await WaitAsync(secrets, cancellation);
-            await secrets.ReadOrMakeAsync(cluster, FloorMark, cancellation);
-        }
-
+        await WaitAsync(secrets, cancellation);
         await secrets.ReadOrMakeAsync(cluster, Mark, cancellation);
     }
+
+    private static SqlMismatchException RefusalOf(IEnumerable<string> names) => new(
+        $"The cluster has running nodes of an older release ({string.Join(", ", names.Distinct().Order())}), which "
+        + $"work below feature level {ClusterPlan.LevelFloor}. Stop all nodes, then start them with this release. To "
+        + "avoid the stop, first upgrade to 0.5.0 and let the level rise. No stored job was changed. See "
+        + "docs/upgrade.md.");
 
     private async Task WaitAsync(SqlSecrets secrets, CancellationToken cancellation)
     {
         List<(string Name, string Heartbeat)>? first = null;
-        for (var second = 0; second <= WaitSecondsMax; second++)
+        int? runningSince = null;
+        for (var second = 0; second <= SilenceSeconds || runningSince is not null; second++)
         {
             // The members are read first: a node that has joined since then has written the mark too.
             var active = await ReadActiveAsync(cancellation);
-            if (active.Count == 0 || await secrets.ReadAsync(cluster, FloorMark, cancellation) is not null)
+            var hasMark = active.Count > 0 && await secrets.ReadAsync(cluster, Mark, cancellation) is not null;
+            if (active.Count == 0 || (hasMark && await readLevel() is 0 or >= ClusterPlan.LevelFloor))
             {
                 return;
             }
 
             if (active.Except(first ??= active).Any())
             {
-                var names = string.Join(", ", active.Select(static member => member.Name).Distinct().Order());
-                throw new SqlMismatchException(
-                    $"The cluster has running nodes of an older release ({names}), which work below feature "
-                    + $"level {ClusterPlan.LevelFloor}. Stop all nodes, then start them with this release. To avoid "
-                    + "the stop, first upgrade to 0.5.0 and let the level rise. No stored job was changed. See "
-                    + "docs/upgrade.md.");
+                runningSince ??= second;
+            }
+
+            if (second - runningSince >= (hasMark ? RaiseSeconds : 0))
+            {
+                throw RefusalOf(active.Select(static member => member.Name));
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellation);

@@ -79,11 +79,6 @@ internal sealed record SqlRepair
             secrets.TryAdd(OldNodes.Mark, known.Identity!);
         }
 
-        if (known.Plan?.Level < ClusterPlan.LevelFloor && !found.Secrets.ContainsKey(OldNodes.FloorMark))
-        {
-            secrets.TryAdd(OldNodes.FloorMark, known.Identity!);
-        }
-
         // A dump from before the loss of a key may hold its only copy.
         if (secrets.ContainsKey(ClusterSecret.RouteKeyName)
             && found.Secrets.TryGetValue(ClusterSecret.RouteKeyName, out var replaced))

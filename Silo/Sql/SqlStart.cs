@@ -42,8 +42,8 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             LogCredentialsLost(logger, node.NameRoutes());
         }
 
-        var planLevel = (repair.Plan ?? found.Plan)?.Level ?? 0;
-        await new OldNodes(sql, settings.Cluster.Id, time).CheckStoppedAsync(planLevel, cancellation);
+        await new OldNodes(sql, settings.Cluster.Id, () => ReadLevelAsync(cancellation), time)
+            .CheckStoppedAsync(cancellation);
         var secrets = found.Secrets.Concat(repair.Secrets).ToDictionary();
         return new ClusterSecret(Convert.FromBase64String(secrets[ClusterSecret.Name]))
         {
@@ -88,6 +88,9 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             "The SQL database keeps changing, or its tables have no primary keys: a restore is under way or has "
             + "failed. Nothing was changed.");
     }
+
+    private async Task<int> ReadLevelAsync(CancellationToken cancellation) =>
+        (await new SqlCluster(sql, settings.Cluster.Id, time).TryReadAsync(cancellation))?.Plan?.Level ?? 0;
 
     private StartingNode ReadNode()
     {

@@ -12,7 +12,7 @@ public sealed class OldReleaseTests
 
     [Theory]
     [InlineData(OldRule, 48)]
-    [InlineData(FloorGate, 3)]
+    [InlineData(FloorGate, 4)]
     [InlineData(OldLevel, 1)]
     public void The_product_has_no_new_branch_for_an_old_release(string pattern, int count)
     {

@@ -1,5 +1,5 @@
-using TimeMachine.Core.Catalog;
 using System.Linq;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 

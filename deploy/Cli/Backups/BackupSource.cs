@@ -52,7 +52,6 @@ internal sealed class BackupSource(TimeMachineClient client, string? database) :
             var leaderless = cluster.VNodes.Where(static vnode => vnode.Leader is null);
             return new ClusterLayout(
                 cluster.VNodeCount,
-                cluster.FeatureLevel,
                 [.. leaderless.Select(static vnode => vnode.Number)],
                 HasSystemLeader: cluster.SystemLeader is not null);
         }

@@ -74,10 +74,6 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
         await waiting.ForNodesAsync(nodeCount);
         _wasReady = true;
 
-        // A new node refuses searches and schedules until it has the cluster's feature level.
-        await Task.WhenAll(Urls.Select(url => session.Connect([url], ClusterWait.DefaultTimeout, key)
-            .SendAsync(new RestRequest(HttpMethod.Get, "/count/dev"), session.Token)));
-
         // With --forward, the responses of the catcher carry the application's reasons.
         var catcher = $$"""{"webhook_url":{{Values.Quoted(catcherUrl)}},"keep_responses":true}""";
         await session.SendAsync(

@@ -1,6 +1,8 @@
-using TimeMachine.Core.Engine;
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Node;
+using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Tests.Node;
 
@@ -23,6 +25,29 @@ public sealed class LevelFlowTests
         var node = new TestNode(1, NodeWorld.Options).Core;
 
         Assert.Equal(FeatureLevel.Floor, node.Engine.Level);
+    }
+
+    [Fact]
+    public void No_schedule_and_no_key_is_accepted_until_the_first_start_has_agreed_on_a_level()
+    {
+        var world = new NodeWorld(engine: new() { LevelMax = FeatureLevel.Floor }, expectedNodes: 3);
+        var (leader, node) = (world.Leader!, world.Nodes[0]);
+        var pause = new ChangeSchedule { Key = JobKey.Of("shop", "c", "s"), Command = new PauseSchedule() };
+        var revoke = new DeleteKey { KeyId = "k" };
+        var admission = leader.Core.SystemMachine!.Nodes.NewestAdmission;
+
+        var before = Ask(token: 1_000);
+        world.Answer(world.Ask(leader, new RaiseLevel { Level = FeatureLevel.Floor, NewestAdmission = admission }));
+        world.RunUntil(() => world.Nodes.TrueForAll(static other => !other.Core.IsFirstStart));
+
+        Assert.Equal([ErrorCode.Unavailable, ErrorCode.Unavailable], before);
+        Assert.DoesNotContain(ErrorCode.Unavailable, Ask(token: 1_001));
+
+        ErrorCode[] Ask(ulong token)
+        {
+            node.Core.Call(token, NodeWorld.VNode(0), pause, world.Now, node.Output);
+            return [world.Answer(token).Code, world.Answer(world.Ask(leader, revoke)).Code];
+        }
     }
 
     [Fact]

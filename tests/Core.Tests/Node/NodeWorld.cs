@@ -23,13 +23,15 @@ internal sealed class NodeWorld
         TriggerOptions? trigger = null,
         EngineOptions? engine = null,
         int segmentBytes = 64 * 1024,
-        IWorkerProcesses? processes = null)
+        IWorkerProcesses? processes = null,
+        int expectedNodes = 1)
     {
         var options = Options with
         {
             Trigger = trigger ?? Options.Trigger,
             Engine = engine ?? Options.Engine,
             WorkerProcesses = processes,
+            System = Options.System with { ExpectedNodes = expectedNodes },
         };
         Nodes = [.. Enumerable.Range(1, 3).Select(node => new TestNode(node, options, segmentBytes))];
         var system = new Configuration(Enumerable.Range(1, 3).Select(node => VoterOn(node)));

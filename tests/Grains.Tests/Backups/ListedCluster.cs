@@ -64,7 +64,7 @@ internal sealed class ListedCluster : IOwnCluster, IVNodes
     public Task<ClusterLayout?> FindLayoutAsync(CancellationToken token)
     {
         List<int> leaderless = [.. Enumerable.Range(0, Count).Where(IsLeaderless)];
-        var layout = new ClusterLayout(Count, Level.Value, leaderless, HasSystemLeader: !IsLeaderless(SystemGroup));
+        var layout = new ClusterLayout(Count, leaderless, HasSystemLeader: !IsLeaderless(SystemGroup));
         return Task.FromResult(IsUnreachable() ? null : layout);
     }
 

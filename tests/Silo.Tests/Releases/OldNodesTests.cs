@@ -10,12 +10,11 @@ namespace TimeMachine.Silo.Tests.Releases;
 public sealed class OldNodesTests
 {
     private const string Activate = "UPDATE OrleansMembershipTable SET Status = 3 WHERE SiloName = 'node2'";
+    private const string Beat = "UPDATE OrleansMembershipTable SET IAmAliveTime = datetime(IAmAliveTime, '+1 second')";
 
     [Theory]
     [InlineData("0b0856d")]
     [InlineData("d12d3968")]
-    [InlineData("27c42cc3")]
-    [InlineData("0d175f1c")]
     public async Task A_node_refuses_to_start_beside_a_running_node_of_an_old_release(string release)
     {
         await using var cluster = new RecordedCluster(release, "sqlite");
@@ -28,12 +27,12 @@ public sealed class OldNodesTests
         using var heartbeats = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (!status.IsCompleted && await heartbeats.WaitForNextTickAsync(TestContext.Current.CancellationToken))
         {
-            await sql.ReadAsync("UPDATE OrleansMembershipTable SET IAmAliveTime = datetime(IAmAliveTime, '+1 second')");
+            await sql.ReadAsync(Beat);
         }
 
         Assert.Equal(SiloProcess.NeedsDecision, await status);
         Assert.Contains(node.Log.Lines, static line => line.Contains("release (node2)", StringComparison.Ordinal));
-        Assert.Empty(await sql.ReadAsync($"SELECT Name FROM TimeMachineSecrets WHERE Name = '{OldNodes.FloorMark}'"));
+        Assert.Empty(await sql.ReadAsync("SELECT Name FROM TimeMachineSecrets WHERE Name LIKE 'protocol%'"));
     }
 
     [Fact]
@@ -43,22 +42,35 @@ public sealed class OldNodesTests
         await new SqlClient(cluster.Sqlite).ReadAsync(Activate);
         var time = new InstantTime();
 
-        await new OldNodes(cluster.Sqlite, "time-machine", time)
-            .CheckStoppedAsync(planLevel: 0, TestContext.Current.CancellationToken);
+        await new OldNodes(cluster.Sqlite, "time-machine", static () => Task.FromResult(0), time)
+            .CheckStoppedAsync(TestContext.Current.CancellationToken);
 
         Assert.InRange(time.Waits.Sum(static wait => wait.TotalSeconds), 15, 16);
     }
 
-    [Fact]
-    public async Task A_running_node_of_the_last_release_delays_no_start()
+    [Theory]
+    [InlineData(5, 5, true)]
+    [InlineData(2, 2, true)]
+    [InlineData(5, 6, false)]
+    [InlineData(6, 6, false)]
+    [InlineData(0, 0, false)]
+    public async Task A_running_node_is_old_if_the_plan_stays_below_the_floor(int level, int later, bool isRefused)
     {
-        await using var cluster = new RecordedCluster("92d50e15", "sqlite");
-        await new SqlClient(cluster.Sqlite).ReadAsync(Activate);
-        var time = new InstantTime();
+        await using var cluster = new RecordedCluster("0d175f1c", "sqlite");
+        var sql = new SqlClient(cluster.Sqlite);
+        await sql.ReadAsync(Activate);
+        var readCount = 0;
+        var nodes = new OldNodes(cluster.Sqlite, "time-machine", BeatAndReadAsync, new InstantTime());
 
-        await new OldNodes(cluster.Sqlite, "time-machine", time)
-            .CheckStoppedAsync(planLevel: 6, TestContext.Current.CancellationToken);
+        var error = await Record.ExceptionAsync(() => nodes.CheckStoppedAsync(TestContext.Current.CancellationToken));
 
-        Assert.Empty(time.Waits);
+        Assert.Equal(isRefused, error is not null);
+        Assert.Equal(isRefused, error?.Message.Contains("(node2), which work below", StringComparison.Ordinal) == true);
+
+        async Task<int> BeatAndReadAsync()
+        {
+            await sql.ReadAsync(Beat);
+            return ++readCount > 20 ? later : level;
+        }
     }
 }

@@ -6,7 +6,7 @@ namespace TimeMachine.Local;
 /// <remarks>It is no record, because that would print the key.</remarks>
 internal sealed class NodeAccess(string url, string key)
 {
-    // A new node is ready before it has its feature level. Until then, it refuses counts, searches and schedules.
+    // Another instance may run a node of 0.5.0, which can be ready before it serves counts and schedules.
     private static readonly string[] ProbedPaths = ["/readyz", "/count/default"];
 
     private static readonly TimeSpan ResponseMax = TimeSpan.FromSeconds(10);

@@ -46,6 +46,6 @@ public static class Departures
         var running = plan.Nodes.Where(node => node.IsIn && admitted.IsActive(node.Node))
             .Select(node => reports.Of(node.Node)).OfType<NodeReport>().ToList();
         return running.Count >= Healing.NodesMinOf(plan)
-            && running.Exists(report => report.LevelMax <= admitted.Level);
+            && running.Exists(report => report.LevelMax <= admitted.Level || report.LevelMax == FeatureLevel.Floor);
     }
 }

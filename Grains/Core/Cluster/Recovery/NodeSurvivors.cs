@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Cluster;
 /// <summary>The open replicas of a node, as it saw them at one moment.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Tag">The tag of its disk.</param>
-/// <param name="LevelMax">The highest feature level that it reads.</param>
+/// <param name="LevelMax">The highest feature level that it reads. Only a node of 0.5.0 looks at it.</param>
 /// <param name="Numbered">The highest log index in any version or revision that it has.</param>
 /// <param name="Replicas">Its replicas that are not damaged.</param>
 public sealed record NodeSurvivors(

@@ -21,6 +21,13 @@ internal sealed class SystemCalls(NodeContext node, SystemLeader leader, RouteDe
             return;
         }
 
+        // A revocation that has too few copies could be lost, and its key would work again.
+        if (command is CreateKey or DeleteKey && node.IsFirstStart)
+        {
+            OpenCalls.Refuse(token, ErrorCode.Unavailable, output);
+            return;
+        }
+
         // The calling node may have applied the new feature level before this node.
         if (command.LevelNeeded > node.Engine.Level)
         {
