@@ -43,6 +43,7 @@ public static class TimeMachineSiloExtensions
         ArgumentException.ThrowIfNullOrEmpty(options.AuditCategory);
         var services = silo.Services;
         services.AddSingleton(options);
+        options.Webhooks.HasDescriptor = options.HasDescriptorForWebhook;
         services.AddSingleton(options.Webhooks);
         services.AddSingleton(options.Memory ?? options.DivideMemory(options.Node.VNodes + 1, bodiesMib: null));
         services.AddSingleton<MemoryGauges>();

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 
 namespace TimeMachine.Api.Connections;
@@ -10,21 +9,15 @@ namespace TimeMachine.Api.Connections;
 /// thread pool, and .NET aborts because it cannot start another thread. Nor can it load code.</remarks>
 public sealed class DescriptorReserve : IConnectionListenerFactory
 {
-    private const int ReservedCount = 16;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private readonly IConnectionListenerFactory _inner;
-    private readonly int _limit;
 
-    private DescriptorReserve(IConnectionListenerFactory inner, int limit)
-    {
-        _inner = inner;
-        _limit = limit;
-    }
+    private DescriptorReserve(IConnectionListenerFactory inner) => _inner = inner;
 
     /// <summary>Protects the ports of Kestrel and Orleans, which must have been added.</summary>
     public static void AddTo(IServiceCollection services)
     {
-        if (ProcessDescriptors.Limit is not { } limit)
+        if (ProcessDescriptors.Limit is null)
         {
             return;
         }
@@ -35,7 +28,7 @@ public sealed class DescriptorReserve : IConnectionListenerFactory
             if (service.ServiceType == typeof(IConnectionListenerFactory))
             {
                 services[i] = ServiceDescriptor.KeyedSingleton<IConnectionListenerFactory>(
-                    service.ServiceKey, (provider, _) => new DescriptorReserve(Create(service, provider), limit));
+                    service.ServiceKey, (provider, _) => new DescriptorReserve(Create(service, provider)));
             }
         }
     }
@@ -43,29 +36,14 @@ public sealed class DescriptorReserve : IConnectionListenerFactory
     /// <inheritdoc/>
     public async ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(await _inner.BindAsync(endpoint, cancellationToken), _limit);
+        new Listener(await _inner.BindAsync(endpoint, cancellationToken));
 
     private static IConnectionListenerFactory Create(ServiceDescriptor service, IServiceProvider provider) =>
         (IConnectionListenerFactory)(service.IsKeyedService
             ? service.KeyedImplementationFactory!(provider, service.ServiceKey)
             : ActivatorUtilities.CreateInstance(provider, service.ImplementationType!));
 
-    /// <summary>A new descriptor gets the lowest free number, so the highest numbers are the reserve.</summary>
-    private static bool HasRoom(int limit)
-    {
-        try
-        {
-            using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            return probe.SafeHandle.DangerousGetHandle() < limit - ReservedCount;
-        }
-        catch (SocketException error)
-        {
-            // A sandbox may forbid such a socket. That must not close the port.
-            return error.SocketErrorCode != SocketError.TooManyOpenSockets;
-        }
-    }
-
-    private sealed class Listener(IConnectionListener inner, int limit) : IConnectionListener
+    private sealed class Listener(IConnectionListener inner) : IConnectionListener
     {
         private volatile bool _isUnbound;
 
@@ -73,7 +51,7 @@ public sealed class DescriptorReserve : IConnectionListenerFactory
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
-            while (!_isUnbound && !HasRoom(limit))
+            while (!_isUnbound && !FreeDescriptors.AllowInbound())
             {
                 await Task.Delay(Pause, cancellationToken);
             }

@@ -64,6 +64,12 @@ public sealed record NodeServiceOptions
     /// </summary>
     public bool HostRunsSteps { get; init; }
 
+    /// <summary>Returns whether the log or a job store may take another file descriptor. Thread-safe.</summary>
+    public Func<bool> HasDescriptorForFile { get; init; } = static () => true;
+
+    /// <summary>Returns whether a webhook may take another file descriptor. Thread-safe.</summary>
+    public Func<bool> HasDescriptorForWebhook { get; init; } = static () => true;
+
     /// <summary>The node's memory; null for the result of <see cref="DivideMemory"/> with all vnodes.</summary>
     public MemoryBudget? Memory { get; init; }
 

@@ -69,7 +69,8 @@ internal sealed class AttemptReport
         ? new AttemptResult(AttemptVerdict.Never, result.Error, DurationMs) { WroteNothing = true }
         : AttemptResult.NotConnected(DurationMs, result.Error));
 
-    /// <summary>Ends an unwritten attempt: the idle connection was closed, or the address rules changed.</summary>
+    /// <summary>Ends an unwritten attempt: the idle connection was closed, the address rules changed, or the node lacks
+    /// a file descriptor.</summary>
     public void EndNotSent()
     {
         _isEnded = true;

@@ -42,6 +42,9 @@ public sealed class WebhookOptions : IValidatableObject
     [Range(0, 1_048_576)]
     public int ResponseBytesMax { get; set; } = 65_536;
 
+    /// <summary>Returns whether another connection may be opened. It comes from the host, and is no setting.</summary>
+    internal Func<bool> HasDescriptor { get; set; } = static () => true;
+
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         const string Allowed = "allowed are networks (10.0.0.0/8), addresses, host names and domains (*.internal).";

@@ -23,6 +23,8 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     /// <summary>After a pause of this length, the pool's threads probably sleep.</summary>
     private static readonly TimeSpan LonePauseMin = TimeSpan.FromMilliseconds(20);
 
+    private static readonly TimeSpan WarningPause = TimeSpan.FromMinutes(1);
+
     private readonly WebhookOptions _options;
     private readonly TimeSpan _connectLimit;
     private readonly TimeProvider _time;
@@ -32,6 +34,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
     private readonly ConditionalWeakTable<Route, RouteTarget> _routes = [];
     private readonly ConditionalWeakTable<Route, RouteTarget>.CreateValueCallback _parse;
     private long _lastSentAt;
+    private long _warnedAt;
 
     /// <summary>Creates a sender with an empty connection pool.</summary>
     public WebhookSender(
@@ -49,7 +52,7 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
         _log = log;
         _connectLimit = TimeSpan.FromMilliseconds(options.ConnectTimeoutMs);
         _writer = new RequestWriter(options.Cluster, time);
-        _connections = new Connections(targets, time);
+        _connections = new Connections(targets, options.HasDescriptor, time);
         _parse = route => seal.Open(route) is { } open
             ? new RouteTarget(open, targets.Proxy)
             : new RouteTarget(route, AttemptError.RouteKeyMissing);
@@ -93,6 +96,13 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
         var target = _routes.GetValue(report.Attempt.Route, _parse);
         var idleMax = report.Attempt.Mode == DeliveryMode.AtMostOnce ? IdleMaxAtMostOnce : IdleMaxAtLeastOnce;
         var taken = await _connections.TakeAsync(target, idleMax, _connectLimit).ConfigureAwait(false);
+        if (taken.LacksDescriptor)
+        {
+            WarnOfDescriptors();
+            report.EndNotSent();
+            return;
+        }
+
         if (taken.Connection is not { } connection)
         {
             report.EndUnconnected(taken);
@@ -113,6 +123,16 @@ public sealed partial class WebhookSender : IAttemptSender, IDisposable
         }
 
         await WriteAsync(target, connection, report).ConfigureAwait(false);
+    }
+
+    private void WarnOfDescriptors()
+    {
+        var last = Interlocked.Read(ref _warnedAt);
+        var isDue = last == 0 || _time.GetElapsedTime(last) >= WarningPause;
+        if (isDue && Interlocked.CompareExchange(ref _warnedAt, _time.GetTimestamp(), last) == last)
+        {
+            LogNoDescriptor();
+        }
     }
 
     /// <summary>Writes the request at most once. If the connection is closed, the attempt ends.</summary>

@@ -45,7 +45,7 @@ internal sealed partial class NodeOpener(
         ? new(Path.GetFullPath(Path.Combine(options.Node.DataDirectory, "..", "workers")), time, log)
         : null;
 
-    private readonly RealFileSystem _files = RealFileSystem.EndingTheProcess();
+    private readonly RealFileSystem _files = RealFileSystem.EndingTheProcess(options.HasDescriptorForFile);
     private ClusterPlan? _plan;
     private NodeMachineOptions? _machine;
 

@@ -9,8 +9,9 @@ namespace TimeMachine.Silo.Hosting;
 /// <param name="Log">Those for the log.</param>
 internal sealed record DescriptorNeed(int Stores, int Log)
 {
-    /// <summary>.NET keeps two for each assembly. The rest is for the SQL database, the peers and merges.</summary>
-    private const int OfProcess = 320;
+    /// <summary>.NET keeps two for each assembly. The rest is for the SQL database, the peers and merges, and 48
+    /// are the reserve that webhooks leave free.</summary>
+    private const int OfProcess = 368;
 
     /// <summary>A segment keeps its keys and its values open.</summary>
     private const int OfSegment = 2;

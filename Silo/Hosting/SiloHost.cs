@@ -66,6 +66,8 @@ internal static class SiloHost
                 CannotStart = cannotStart,
                 PlanOnDisk = copy?.Plan,
                 HostRunsSteps = true,
+                HasDescriptorForFile = FreeDescriptors.AllowFile,
+                HasDescriptorForWebhook = FreeDescriptors.AllowWebhook,
             });
         });
         builder.Services.Configure<ExceptionSerializationOptions>(AllowExceptions);

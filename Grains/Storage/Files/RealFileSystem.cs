@@ -3,7 +3,9 @@ namespace TimeMachine.Storage.Files;
 /// <summary>The operating system's file system.</summary>
 /// <param name="endProcess">Called with the error after a failed sync. In a server it does not return
 /// (<see cref="Environment.FailFast(string, Exception)"/>); if it returns, the caller gets the exception.</param>
-public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFileSystem
+/// <param name="hasDescriptor">Returns whether another file may be opened; null if only the system decides.</param>
+public sealed class RealFileSystem(Action<SyncFailedException> endProcess, Func<bool>? hasDescriptor = null)
+    : IFileSystem
 {
     private const int NoSpaceErrno = 28;
     private const int HandleDiskFullOnWindows = unchecked((int)0x8007_0027);
@@ -12,8 +14,8 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
     private static readonly int QuotaErrno = OperatingSystem.IsMacOS() ? 69 : 122;
 
     /// <summary>Creates a file system that ends the process at once if a sync fails, as a server must.</summary>
-    public static RealFileSystem EndingTheProcess() =>
-        new(static error => Environment.FailFast("A sync failed, so the disk's state is unknown.", error));
+    public static RealFileSystem EndingTheProcess(Func<bool>? hasDescriptor = null) => new(
+        static error => Environment.FailFast("A sync failed, so the disk's state is unknown.", error), hasDescriptor);
 
     public bool FileExists(string path) => AttributesOf(path) is { } found && !found.HasFlag(FileAttributes.Directory);
 
@@ -28,6 +30,11 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess) : IFi
 
     public IStorageFile Open(string path, FileOpening opening)
     {
+        if (hasDescriptor?.Invoke() == false)
+        {
+            throw new IOException($"Too many open files to open '{path}'. Raise the limit of file descriptors.");
+        }
+
         var mode = opening switch
         {
             FileOpening.Read => FileMode.Open,

@@ -25,7 +25,7 @@ public sealed class DescriptorNeedTests : IDisposable
     {
         _settings.Node.VNodes = 512;
 
-        Assert.Contains("at least 1352 file descriptors", Need.Refuse(1_024), StringComparison.Ordinal);
+        Assert.Contains("at least 1400 file descriptors", Need.Refuse(1_024), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class DescriptorNeedTests : IDisposable
 
         Assert.Equal(SiloProcess.BadConfiguration, await node.StatusAsync());
 
-        Assert.Contains("needs at least 456 file descriptors", node.Output, StringComparison.Ordinal);
+        Assert.Contains("needs at least 504 file descriptors", node.Output, StringComparison.Ordinal);
         Assert.Contains("ulimit -n", node.Output, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(place.Path, "*", SearchOption.AllDirectories));
     }

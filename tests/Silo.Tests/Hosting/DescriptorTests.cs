@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using TimeMachine.Cli.Local;
+using static System.StringComparison;
 
 namespace TimeMachine.Silo.Tests.Hosting;
 
@@ -8,7 +10,6 @@ namespace TimeMachine.Silo.Tests.Hosting;
 [Extended]
 public sealed class DescriptorTests
 {
-    private const string Limit = "ulimit -n 4000 && exec dotnet \"$@\"";
     private const int IdleCount = 1_500;
 
     [Fact]
@@ -18,11 +19,7 @@ public sealed class DescriptorTests
         using var probe = new NodeProbe(place.Url);
         var delivered = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var recipient = await Recipient.StartAsync((_, job) => delivered.TrySetResult(job));
-        var dll = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
-        using var node = new ChildProcess(
-            "bash",
-            ["-c", Limit, "bash", dll, .. place.Args("--Webhooks:AllowLoopback=true")],
-            new Dictionary<string, string>());
+        using var node = Start(descriptorsMax: 4_000, place.Args("--Webhooks:AllowLoopback=true"));
         await probe.WaitForAsync("/readyz", () => node.HasEnded);
 
         var idle = new List<Socket>();
@@ -58,12 +55,7 @@ public sealed class DescriptorTests
         const int DescriptorsMax = 600;
         using var place = new NodePlace();
         using var probe = new NodeProbe(place.Url);
-        var dll = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
-        var args = place.Args("--Listen:ConnectionsMax=4000", "--Api:ConnectionsMax=4000");
-        using var node = new ChildProcess(
-            "bash",
-            ["-c", $"ulimit -n {DescriptorsMax} && exec dotnet \"$@\"", "bash", dll, .. args],
-            new Dictionary<string, string>());
+        using var node = Start(DescriptorsMax, place.Args("--Listen:ConnectionsMax=4000", "--Api:ConnectionsMax=4000"));
         await probe.WaitForAsync("/readyz", () => node.HasEnded);
 
         // The ports' queues hold the connections that the node does not accept. REST keeps idle ones the longest.
@@ -73,7 +65,7 @@ public sealed class DescriptorTests
             idle.Add(await ConnectAsync(port));
         }
 
-        for (var poll = new Poll(); CountDescriptors(node) < DescriptorsMax - 20;)
+        for (var poll = new Poll(); CountDescriptors(node) < DescriptorsMax - 36;)
         {
             await poll.PauseAsync("the node still accepts connections");
         }
@@ -90,6 +82,58 @@ public sealed class DescriptorTests
             socket.Shutdown(SocketShutdown.Send);
             await AssertClosedByNodeAsync(socket);
         }
+    }
+
+    [Fact]
+    public async Task Webhooks_wait_for_descriptors_and_lose_no_attempt()
+    {
+        const int DescriptorsMax = 700;
+        const int RouteCount = 60;
+        const int JobsPerRoute = 10;
+        using var place = new NodePlace();
+        using var probe = new NodeProbe(place.Url);
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var attempts = new ConcurrentDictionary<string, string?>();
+        await using var recipient = await Recipient.StartAsync(port: 0, http =>
+        {
+            attempts.TryAdd($"{http.Request.Headers["webhook-id"]}", http.Request.Headers["Time-Machine-Attempt"]);
+            return released.Task.WaitAsync(http.RequestAborted);
+        });
+        using var node = Start(DescriptorsMax, place.Args("--Webhooks:AllowLoopback=true"));
+        await probe.WaitForAsync("/readyz", () => node.HasEnded);
+
+        for (var route = 0; route < RouteCount; route++)
+        {
+            var spec = $$"""{"webhook_url":"{{recipient.Url}}","timeout_ms":60000}""";
+            var jobs = Enumerable.Repeat("""{"delay_ms":0,"route":"hook"}""", JobsPerRoute);
+            var (status, text) = await probe.SendAsync(HttpMethod.Put, $"/route/shop{route}/hook", spec);
+            Assert.True(status == HttpStatusCode.Created, text);
+            await probe.SendAsync(HttpMethod.Post, $"/job/shop{route}/timeouts/batch", $"[{string.Join(',', jobs)}]");
+        }
+
+        for (var poll = new Poll(); !node.Output.Contains("Webhooks wait for file descriptors", Ordinal);)
+        {
+            Assert.False(node.HasEnded);
+            Assert.InRange(CountDescriptors(node), 0, DescriptorsMax - 16);
+            await poll.PauseAsync("no webhook waits");
+        }
+
+        released.SetResult();
+        for (var poll = new Poll(); attempts.Count < RouteCount * JobsPerRoute;)
+        {
+            await poll.PauseAsync("some jobs have not arrived");
+        }
+
+        Assert.All(attempts.Values, static attempt => Assert.Equal("1", attempt));
+    }
+
+    private static ChildProcess Start(int descriptorsMax, List<string> args)
+    {
+        var dll = Path.Combine(AppContext.BaseDirectory, "TimeMachine.Silo.dll");
+        return new ChildProcess(
+            "bash",
+            ["-c", $"ulimit -n {descriptorsMax} && exec dotnet \"$@\"", "bash", dll, .. args],
+            new Dictionary<string, string>());
     }
 
     private static int CountDescriptors(ChildProcess node) =>

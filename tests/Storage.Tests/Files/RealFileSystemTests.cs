@@ -15,6 +15,19 @@ public sealed class RealFileSystemTests : IDisposable
 
     private RealFileSystem Files => new(_ended.Add);
 
+    [Fact]
+    public void A_file_that_would_take_a_reserved_descriptor_is_neither_opened_nor_changed()
+    {
+        var path = Path.Combine(_directory, "segment");
+        File.WriteAllText(path, "rows");
+        var files = new RealFileSystem(_ended.Add, hasDescriptor: static () => false);
+
+        var error = Assert.Throws<IOException>(() => files.Open(path, FileOpening.Create));
+
+        Assert.Contains("Too many open files", error.Message, StringComparison.Ordinal);
+        Assert.Equal("rows", File.ReadAllText(path));
+    }
+
     [Fact, Extended]
     public void A_name_that_cannot_be_looked_up_is_not_reported_as_missing()
     {

@@ -7,7 +7,7 @@ namespace TimeMachine.Grains.Delivery.Http;
 /// <summary>Connects to the first address of a host that accepts.</summary>
 /// <remarks>RFC 8305, "happy eyeballs": address families alternate, the next address is tried after 250 ms or as soon
 /// as one fails, and the first connection wins.</remarks>
-internal sealed class AddressRace(TimeProvider time)
+internal sealed class AddressRace(Func<bool> hasDescriptor, TimeProvider time)
 {
     private const int AddressesMax = 16;
 
@@ -28,7 +28,7 @@ internal sealed class AddressRace(TimeProvider time)
         var error = AttemptError.None;
         while (waiting.Count > 0 || running.Count > 0)
         {
-            if (waiting.TryDequeue(out var address))
+            if ((running.Count == 0 || hasDescriptor()) && waiting.TryDequeue(out var address))
             {
                 running.Add(RunAsync(address, port, finish, race.Token));
             }

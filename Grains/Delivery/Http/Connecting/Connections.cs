@@ -11,13 +11,15 @@ internal sealed class Connections : IDisposable
     private readonly TargetAddresses _addresses;
     private readonly AddressRace _race;
     private readonly IdleConnections _idle = new();
+    private readonly DescriptorQueue _descriptors;
     private readonly TimeProvider _time;
     private readonly ITimer _sweep;
 
-    public Connections(WebhookTargets targets, TimeProvider time)
+    public Connections(WebhookTargets targets, Func<bool> hasDescriptor, TimeProvider time)
     {
         _addresses = new TargetAddresses(targets);
-        _race = new AddressRace(time);
+        _race = new AddressRace(hasDescriptor, time);
+        _descriptors = new DescriptorQueue(hasDescriptor, _idle, time);
         _time = time;
         _sweep = time.CreateTimer(
             _ =>
@@ -56,6 +58,11 @@ internal sealed class Connections : IDisposable
         }
 
         var left = limit - _time.GetElapsedTime(begun);
+        if (!await _descriptors.TryWaitAsync().ConfigureAwait(false))
+        {
+            return new(null) { LacksDescriptor = true };
+        }
+
         using var timeout = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, _time);
         return await OpenAsync(target, found, timeout.Token).ConfigureAwait(false);
     }

@@ -59,6 +59,25 @@ internal sealed class IdleConnections : IDisposable
         connection.Dispose();
     }
 
+    /// <summary>Closes the oldest idle connection of some recipient. Returns false if there is none.</summary>
+    public bool TryCloseOne()
+    {
+        Connection oldest;
+        lock (_gate)
+        {
+            if (_connections.Count == 0)
+            {
+                return false;
+            }
+
+            var (key, connections) = _connections.First();
+            oldest = TakeAt(key, connections, 0);
+        }
+
+        oldest.Dispose();
+        return true;
+    }
+
     public void Sweep()
     {
         var closed = new List<Connection>();
@@ -103,16 +122,21 @@ internal sealed class IdleConnections : IDisposable
                 return null;
             }
 
-            var last = connections[^1];
-            connections.RemoveAt(connections.Count - 1);
-            _count--;
-            if (connections.Count == 0)
-            {
-                _connections.Remove(key);
-            }
-
-            return last;
+            return TakeAt(key, connections, connections.Count - 1);
         }
+    }
+
+    private Connection TakeAt(ConnectionKey key, List<Connection> connections, int index)
+    {
+        var taken = connections[index];
+        connections.RemoveAt(index);
+        _count--;
+        if (connections.Count == 0)
+        {
+            _connections.Remove(key);
+        }
+
+        return taken;
     }
 
     private static bool IsYoung(Connection connection, TimeSpan idleMax) =>
