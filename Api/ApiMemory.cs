@@ -14,8 +14,8 @@ public sealed class ApiMemory
         _responses = responses;
     }
 
-    /// <summary>The bytes that are reserved for request bodies.</summary>
-    public long BodyBytes => _bodies.TakenBytes + _bodies.Reserve.TakenBytes;
+    /// <summary>The bytes that are reserved for connections and request bodies.</summary>
+    public long BodyBytes => _bodies.ConnectionBytes + _bodies.TakenBytes + _bodies.Reserve.TakenBytes;
 
     /// <summary>The limit of <see cref="BodyBytes"/>, including the reserve for cancels and workers.</summary>
     public long BodyBytesMax => _bodies.BytesMax + _bodies.Reserve.BytesMax;

@@ -44,18 +44,20 @@ public sealed class ApiOptions
     /// <summary>The console's links to traces and logs. Default: none.</summary>
     public LinkOptions Links { get; } = new();
 
-    /// <summary>The memory for the bodies of requests in progress, in MiB: 64 to 65,536. Default 256. Further requests
-    /// are refused with <see cref="ErrorCodes.Overloaded"/>.</summary>
+    /// <summary>The memory for connections and the bodies of requests, in MiB: 64 to 65,536. Default 256. Further
+    /// requests are refused with <see cref="ErrorCodes.Overloaded"/>.</summary>
     public int BodiesMibMax { get => _bodiesMibMax ?? 256; set => _bodiesMibMax = value; }
 
     /// <summary>Returns null if <see cref="BodiesMibMax"/> has its default, which a node may lower.</summary>
     public int? BodiesMibMaxIfSet() => _bodiesMibMax;
 
-    /// <summary>The limit of connections: 0 to 1,000,000. Default 0: a quarter of the file descriptors, at most 10,000.
-    /// At the limit, a new connection replaces an idle one, or is closed.</summary>
+    /// <summary>The limit of connections: 0 to 1,000,000. Default 0: a quarter of the file descriptors, at most 10,000,
+    /// and at most 24 for each MiB of <see cref="BodiesMibMax"/>. At the limit, a new connection replaces an idle one,
+    /// or is closed.</summary>
     public int ConnectionsMax { get; set; }
 
-    /// <summary>The limit of connections per client address: 1 to 1,000,000. Default 0: a quarter of all.</summary>
+    /// <summary>The limit of connections per client address: 1 to 1,000,000. Default 0: a quarter of all, or up to
+    /// three quarters if the memory limits them.</summary>
     public int ConnectionsPerAddressMax { get; set; }
 
     /// <summary>The addresses or networks (10.0.0.0/8) of reverse proxies, which <see cref="ConnectionsPerAddressMax"/>
@@ -83,6 +85,7 @@ public sealed class ApiOptions
         get
         {
             var limits = ConnectionLimits.Of(ConnectionsMax, DescriptorPart, ConnectionsMaxDefault);
+            limits = ConnectionsMax > 0 ? limits : limits.AtMost(ConnectionMemory.CountMax(BodiesBytesMax));
             return limits with
             {
                 PerAddressMax = ConnectionsPerAddressMax > 0 ? ConnectionsPerAddressMax : limits.PerAddressMax,

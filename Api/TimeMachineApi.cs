@@ -70,7 +70,11 @@ public static partial class TimeMachineApi
         services.TryAddSingleton<IWorkerCalls, GrainWorkerCalls>();
         AddAccessCheck(services, options);
         services.TryAddSingleton<AuditLog>();
-        services.TryAddSingleton(new BodyBudget(options.BodiesBytesMax));
+        services.TryAddSingleton(provider =>
+        {
+            var gate = provider.GetRequiredService<ConnectionGate>();
+            return new BodyBudget(options.BodiesBytesMax, () => gate.Count);
+        });
         services.TryAddSingleton(new ApiMemoryOptions());
         services.TryAddSingleton<ResponseBudget>();
         services.TryAddSingleton(static provider => new ApiMemory(

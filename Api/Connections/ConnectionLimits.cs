@@ -25,4 +25,12 @@ public sealed record ConnectionLimits(int Max, int PerAddressMax, IReadOnlyList<
             : Math.Clamp(ProcessDescriptors.Max / descriptorPart, MaxLeast, partMax);
         return new ConnectionLimits(all, Math.Max(1, all / AddressPart), []);
     }
+
+    /// <summary>Lowers the limits to a count. One address may use three quarters of it, because a small node must
+    /// still serve many workers behind one address.</summary>
+    internal ConnectionLimits AtMost(int count) => this with
+    {
+        Max = Math.Min(Max, count),
+        PerAddressMax = Math.Min(PerAddressMax, count - (count / AddressPart)),
+    };
 }

@@ -11,9 +11,6 @@ public static class ConnectionServices
     /// <summary>Slower clients are disconnected, because they would hold memory and a connection for long.</summary>
     private const int ResponseBytesPerSecondMin = 8 * 1024;
 
-    /// <summary>The unread bytes of a connection, which no budget counts. The longest request head must fit.</summary>
-    private const int ReadBufferBytesMax = 128 * 1024;
-
     private static readonly TimeSpan ResponseGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>Adds the limits to the ports that are configured after this call. The settings must be valid.</summary>
@@ -30,7 +27,11 @@ public static class ConnectionServices
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<IMeterFactory>()));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, RequestMarks>());
-        services.Configure<SocketTransportOptions>(sockets => sockets.MaxReadBufferSize = ReadBufferBytesMax);
+        services.Configure<SocketTransportOptions>(static sockets =>
+        {
+            sockets.MaxReadBufferSize = ConnectionMemory.ReadBytesMax;
+            sockets.MaxWriteBufferSize = ConnectionMemory.WriteBytesMax;
+        });
         services.Configure<KestrelServerOptions>(kestrel =>
         {
             kestrel.Limits.MinResponseDataRate = new MinDataRate(ResponseBytesPerSecondMin, ResponseGrace);

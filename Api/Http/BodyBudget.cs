@@ -1,10 +1,11 @@
+using TimeMachine.Api.Connections;
 using TimeMachine.Core.Budgets;
 
 namespace TimeMachine.Api.Http;
 
 /// <summary>The memory for the bodies of all requests in progress. Each database gets its
-/// <see cref="FairShare"/>. Thread-safe.</summary>
-internal sealed class BodyBudget(long bytesMax)
+/// <see cref="FairShare"/> of what the connections leave. Thread-safe.</summary>
+internal sealed class BodyBudget(long bytesMax, Func<int>? countConnections = null)
 {
     public const int SmallBytesMax = 64 * 1024;
 
@@ -20,6 +21,8 @@ internal sealed class BodyBudget(long bytesMax)
     private BodyBudget? _reserve;
 
     public long BytesMax => bytesMax;
+
+    public long ConnectionBytes => ConnectionMemory.BytesOf(countConnections?.Invoke() ?? 0, bytesMax);
 
     public long TakenBytes
     {
@@ -71,10 +74,13 @@ internal sealed class BodyBudget(long bytesMax)
     /// <summary>Reserves more memory if it is available. Requests without a database use the empty name.</summary>
     public bool TryTake(string database, int bytes, bool isSmall)
     {
+        var connectionBytes = ConnectionBytes;
         lock (_lock)
         {
-            var share = _budget.ShareOf(database, bytesMax);
-            var roomBytes = share.Room(extra: isSmall ? bytesMax / SmallPart : 0);
+            // A body that is larger than the share would never fit. It gets the share that it had without connections.
+            var share = _budget.ShareOf(database, bytesMax - connectionBytes);
+            var extraBytes = (isSmall ? bytesMax / SmallPart : 0) + (bytes > share.Size ? connectionBytes / 2 : 0);
+            var roomBytes = share.Room(extraBytes);
             if (bytes > roomBytes || share.Held + bytes > _maxOf.GetValueOrDefault(database, long.MaxValue))
             {
                 return false;

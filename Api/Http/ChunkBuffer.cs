@@ -6,7 +6,8 @@ namespace TimeMachine.Api.Http;
 /// <summary>Bytes in a list of buffers, which grows without copying.</summary>
 internal sealed class ChunkBuffer : IBufferWriter<byte>
 {
-    private const int ChunkBytes = BodyBuffers.SharedBytesMax;
+    public const int ChunkBytes = BodyBuffers.SharedBytesMax;
+
     private readonly List<ArraySegment<byte>> _chunks = [];
 
     public long Length { get; private set; }

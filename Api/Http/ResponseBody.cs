@@ -1,10 +1,11 @@
+using TimeMachine.Api.Connections;
+
 namespace TimeMachine.Api.Http;
 
 /// <summary>Keeps a large response within the memory budget until its client has read it.</summary>
 internal sealed class ResponseBody(ResponseBudget budget, ResponseOwner owner) : IDisposable
 {
-    /// <summary>A response up to this size is not counted. It fits the write buffer of its connection.</summary>
-    private const int SmallBytesMax = 64 * 1024;
+    private const int SmallBytesMax = ConnectionMemory.SmallResponseBytesMax;
 
     private readonly ChunkBuffer _json = new();
     private long _taken;
@@ -62,7 +63,8 @@ internal sealed class ResponseBody(ResponseBudget budget, ResponseOwner owner) :
             _json.Clear();
         }
 
-        Count(_json.CapacityBytes);
+        // The connection holds a copy of the piece that it is sending.
+        Count(_json.CapacityBytes + Math.Min(_json.Length, ChunkBuffer.ChunkBytes));
         return true;
     }
 

@@ -15,7 +15,7 @@ public enum MemoryPart
     /// <summary>Log entries.</summary>
     Entries,
 
-    /// <summary>The bodies of REST requests.</summary>
+    /// <summary>REST connections, and the bodies of their requests.</summary>
     Bodies,
 
     /// <summary>Changes that wait for their leader.</summary>

@@ -34,8 +34,12 @@ internal sealed class StartingListener : IConnectionListener
 
         _socket.Listen(options.Backlog);
         EndPoint = _socket.LocalEndPoint!;
-        _connections = new SocketConnectionContextFactory(
-            new SocketConnectionFactoryOptions { MaxReadBufferSize = options.MaxReadBufferSize }, NullLogger.Instance);
+        var buffers = new SocketConnectionFactoryOptions
+        {
+            MaxReadBufferSize = options.MaxReadBufferSize,
+            MaxWriteBufferSize = options.MaxWriteBufferSize,
+        };
+        _connections = new SocketConnectionContextFactory(buffers, NullLogger.Instance);
     }
 
     public EndPoint EndPoint { get; }

@@ -87,6 +87,15 @@ public sealed class MemoryBoundTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_response_that_does_not_fit_the_buffer_of_its_connection_needs_memory()
+    {
+        await _host.PutJobAsync("medium", $"\"{new string('a', 20_000)}\"");
+        _responses.Add(Pages, 24 * Mib);
+
+        Assert.Equal("E015", (await _host.SendAsync("GET", ApiHost.Collection + "/medium")).Code);
+    }
+
+    [Fact]
     public async Task A_pull_of_large_jobs_claims_only_those_that_it_returns()
     {
         await CreateDueAsync(count: 40);
