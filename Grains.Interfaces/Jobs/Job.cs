@@ -137,4 +137,9 @@ public sealed record Job
     /// </summary>
     [Id(30)]
     public long? StartedAtMs { get; init; }
+
+    /// <summary>If the recipient has refused a job of its lane, and that delays this job: the end of the lane's wait,
+    /// in ms since 1970. Null in lists and searches, and below feature level 7.</summary>
+    [Id(31)]
+    public long? LaneWaitsUntilMs { get; init; }
 }

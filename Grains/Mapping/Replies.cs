@@ -153,6 +153,7 @@ internal static class Replies
         Lane = view.Content.Lane.IsSet ? LaneMapper.SpecOf(FlowRules.LaneKeyOf(view.Key.Id), view.Content.Lane) : null,
         WaitsInLane = view.IsParked,
         BlockedBy = view.Blocker.IsEmpty ? null : view.Blocker.Id,
+        LaneWaitsUntilMs = TimingMapper.OrNull(view.LaneWaitEnd.Value),
         Successor = view.Successor is var (version, time) ? new JobSuccessor(version.Value, time.Value) : null,
     };
 

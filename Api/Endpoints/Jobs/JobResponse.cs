@@ -113,6 +113,11 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     /// and searches.</summary>
     public string? BlockedBy => job.BlockedBy;
 
+    /// <summary>If the recipient has refused a job of its lane, and that delays this job: the end of the lane's wait,
+    /// in milliseconds since 1970. It is usually the time in <c>Retry-After</c>. Absent in lists and searches.
+    /// </summary>
+    public long? LaneWaitsUntil => job.LaneWaitsUntilMs;
+
     /// <summary>The debounced version that follows this one. Absent if there is none.</summary>
     public SuccessorResponse? Successor => job.Successor is { } next ? new(next.Version, next.TriggerTimeMs) : null;
 

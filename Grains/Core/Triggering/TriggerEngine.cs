@@ -374,6 +374,10 @@ public sealed class TriggerEngine
     /// has accepted none since the route last changed.</summary>
     public UnixMs AcceptedSentAt(RouteKey route) => _queues.Find(route)?.Window.AcceptedSentAt ?? default;
 
+    /// <inheritdoc cref="LaneDelays.WaitMsOf"/>
+    public long LaneWaitMsOf(RouteKey route, JobKey job, MonoMs now) =>
+        _queues.Find(route)?.Window.Lanes.WaitMsOf(job, now) ?? 0;
+
     /// <summary>Returns the memory of the lanes that fail or wait. All other lanes are only rows.</summary>
     public long CountLaneBytes(MonoMs now)
     {

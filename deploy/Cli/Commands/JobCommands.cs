@@ -144,6 +144,11 @@ internal sealed class JobCommands(Session session)
             session.Note($"The job waits in its lane behind {blocker}. 'tm job give-up' ends a job that fails.");
         }
 
+        if (job.TryGetProperty("lane_waits_until", out _))
+        {
+            session.Note("The recipient has asked the job's lane to wait. To end that, pause and resume the route.");
+        }
+
         if (job.TryGetProperty("waits_for_opening", out _))
         {
             session.Note("The job waits for the opening hours of its route, and loses no attempts.");

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using TimeMachine.Api.Tests.Hosting;
+using TimeMachine.Core.Triggering;
 using static System.StringComparison;
 
 namespace TimeMachine.Api.Tests.Operations;
@@ -159,6 +160,29 @@ public sealed class LaneTests : IAsyncLifetime
         Assert.Equal(("lane.gap_ms", "lane.gap_ms"), (refused.Field, refusedPatch.Field));
         Assert.Equal((1, 5_000), await LimitsAsync());
         await SendAsync("PATCH", Path, """{"lane":{}}""");
+    }
+
+    [Fact]
+    public async Task A_job_shows_that_the_recipient_has_told_its_lane_to_wait()
+    {
+        const long HourMs = 3_600_000;
+        const string Job = """{"route":"hook","delay_ms":0,"lane":{}}""";
+        await SendAsync("PUT", Jobs + "/{k}refused", Job);
+        await SendAsync("PUT", Jobs + "/{k}next", Job);
+        var refusedAt = _host.Cluster.Attempt(AttemptResult.Refused(AttemptVerdict.HoldRoute, 429, 1, HourMs));
+        await SendAsync("DELETE", Jobs + "/{k}refused");
+        await SendAsync("PUT", Jobs + "/{other}a", Job);
+
+        var waiting = await SendAsync("GET", Jobs + "/{k}next");
+        var other = await SendAsync("GET", Jobs + "/{other}a");
+        var cancelled = await SendAsync("GET", Jobs + "/{k}refused");
+        await SendAsync("POST", "/route/shop/hook/pause");
+        await SendAsync("POST", "/route/shop/hook/resume");
+
+        Assert.Equal(refusedAt + HourMs, (long?)waiting["lane_waits_until"]);
+        Assert.Null(other["lane_waits_until"]);
+        Assert.Null(cancelled["lane_waits_until"]);
+        Assert.Null((await SendAsync("GET", Jobs + "/{k}next"))["lane_waits_until"]);
     }
 
     [Theory]

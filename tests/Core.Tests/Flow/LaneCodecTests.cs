@@ -103,6 +103,27 @@ public sealed class LaneCodecTests
         AssertPinned(SearchBytes, Convert.ToHexString(writer.Written));
     }
 
+    [Fact]
+    public void The_wait_of_a_jobs_lane_is_pinned()
+    {
+        var job = new JobView
+        {
+            Key = JobKey.Of("d", "c", "{k}i"),
+            State = JobState.Scheduled,
+            Version = new(1),
+            Content = new() { Route = RouteKey.Of("d", "r"), Lane = LaneTerms.Default },
+            LaneWaitEnd = new(5),
+        };
+        var writer = new ByteWriter();
+
+        job.Write(writer);
+
+        var reader = new ByteReader(writer.Written);
+        Assert.Equal(job.LaneWaitEnd, JobView.Read(writer.WrittenMemory, ref reader).LaneWaitEnd);
+        Assert.True(reader.AtEnd);
+        Assert.EndsWith("800A00", Convert.ToHexString(writer.Written), StringComparison.Ordinal);
+    }
+
     private static void AssertPinned(string golden, string actual) =>
         Assert.True(golden.ReplaceLineEndings("") == actual, actual);
 

@@ -138,6 +138,7 @@ public sealed partial class LevelGateTests
           Warning
         JobView: Key State Version TriggerTime Due CreatedAt Content AttemptCount
           Attempts LastStatus LatenessMs IsStopped EndedAt Salt Worker IsParked Blocker Successor StartedAt
+          LaneWaitEnd
         JobRow: State Version Salt TriggerTime Due CreatedAt TriedSince Content RouteRevision
           Fingerprint AttemptCount FailedCount InBacklog FinishedAt LastStatus LatenessMs LastClaim
           Attempts Requests RetentionShiftMs IsParked Debounce ArmedAt

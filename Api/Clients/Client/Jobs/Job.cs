@@ -89,6 +89,10 @@ public sealed record Job
     /// <summary>If it waits in its lane, the id of the job in front. It is null in lists and searches.</summary>
     public string? BlockedBy { get; init; }
 
+    /// <summary>If the recipient has refused a job of its lane, and that delays this job: the end of the lane's wait.
+    /// It is null in lists and searches.</summary>
+    public DateTimeOffset? LaneWaitsUntil { get; init; }
+
     /// <summary>The debounced version that follows this one; null if there is none.</summary>
     public NextVersion? Successor { get; init; }
 

@@ -807,6 +807,9 @@ class Job(TypedDict):
     blocked_by: NotRequired['str | None']
     """For a job that waits in its lane: the id of the job that has held its slot longest. Absent in lists and
     searches."""
+    lane_waits_until: NotRequired['int | None']
+    """If the recipient has refused a job of its lane, and that delays this job: the end of the lane's wait, in
+    milliseconds since 1970. It is usually the time in `Retry-After`. Absent in lists and searches."""
     successor: NotRequired['Successor | None']
     """The debounced version that follows this one. Absent if there is none."""
 
@@ -3908,7 +3911,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /job/{db}/{collection}": ["cursor", "jobs"],
     "POST /job/{db}/{collection}/batch": ["results"],
     "POST /job/{db}/{collection}/gather": ["results"],
-    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "last_attempt", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "started_at", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
+    "GET /job/{db}/{collection}/{id}": ["attempt_count", "attempts", "blocked_by", "collection", "created_at", "db", "expire_after_ms", "finished_at", "lane", "lane_waits_until", "last_attempt", "last_status", "lateness_ms", "meta", "mode", "next_attempt_at", "nominal_time", "progress", "reason", "route", "started_at", "state", "stopped", "successor", "tags", "trigger_time", "version", "waits_for_opening", "waits_in_lane", "webhook_id", "worker"],
     "PUT /job/{db}/{collection}/{id}": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "DELETE /job/{db}/{collection}/{id}": ["attempts", "outcome", "version"],
     "POST /job/{db}/{collection}/{id}/move": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],

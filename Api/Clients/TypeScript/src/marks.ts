@@ -6,7 +6,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /job/{db}/{collection}": ["cursor","jobs"],
   "POST /job/{db}/{collection}/batch": ["results"],
   "POST /job/{db}/{collection}/gather": ["results"],
-  "GET /job/{db}/{collection}/{id}": ["attempt_count","attempts","blocked_by","collection","created_at","db","expire_after_ms","finished_at","lane","last_attempt","last_status","lateness_ms","meta","mode","next_attempt_at","nominal_time","progress","reason","route","started_at","state","stopped","successor","tags","trigger_time","version","waits_for_opening","waits_in_lane","webhook_id","worker"],
+  "GET /job/{db}/{collection}/{id}": ["attempt_count","attempts","blocked_by","collection","created_at","db","expire_after_ms","finished_at","lane","lane_waits_until","last_attempt","last_status","lateness_ms","meta","mode","next_attempt_at","nominal_time","progress","reason","route","started_at","state","stopped","successor","tags","trigger_time","version","waits_for_opening","waits_in_lane","webhook_id","worker"],
   "PUT /job/{db}/{collection}/{id}": ["created","earlier_attempts","offset","state","successor","trigger_time","version","warning"],
   "DELETE /job/{db}/{collection}/{id}": ["attempts","outcome","version"],
   "POST /job/{db}/{collection}/{id}/move": ["created","earlier_attempts","offset","state","successor","trigger_time","version","warning"],

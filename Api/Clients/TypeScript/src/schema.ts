@@ -2717,6 +2717,11 @@ export interface components {
             waits_in_lane?: boolean | null;
             /** @description For a job that waits in its lane: the id of the job that has held its slot longest. Absent in lists and searches. */
             blocked_by?: string | null;
+            /**
+             * Format: int64
+             * @description If the recipient has refused a job of its lane, and that delays this job: the end of the lane's wait, in milliseconds since 1970. It is usually the time in `Retry-After`. Absent in lists and searches.
+             */
+            lane_waits_until?: number | null;
             /** @description The debounced version that follows this one. Absent if there is none. */
             successor?: components["schemas"]["Successor"] | null;
         };

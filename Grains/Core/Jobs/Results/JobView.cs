@@ -12,6 +12,7 @@ public sealed record JobView : IListItem
     private const byte ParkedFlag = 16;
     private const byte SuccessorFlag = 32;
     private const byte StartedFlag = 64;
+    private const byte LaneWaitFlag = 128;
 
     public required JobKey Key { get; init; }
 
@@ -72,6 +73,10 @@ public sealed record JobView : IListItem
     /// </summary>
     public JobKey Blocker { get; init; }
 
+    /// <summary>The end of its lane's wait after a refusal, if that delays the job; otherwise 0. Only the read of a
+    /// single job has it, from <see cref="FeatureLevel.LaneWaitViews"/> on.</summary>
+    public UnixMs LaneWaitEnd { get; init; }
+
     /// <summary>The debounced version that follows this one; null if there is none.</summary>
     public (CommandNumber Version, UnixMs TriggerTime)? Successor { get; init; }
 
@@ -129,6 +134,7 @@ public sealed record JobView : IListItem
         flags |= IsParked ? ParkedFlag : 0;
         flags |= Successor is null ? 0 : SuccessorFlag;
         flags |= StartedAt == default ? 0 : StartedFlag;
+        flags |= LaneWaitEnd == default ? 0 : LaneWaitFlag;
         writer.U8((byte)(flags | (Salt is null ? 0 : SaltFlag)));
         if (EndedAt != default)
         {
@@ -161,6 +167,11 @@ public sealed record JobView : IListItem
             writer.VarI64(StartedAt.Value);
         }
 
+        if (LaneWaitEnd != default)
+        {
+            writer.VarI64(LaneWaitEnd.Value);
+        }
+
         writer.Attempts(Attempts);
     }
 
@@ -180,7 +191,7 @@ public sealed record JobView : IListItem
         AttemptCount = reader.VarInt(),
         LastStatus = reader.U16(),
         LatenessMs = reader.VarI64(),
-        IsStopped = reader.Closed(0, (2 * StartedFlag) - 1) is var flags && (flags & StoppedFlag) != 0,
+        IsStopped = reader.U8() is var flags && (flags & StoppedFlag) != 0,
         EndedAt = (flags & EndedFlag) == 0 ? default : reader.Time(),
         Salt = (flags & SaltFlag) == 0 ? null : reader.U64(),
         Worker = (flags & WorkerFlag) == 0 ? null : reader.Text(AttemptDetails.NameBytesMax),
@@ -188,6 +199,7 @@ public sealed record JobView : IListItem
         Blocker = (flags & ParkedFlag) == 0 ? default : reader.Key(mayBeEmpty: true),
         Successor = (flags & SuccessorFlag) == 0 ? null : (reader.Number(), reader.Time()),
         StartedAt = (flags & StartedFlag) == 0 ? default : reader.Time(),
+        LaneWaitEnd = (flags & LaneWaitFlag) == 0 ? default : reader.Time(),
         Attempts = reader.Attempts(),
     };
 }

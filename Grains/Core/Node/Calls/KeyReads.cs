@@ -45,13 +45,28 @@ internal sealed class KeyReads(NodeContext node) : IWaiterOwner
 
         try
         {
-            return call.Read(jobs);
+            return WithLaneWait(call.Read(jobs), group, now);
         }
         catch (RowsDamagedException)
         {
             node.Replicas.MarkDamaged(replica, now, output);
             return node.Replicas.DamagedAnswer(group);
         }
+    }
+
+    /// <summary>No row has the wait of a lane that a recipient has refused. Only the leader's memory does.</summary>
+    private JobAnswer WithLaneWait(in JobAnswer answer, GroupId group, MonoMs now)
+    {
+        if (answer.Body is not JobView { Content.Lane.IsSet: true, State: JobState.Scheduled or JobState.Retrying } job
+            || node.Engine.Level < FeatureLevel.LaneWaitViews)
+        {
+            return answer;
+        }
+
+        var waitMs = node.Trigger.LaneWaitMsOf(job.Content.Route, job.Key, now);
+        return waitMs > 0 && node.Clock.TryNow(group, now, out var time) && time + waitMs > job.Due
+            ? answer with { Body = job with { LaneWaitEnd = time + waitMs } }
+            : answer;
     }
 
     private readonly record struct PendingRead(ulong Token, GroupId Group, KeyedRead Call);

@@ -94,6 +94,10 @@ function useObstacle(job: Job, isLate: boolean): string | undefined {
   const { route, activity } = value;
   if (!route) return "Its route does not exist, so the job will become dead.";
   if (route.paused) return "Its route is paused. The job waits until the route is resumed.";
+  if (job.lane_waits_until) {
+    return `The recipient has refused a job of its lane, so the lane waits until ${absolute(job.lane_waits_until)}. `
+      + "To end the wait, pause and resume the route.";
+  }
   if (isLate && route.concurrency && (activity?.open ?? 0) >= route.concurrency) {
     const limit = plural(route.concurrency, route.type === "pull" ? "running job" : "open request");
     return `Its route is at its limit of ${limit}. The job waits until one ends, or you raise the route's concurrency.`;
