@@ -64,6 +64,49 @@ public sealed class LaneMarkTests
         Assert.Equal(ids.Except([.. sent, before.Listed[0].Job.Id, before.Lowest.Value.Job.Id]), _vnode.RunDue());
     }
 
+    [Theory]
+    [InlineData(59, 0)]
+    [InlineData(64, 0)]
+    [InlineData(64, 5)]
+    public void A_lane_that_cannot_take_more_places_gets_the_ids_of_waiting_jobs(int places, int cancelledListedCount)
+    {
+        var ids = Enumerable.Range(0, places + JobCount).Select(static job => $"{{k}}{job:00}").ToList();
+        ids.ForEach(id => _vnode.Enter(id, delayMs: 3_600_000, places: places));
+        var before = _vnode.LaneOf()!;
+        string[] removed = [before.Frontier.Job.Id, .. before.Listed[..cancelledListedCount].Select(one => one.Job.Id)];
+        Remove(removed);
+        ids.RemoveAll(removed.Contains);
+        before = _vnode.LaneOf()!;
+        var jobs = ids.ConvertAll(Summary);
+
+        Assert.All(_vnode.ApplyAll([.. Plan()!]), static answer => Assert.True(answer.IsOk));
+
+        var after = _vnode.LaneOf()!;
+        Assert.Null(Plan());
+        Assert.Equal((before.Listed[^1], before.Listed[^1]), (after.Frontier, after.Lowest ?? after.Frontier));
+        Assert.Equal((before.Terms, before.FixedTerms), (after.Terms, after.FixedTerms));
+        Assert.Equal(before.Holders.Select(one => one.Position), after.Holders.Select(one => one.Position));
+        Assert.Equal(jobs, ids.ConvertAll(Summary));
+        _vnode.Restart();
+        _vnode.Now += 3_600_000;
+        Assert.Equal(ids, _vnode.RunDue());
+    }
+
+    [Fact]
+    public void No_job_that_has_begun_gives_up_its_place_for_a_renewal()
+    {
+        const int Places = LaneTerms.ConcurrencyMax;
+        var ids = Enumerable.Range(0, Places + JobCount).Select(static job => $"{{k}}{job:00}").ToList();
+        ids.ForEach(id => _vnode.Enter(id, places: Places));
+        Remove([_vnode.LaneOf()!.Frontier.Job.Id]);
+
+        ids[1..Places].ForEach(id => _vnode.Claim(id));
+        Assert.NotNull(Plan());
+        _vnode.Claim(ids[0]);
+
+        Assert.Null(Plan());
+    }
+
     private List<JobCommand>? Plan() => LaneMarks.PlanRenewal(_vnode.Machine, _vnode.LaneOf()!, _vnode.Now);
 
     private object Summary(string id) =>

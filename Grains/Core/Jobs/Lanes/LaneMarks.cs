@@ -9,6 +9,8 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// Only a refill replaces these marks, and a lane accepts one only while its list is short. So one entry has three
 /// commands: the first gives the listed jobs places, the second is a refill that finds nothing, and the third brings
 /// back the limits, which parks the jobs again. An entry is applied as a whole, so no job can begin in between.
+/// A lane that has almost the most places instead parks some holders for a moment. Its list then overflows, which moves
+/// both marks to a job that waits.
 /// </remarks>
 internal static class LaneMarks
 {
@@ -19,12 +21,12 @@ internal static class LaneMarks
 
     /// <summary>Plans the entry. It must directly follow the applied ones, or it could undo an operator's limits, and
     /// pass a new job. It must be discarded if the probe has missed.</summary>
-    /// <returns>Null if the marks name no removed job, or if the lane cannot take that many places.</returns>
+    /// <returns>Null if the marks name no removed job, or if the lane can neither add nor free enough places.
+    /// </returns>
     public static List<JobCommand>? PlanRenewal(JobStateMachine machine, LaneRow lane, UnixMs time)
     {
         var vnode = machine.VNode;
-        var places = lane.Holders.Count + lane.Listed.Count - LaneRow.ListedMin;
-        if (lane.UnlistedCount == 0 || lane.NeedsRefill || places > LaneTerms.ConcurrencyMax)
+        if (lane.UnlistedCount == 0 || lane.NeedsRefill)
         {
             return null;
         }
@@ -35,12 +37,36 @@ internal static class LaneMarks
             return null;
         }
 
+        var places = lane.Holders.Count + lane.Listed.Count - LaneRow.ListedMin;
+        if (places > LaneTerms.ConcurrencyMax)
+        {
+            return PlanOverflow(vnode, lane, time);
+        }
+
         var step = CommandNumber.At(machine.Numbered + 1, 0);
         var end = isFrontierRemoved ? After(vnode, lane) : lane.Frontier;
         return
         [
             new FixLane { Time = time, Key = lane.Key, Limits = lane.Terms with { Concurrency = places } },
             new AdvanceLane { Time = time, Key = lane.Key, Step = step, End = end },
+            new FixLane { Time = time, Key = lane.Key, Limits = lane.FixedTerms },
+        ];
+    }
+
+    /// <summary>Only holders that have not begun can be parked without losing their places for good.</summary>
+    private static List<JobCommand>? PlanOverflow(ApplyContext vnode, LaneRow lane, UnixMs time)
+    {
+        var parkedCount = LaneRow.ListedMax + 1 - lane.Listed.Count;
+        var idle = lane.Holders.FindAll(holder => !holder.HasBegun && !vnode.Jobs.IsClaimed(holder.Position.Job));
+        if (idle.Count < parkedCount)
+        {
+            return null;
+        }
+
+        var places = lane.Holders.Count - parkedCount;
+        return
+        [
+            new FixLane { Time = time, Key = lane.Key, Limits = lane.Terms with { Concurrency = places } },
             new FixLane { Time = time, Key = lane.Key, Limits = lane.FixedTerms },
         ];
     }
