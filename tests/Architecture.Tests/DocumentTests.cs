@@ -138,16 +138,6 @@ public sealed partial class DocumentTests
         Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(file => file.Path));
 
     [Fact]
-    public void Only_the_page_of_deprecated_names_has_the_older_types_for_handlers()
-    {
-        var samples = SourceFile.All.Where(file => file.IsUnder("docs")).Select(file => (file.Path, file.Text));
-
-        var places = Documents.Concat(samples).Where(file => OlderHandlerType().IsMatch(file.Text));
-
-        Assert.Equal("docs/deprecated.md", Assert.Single(places.Select(file => file.Path)));
-    }
-
-    [Fact]
     public void A_dead_link_is_found()
     {
         Assert.Equal(
@@ -206,9 +196,6 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex("```(csharp|typescript|python)\n(?<code>.*?)\n```", RegexOptions.Singleline)]
     private static partial Regex Code();
-
-    [GeneratedRegex(@"\b(IJobHandler|WebhookContext|JobResult)\b")]
-    private static partial Regex OlderHandlerType();
 
     [GeneratedRegex(@"--(meta|keep-delivered)(?![\w-])|--state (claimed|delivered)")]
     private static partial Regex OlderWord();

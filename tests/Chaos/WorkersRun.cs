@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Chaos;
 
@@ -42,11 +41,11 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
         report.Require(runs.Count == _count && runs.Values.Sum() == _count, "not each job ran once");
         return await report.WriteAsync(output);
 
-        async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
         {
             runs.AddOrUpdate(job.Id, 1, static (_, count) => count + 1);
             await Task.WhenAll(Task.Delay(JobTime, token), calm.WaitAsync(token));
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
     }
 

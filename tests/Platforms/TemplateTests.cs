@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 using TimeMachine.Testing;
 
@@ -37,9 +36,10 @@ public sealed class TemplateTests
 
     public sealed record Order(int Number);
 
-    public sealed class OrderHandler : IJobHandler<Order>
+    public sealed class OrderHandler : JobHandler<Order>
     {
-        public Task<JobResult> HandleAsync(Order job, WebhookContext context, CancellationToken cancellationToken) =>
-            Task.FromResult(job.Number == 42 ? JobResult.Done : JobResult.Never);
+        public override Task<JobOutcome> HandleAsync(
+            Order job, AttemptContext context, CancellationToken cancellationToken) =>
+            Task.FromResult(job.Number == 42 ? JobOutcome.Done : JobOutcome.Never);
     }
 }

@@ -11,7 +11,7 @@ public interface IWebhookStore
     /// </summary>
     public ValueTask<WebhookState> BeginAsync(string webhookId, CancellationToken cancellationToken);
 
-    /// <summary>Called after the handler has returned <see cref="JobResult.Done"/>, before the response is sent.
+    /// <summary>Called after the handler has returned <see cref="JobOutcome.Done"/>, before the response is sent.
     /// </summary>
     public ValueTask CompleteAsync(string webhookId);
 

@@ -16,8 +16,8 @@ internal sealed partial class WebhookEndpoint(
     private const int BodyBytesMax = 256 * 1024;
     private const int ReasonBytesMax = 1_024;
 
-    private static readonly JobResult InProgress =
-        JobResult.RetryAfter(TimeSpan.FromSeconds(5)).Because("An earlier attempt of this job is still running.");
+    private static readonly JobOutcome InProgress =
+        JobOutcome.RetryAfter(TimeSpan.FromSeconds(5)).Because("An earlier attempt of this job is still running.");
 
     private readonly MemoryWebhookStore _memory = new();
 
@@ -44,7 +44,7 @@ internal sealed partial class WebhookEndpoint(
         }
         else if (IsRouteTest(context.WebhookId))
         {
-            await RespondAsync(http, JobResult.Done).ConfigureAwait(false);
+            await RespondAsync(http, JobOutcome.Done).ConfigureAwait(false);
         }
         else
         {
@@ -84,7 +84,7 @@ internal sealed partial class WebhookEndpoint(
 
     private Task NotifyAsync(JobNotification notification, Webhook webhook)
     {
-        var handler = webhook.Http.RequestServices.GetService<IJobHandler<JobNotification>>();
+        var handler = webhook.Http.RequestServices.GetService<JobHandler<JobNotification>>();
         if (types.Find(webhook.Collection) is { } type && IsFor(type, notification, webhook, handler is not null))
         {
             return type.Accept(new Request(this, webhook));
@@ -109,9 +109,9 @@ internal sealed partial class WebhookEndpoint(
 
     private Task HandleAsync<T>(JobType<T> type, Webhook webhook)
     {
-        if (webhook.Http.RequestServices.GetService<IJobHandler<T>>() is not { } handler)
+        if (webhook.Http.RequestServices.GetService<JobHandler<T>>() is not { } handler)
         {
-            return RefuseJobAsync(webhook, $"no IJobHandler<{typeof(T).Name}> is registered");
+            return RefuseJobAsync(webhook, $"no handler of {typeof(T).Name} is registered");
         }
 
         T job;
@@ -127,7 +127,7 @@ internal sealed partial class WebhookEndpoint(
         return RunOnceAsync(handler, job, webhook);
     }
 
-    private async Task RunOnceAsync<T>(IJobHandler<T> handler, T job, Webhook webhook)
+    private async Task RunOnceAsync<T>(JobHandler<T> handler, T job, Webhook webhook)
     {
         var (http, _, context, _) = webhook;
         var store = http.RequestServices.GetService<IWebhookStore>() ?? _memory;
@@ -135,20 +135,20 @@ internal sealed partial class WebhookEndpoint(
         {
             WebhookState.New => await RunAsync(handler, job, context, store, http.RequestAborted).ConfigureAwait(false),
             WebhookState.InProgress => InProgress,
-            WebhookState.Completed => JobResult.Done,
+            WebhookState.Completed => JobOutcome.Done,
             var state => throw new InvalidOperationException($"The store returned the unknown state {state}."),
         };
         await RespondAsync(http, result).ConfigureAwait(false);
     }
 
-    private static async Task<JobResult> RunAsync<T>(
-        IJobHandler<T> handler, T job, WebhookContext context, IWebhookStore store, CancellationToken aborted)
+    private static async Task<JobOutcome> RunAsync<T>(
+        JobHandler<T> handler, T job, AttemptContext context, IWebhookStore store, CancellationToken aborted)
     {
         var isCompleted = false;
         try
         {
-            var result = await handler.HandleAsync(job, context, aborted).ConfigureAwait(false);
-            if (result == JobResult.Done)
+            var result = JobOutcome.Require(await handler.HandleAsync(job, context, aborted).ConfigureAwait(false));
+            if (result.IsDone)
             {
                 await store.CompleteAsync(context.WebhookId).ConfigureAwait(false);
                 isCompleted = true;
@@ -165,12 +165,12 @@ internal sealed partial class WebhookEndpoint(
         }
     }
 
-    private static Task RespondAsync(HttpContext http, JobResult result)
+    private static Task RespondAsync(HttpContext http, JobOutcome result)
     {
         // The usual statuses for a retry, 429 and 503, would hold all jobs of the route.
         http.Response.StatusCode = result switch
         {
-            _ when result == JobResult.Done => StatusCodes.Status204NoContent,
+            { IsDone: true } => StatusCodes.Status204NoContent,
             { IsNever: true } => StatusCodes.Status410Gone,
             { IsDeclined: true } => StatusCodes.Status422UnprocessableEntity,
             _ => StatusCodes.Status409Conflict,
@@ -210,19 +210,19 @@ internal sealed partial class WebhookEndpoint(
         return body;
     }
 
-    private static WebhookContext? ContextOf(IHeaderDictionary headers)
+    private static AttemptContext? ContextOf(IHeaderDictionary headers)
     {
         var invariant = CultureInfo.InvariantCulture;
         return int.TryParse(headers["Time-Machine-Attempt"], invariant, out var attempt)
             && long.TryParse(headers["Time-Machine-Fence"], invariant, out var fence)
             && TimeOf(headers["Time-Machine-Trigger-Time"]) is { } triggerTime
-            ? new WebhookContext(
-                headers["webhook-id"].ToString(),
-                Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString()),
-                attempt,
-                triggerTime,
-                fence)
+            ? new AttemptContext
             {
+                JobId = Uri.UnescapeDataString(headers["Time-Machine-Job"].ToString()),
+                WebhookId = headers["webhook-id"].ToString(),
+                Attempt = attempt,
+                TriggerTime = triggerTime,
+                Fence = fence,
                 NominalTime = TimeOf(headers["Time-Machine-Nominal-Time"]),
             }
             : null;
@@ -250,7 +250,7 @@ internal sealed partial class WebhookEndpoint(
     private partial void LogFailed(Exception error, string collection, string jobId);
 
     /// <summary>A request whose signature is valid.</summary>
-    private sealed record Webhook(HttpContext Http, string Collection, WebhookContext Context, string Meta);
+    private sealed record Webhook(HttpContext Http, string Collection, AttemptContext Context, string Meta);
 
     private sealed class Request(WebhookEndpoint endpoint, Webhook webhook) : IJobTypeVisitor<Task>
     {

@@ -9,19 +9,9 @@ namespace TimeMachine.AspNetCore;
 /// <summary>Lets an application receive its jobs.</summary>
 public static class WebhookExtensions
 {
-    /// <summary>Registers the handler of a job type as a scoped service.</summary>
-    public static TimeMachineBuilder AddHandler<
-        TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
-        this TimeMachineBuilder builder)
-        where THandler : class, IJobHandler<TJob>
-    {
-        ArgumentNullException.ThrowIfNull(builder);
-        return builder.AddHandler<TJob, THandler>();
-    }
-
     /// <summary>Maps the endpoint for webhooks. It verifies each request with
     /// <see cref="TimeMachineOptions.WebhookSecrets"/>, drops duplicates, and calls the job's
-    /// <see cref="IJobHandler{T}"/>. The signature is its authentication, so it allows anonymous requests.</summary>
+    /// <see cref="JobHandler{T}"/>. The signature is its authentication, so it allows anonymous requests.</summary>
     /// <exception cref="InvalidOperationException"><c>AddTimeMachine</c> was not called.</exception>
     /// <exception cref="ArgumentException">There is no secret, or one is malformed.</exception>
     public static IEndpointConventionBuilder MapTimeMachineWebhooks(

@@ -21,7 +21,7 @@ public static class MessageSchedulerExtensions
             .AddScoped<IMessageScheduler>(static services => SchedulerOf(services, scope: services, consuming: null));
 
         // AddHandler would warn an application that only schedules messages.
-        builder.Services.AddScoped<IJobHandler<StoredMessage>, StoredMessageHandler>().AddSingleton<MessageCheck>();
+        builder.Services.AddScoped<JobHandler<StoredMessage>, StoredMessageHandler>().AddSingleton<MessageCheck>();
         return builder.AddJob(collection, route, StoredMessage.Json);
     }
 

@@ -37,7 +37,7 @@ public static class GrainJobs
         });
 
         // A process that only schedules has no grain factory, and the check of its services must not ask for one.
-        builder.Services.AddScoped<IJobHandler<GrainJob<T>>>(static services => new GrainJobHandler<T>(services))
+        builder.Services.AddScoped<JobHandler<GrainJob<T>>>(static services => new GrainJobHandler<T>(services))
             .TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, GrainJobTraces>());
         if (builder.Registered<SiloWorkers>().LastOrDefault() is { } silo
             && !builder.Registered<RegisteredWorker>().Any(worker => worker.Route == options.Route))

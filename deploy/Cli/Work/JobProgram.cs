@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Cli.Work;
 
@@ -14,10 +13,10 @@ internal sealed class JobProgram
     /// <summary>The reason of a failure is worth a longer wait.</summary>
     private static readonly TimeSpan ReasonMax = TimeSpan.FromSeconds(5);
 
-    private static readonly JobResult CutOff = JobResult.Postpone(TimeSpan.Zero)
+    private static readonly JobOutcome CutOff = JobOutcome.Postpone(TimeSpan.Zero)
         .Because("The command may have got the signal that stops its worker, so its exit status does not count.");
 
-    private static readonly JobResult AlertOnOwnRoute = JobResult.Never.Because(
+    private static readonly JobOutcome AlertOnOwnRoute = JobOutcome.Never.Because(
         "The alert is about the jobs of this route, so their command must not run it. Give the alert another route.");
 
     private readonly string _route;
@@ -39,7 +38,7 @@ internal sealed class JobProgram
         Signals.StopPassingOnIgnored();
     }
 
-    public async Task<JobResult> RunAsync(PulledJob job, CancellationToken cancellationToken)
+    public async Task<JobOutcome> RunAsync(PulledJob job, CancellationToken cancellationToken)
     {
         var notification = JobNotification.Of(job.Id, job.Meta);
         if (notification?.Route == _route)
@@ -73,7 +72,7 @@ internal sealed class JobProgram
         _log.Detail($"The command has ended with status {process.ExitCode}.");
         if (process.ExitCode == 0 && !isCutOff)
         {
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
 
         // Its children must not overlap the next attempt.

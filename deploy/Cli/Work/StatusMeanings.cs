@@ -1,5 +1,3 @@
-using TimeMachine.AspNetCore;
-
 namespace TimeMachine.Cli.Work;
 
 /// <summary>Turns an exit status other than 0 into the result of a job.</summary>
@@ -12,13 +10,13 @@ internal sealed record StatusMeanings(int? PostponeOn, TimeSpan PostponeFor, int
     private const int NeverStatus = 65;
 
     /// <exception cref="ExitStatusException">The status fails the attempt.</exception>
-    public JobResult ResultOf(ExitStatusException end)
+    public JobOutcome ResultOf(ExitStatusException end)
     {
         var result = end.Status switch
         {
-            var status when status == PostponeOn => JobResult.Postpone(PostponeFor),
-            var status when status == DeclineOn => JobResult.Decline,
-            NeverStatus => JobResult.Never,
+            var status when status == PostponeOn => JobOutcome.Postpone(PostponeFor),
+            var status when status == DeclineOn => JobOutcome.Decline,
+            NeverStatus => JobOutcome.Never,
             _ => throw end,
         };
         return result.Because(end.Message);

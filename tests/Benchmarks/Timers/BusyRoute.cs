@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
-using TimeMachine.AspNetCore;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Chaos;
 using TimeMachine.Chaos.Memory;
@@ -66,11 +65,11 @@ internal sealed class BusyRoute(SeededJobs jobs, int count, int? concurrency) : 
         await new JobFill(trial.Nodes, jobs).StoreAsync(0, count);
     }
 
-    private async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         Record(Encoding.UTF8.GetBytes(job.Meta));
         await WorkAsync();
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
     private void Record(ReadOnlySpan<byte> meta)

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
-using TimeMachine.AspNetCore;
 using TimeMachine.Chaos.Lanes;
 using TimeMachine.Chaos.Soak;
 
@@ -154,7 +153,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
             (job, _) =>
             {
                 _ledger.NoteArrival(job.Id, job.TriggerTime.ToUnixTimeMilliseconds(), Calendar.NowMs);
-                return Task.FromResult(JobResult.Done);
+                return Task.FromResult(JobOutcome.Done);
             },
             stop);
 

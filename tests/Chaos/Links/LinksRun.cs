@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using TimeMachine.AspNetCore;
 using TimeMachine.Chaos.Http;
 
 namespace TimeMachine.Chaos.Links;
@@ -73,10 +72,10 @@ internal sealed class LinksRun(ChaosOptions options, ChaosCluster cluster, TextW
         using var client = new TimeMachineClient(settings);
         await client.Worker(jobs.Route, new WorkerOptions { Slots = 64 }, RunJobs.Database).RunAsync(HandleAsync, stop);
 
-        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
         {
             jobs.NoteArrival(long.Parse(job.Id, CultureInfo.InvariantCulture));
-            return Task.FromResult(JobResult.Done);
+            return Task.FromResult(JobOutcome.Done);
         }
     }
 

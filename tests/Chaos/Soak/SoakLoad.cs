@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Chaos.Soak;
 
@@ -106,14 +105,14 @@ internal sealed class SoakLoad(ChaosOptions options, ChaosCluster cluster, SoakL
         return Repeats.AfterNoResponse.JudgeAsync(_jobs.Jobs, all.Where(recent.Contains), report);
     }
 
-    private Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         if (!ledger.NoteArrival(job.Id, job.TriggerTime.ToUnixTimeMilliseconds(), NowMs))
         {
             _repeatedIds.Enqueue(job.Id);
         }
 
-        return Task.FromResult(JobResult.Done);
+        return Task.FromResult(JobOutcome.Done);
     }
 
     private long OffsetMsOf(int schedule) => schedule * 1_000L / _scheduleCount;

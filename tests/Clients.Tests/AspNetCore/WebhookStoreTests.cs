@@ -46,12 +46,13 @@ public sealed class WebhookStoreTests
         public async ValueTask AbandonAsync(string id) => await db.Database.RollbackTransactionAsync();
     }
 
-    private sealed class FailsOnce(DbContext db) : IJobHandler<PaymentTimeout>
+    private sealed class FailsOnce(DbContext db) : JobHandler<PaymentTimeout>
     {
-        public async Task<JobResult> HandleAsync(PaymentTimeout job, WebhookContext context, CancellationToken token)
+        public override async Task<JobOutcome> HandleAsync(
+            PaymentTimeout job, AttemptContext context, CancellationToken token)
         {
             await db.Database.ExecuteSqlAsync($"INSERT INTO work VALUES ({context.Attempt})", token);
-            return context.Attempt == 1 ? JobResult.RetryAfter(TimeSpan.FromMinutes(1)) : JobResult.Done;
+            return context.Attempt == 1 ? JobOutcome.RetryAfter(TimeSpan.FromMinutes(1)) : JobOutcome.Done;
         }
     }
 }

@@ -13,7 +13,7 @@ public sealed class WebhookTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => _app = await TestApplication.StartAsync(builder => builder
         .AddJob<PaymentTimeout>("timeouts", "shop").AddJob<string>("without-handler", "shop")
-        .Services.AddSingleton<IJobHandler<PaymentTimeout>>(_handler));
+        .Services.AddSingleton<JobHandler<PaymentTimeout>>(_handler));
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
@@ -33,7 +33,7 @@ public sealed class WebhookTests : IAsyncLifetime
     [Fact]
     public async Task A_retry_waits_for_its_delay_and_holds_no_other_job()
     {
-        _handler.Results.Enqueue(() => Task.FromResult(JobResult.RetryAfter(TimeSpan.FromHours(2))));
+        _handler.Results.Enqueue(() => Task.FromResult(JobOutcome.RetryAfter(TimeSpan.FromHours(2))));
         await _app.Jobs.ScheduleAsync(new PaymentTimeout(1), TimeSpan.Zero, "first");
         await _app.Jobs.ScheduleAsync(new PaymentTimeout(2), TimeSpan.FromMinutes(1), "other");
 
@@ -47,8 +47,8 @@ public sealed class WebhookTests : IAsyncLifetime
     [Fact]
     public async Task A_declined_or_postponed_webhook_is_a_failed_attempt()
     {
-        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Decline));
-        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Postpone(TimeSpan.FromHours(2))));
+        _handler.Results.Enqueue(() => Task.FromResult(JobOutcome.Decline));
+        _handler.Results.Enqueue(() => Task.FromResult(JobOutcome.Postpone(TimeSpan.FromHours(2))));
         await _app.Jobs.ScheduleAsync(new PaymentTimeout(1), TimeSpan.Zero, "a");
 
         await _app.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
@@ -61,7 +61,7 @@ public sealed class WebhookTests : IAsyncLifetime
     [Fact]
     public async Task A_job_that_was_given_up_is_handled_again_after_a_redrive()
     {
-        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Never));
+        _handler.Results.Enqueue(() => Task.FromResult(JobOutcome.Never));
         _handler.Results.Enqueue(() => throw new InvalidOperationException("The database is down."));
         await _app.Jobs.ScheduleAsync(new PaymentTimeout(1), TimeSpan.Zero, "a");
         await _app.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
@@ -76,7 +76,7 @@ public sealed class WebhookTests : IAsyncLifetime
     [Fact]
     public async Task A_duplicate_is_dropped_and_an_overlapping_one_is_postponed()
     {
-        var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource<JobResult>());
+        var (entered, release) = (new TaskCompletionSource(), new TaskCompletionSource<JobOutcome>());
         _handler.Results.Enqueue(() =>
         {
             entered.SetResult();
@@ -86,7 +86,7 @@ public sealed class WebhookTests : IAsyncLifetime
         await entered.Task;
 
         Assert.Equal(409, await SendAsync(new Webhook(Now)));
-        release.SetResult(JobResult.Done);
+        release.SetResult(JobOutcome.Done);
         Assert.Equal((204, 204), (await first, await SendAsync(new Webhook(Now))));
         Assert.Single(_handler.Calls);
     }
@@ -121,7 +121,7 @@ public sealed class WebhookTests : IAsyncLifetime
     [Fact]
     public async Task Only_a_verified_request_gets_the_reason_which_is_cut_between_characters()
     {
-        _handler.Results.Enqueue(() => Task.FromResult(JobResult.Never.Because(new string('€', 400))));
+        _handler.Results.Enqueue(() => Task.FromResult(JobOutcome.Never.Because(new string('€', 400))));
 
         Assert.Equal((401, ""), (await SendAsync(new Webhook(Now - 301)), _lastResponse));
         Assert.Equal((410, new string('€', 341)), (await SendAsync(new Webhook(Now)), _lastResponse));
@@ -137,7 +137,7 @@ public sealed class WebhookTests : IAsyncLifetime
 
         _app = await TestApplication.StartAsync(builder => builder
             .AddRoute("shop", "https://shop.example/hook").AddJob<PaymentTimeout>("timeouts", "shop")
-            .Services.AddSingleton<IJobHandler<PaymentTimeout>>(_handler));
+            .Services.AddSingleton<JobHandler<PaymentTimeout>>(_handler));
 
         Assert.Equal((500, "The login was refused."), (await SendAsync(new Webhook(Now)), _lastResponse));
     }
@@ -206,16 +206,17 @@ public sealed class WebhookTests : IAsyncLifetime
         public string? SentBody { get; init; }
     }
 
-    private sealed class ScriptedHandler : IJobHandler<PaymentTimeout>
+    private sealed class ScriptedHandler : JobHandler<PaymentTimeout>
     {
-        public Queue<Func<Task<JobResult>>> Results { get; } = new();
+        public Queue<Func<Task<JobOutcome>>> Results { get; } = new();
 
-        public List<(PaymentTimeout Job, WebhookContext Context)> Calls { get; } = [];
+        public List<(PaymentTimeout Job, AttemptContext Context)> Calls { get; } = [];
 
-        public Task<JobResult> HandleAsync(PaymentTimeout job, WebhookContext context, CancellationToken token)
+        public override Task<JobOutcome> HandleAsync(
+            PaymentTimeout job, AttemptContext context, CancellationToken token)
         {
             Calls.Add((job, context));
-            return Results.TryDequeue(out var result) ? result() : Task.FromResult(JobResult.Done);
+            return Results.TryDequeue(out var result) ? result() : Task.FromResult(JobOutcome.Done);
         }
     }
 }

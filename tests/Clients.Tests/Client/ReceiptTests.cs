@@ -16,7 +16,7 @@ public sealed class ReceiptTests : IAsyncDisposable
     {
         _client = new(new() { Urls = { "http://a", "http://b" }, Handler = _nodes, RetryClock = _nodes.Time });
         var options = new WorkerOptions { Slots = 2, OnError = (text, _) => _errors.Writer.TryWrite(text) };
-        _run = _client.Worker("r", options).RunAsync((_, _) => Task.FromResult(JobResult.Done), _stop.Token);
+        _run = _client.Worker("r", options).RunAsync((_, _) => Task.FromResult(JobOutcome.Done), _stop.Token);
     }
 
     public async ValueTask DisposeAsync()

@@ -28,7 +28,7 @@ public sealed class WorkerVersionTests
         using var client = new TimeMachineClient(
             new() { Urls = { "http://a" }, Handler = nodes, RetryClock = nodes.Time });
         var worker = client.Worker("r", new WorkerOptions { Version = version });
-        var run = worker.RunAsync((_, _) => Task.FromResult(JobResult.Done), stop.Token);
+        var run = worker.RunAsync((_, _) => Task.FromResult(JobOutcome.Done), stop.Token);
 
         var pull = await nodes.NextAsync("pull");
         pull.Respond(new { jobs = new[] { JsonNode.Parse(Job) }, awaits_receipts = true });

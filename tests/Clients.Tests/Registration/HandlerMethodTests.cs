@@ -11,7 +11,6 @@ public sealed class HandlerMethodTests
         ["Task"] = async (PaymentTimeout job) => await Task.Yield(),
         ["ValueTask"] = (PaymentTimeout job) => ValueTask.CompletedTask,
         ["JobOutcome"] = (PaymentTimeout job) => JobOutcome.Never,
-        ["JobResult"] = (PaymentTimeout job) => JobResult.Never,
         ["Task<JobOutcome>"] = (PaymentTimeout job) => Task.FromResult(JobOutcome.Never),
         ["ValueTask<JobOutcome>"] = (PaymentTimeout job) => ValueTask.FromResult(JobOutcome.Never),
         ["extension method"] = "bound".HandleTimeout,
@@ -52,7 +51,6 @@ public sealed class HandlerMethodTests
     [InlineData("Task", WorkerOutcome.Done)]
     [InlineData("ValueTask", WorkerOutcome.Done)]
     [InlineData("JobOutcome", WorkerOutcome.GivenUp)]
-    [InlineData("JobResult", WorkerOutcome.GivenUp)]
     [InlineData("Task<JobOutcome>", WorkerOutcome.GivenUp)]
     [InlineData("ValueTask<JobOutcome>", WorkerOutcome.GivenUp)]
     [InlineData("extension method", WorkerOutcome.GivenUp)]

@@ -115,11 +115,11 @@ internal sealed class StartingApplication : IAsyncDisposable
         await Cluster.DisposeAsync();
     }
 
-    private async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         Handled.Enqueue(System.Text.Json.Nodes.JsonNode.Parse(job.Meta)!["name"]!.GetValue<string>());
         await Handle(token);
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
     /// <summary>A test server ends each pull at once, so an idle worker would use a whole core.</summary>

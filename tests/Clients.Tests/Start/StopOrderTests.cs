@@ -58,7 +58,7 @@ public sealed class StopOrderTests
     {
         await using var application = await TestApplication.StartAsync(builder => builder
             .AddJob<Chore>("chores", "hook").Services
-            .AddSingleton<IJobHandler<Chore>>(new ChoreHandler(HandleAsync))
+            .AddSingleton<JobHandler<Chore>>(new ChoreHandler(HandleAsync))
             .AddSingleton<IHostedService>(new Mailer(_events)));
         await application.Jobs.ScheduleAsync(new Chore("new"), TimeSpan.Zero);
         var delivery = application.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
@@ -103,12 +103,13 @@ public sealed class StopOrderTests
         await stop.WaitAsync(StartingApplication.Patience);
     }
 
-    private sealed class ChoreHandler(Func<CancellationToken, Task> handle) : IJobHandler<Chore>
+    private sealed class ChoreHandler(Func<CancellationToken, Task> handle) : JobHandler<Chore>
     {
-        public async Task<JobResult> HandleAsync(Chore job, WebhookContext context, CancellationToken cancellationToken)
+        public override async Task<JobOutcome> HandleAsync(
+            Chore job, AttemptContext context, CancellationToken cancellationToken)
         {
             await handle(cancellationToken);
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
     }
 

@@ -133,9 +133,10 @@ public sealed class HoursTests : IAsyncLifetime
 
     private sealed record Report;
 
-    private sealed class Failing(List<DateTimeOffset> runs, TimeProvider time) : IJobHandler<Report>
+    private sealed class Failing(List<DateTimeOffset> runs, TimeProvider time) : JobHandler<Report>
     {
-        public Task<JobResult> HandleAsync(Report job, WebhookContext context, CancellationToken cancellationToken)
+        public override Task<JobOutcome> HandleAsync(
+            Report job, AttemptContext context, CancellationToken cancellationToken)
         {
             runs.Add(time.GetUtcNow());
             throw new IOException("no printer");

@@ -81,11 +81,11 @@ public sealed class ReplacedRetryTests
         Assert.Equal(("job", 1), (during!.WaitingFor, during.CreatedCount));
         Assert.Equal((2, JobState.Cancelled), (after.CreatedCount, Assert.Single(after.FinishedJobs).State));
 
-        async Task<JobResult> FailAfterTheNextTimeAsync(PulledJob job, CancellationToken token)
+        async Task<JobOutcome> FailAfterTheNextTimeAsync(PulledJob job, CancellationToken token)
         {
             await cluster.AdvanceAsync(TimeSpan.FromMilliseconds(2_100), token);
             during = await schedules.GetAsync("s", token);
-            return JobResult.RetryAfter(TimeSpan.FromHours(1));
+            return JobOutcome.RetryAfter(TimeSpan.FromHours(1));
         }
     }
 

@@ -50,15 +50,16 @@ public sealed class WorkerDeliveryTests
 
     private sealed record Print(int Pages);
 
-    private sealed class Printer : IJobHandler<Print>
+    private sealed class Printer : JobHandler<Print>
     {
-        public Task<JobResult> HandleAsync(Print job, WebhookContext context, CancellationToken cancellationToken) =>
+        public override Task<JobOutcome> HandleAsync(
+            Print job, AttemptContext context, CancellationToken cancellationToken) =>
             Task.FromResult((job.Pages, context.Attempt) switch
             {
-                (0, _) => JobResult.Never.Because("no pages"),
+                (0, _) => JobOutcome.Never.Because("no pages"),
                 (_, 1) => throw new IOException("no printer"),
-                (_, 2) => JobResult.Postpone(TimeSpan.FromMinutes(1)).Because("warming up"),
-                _ => JobResult.Done,
+                (_, 2) => JobOutcome.Postpone(TimeSpan.FromMinutes(1)).Because("warming up"),
+                _ => JobOutcome.Done,
             });
     }
 }

@@ -32,14 +32,15 @@ public sealed class WorkerTests
 
     private sealed record Report(string Name);
 
-    private sealed class Builder(List<string> runs) : IJobHandler<Report>
+    private sealed class Builder(List<string> runs) : JobHandler<Report>
     {
-        public Task<JobResult> HandleAsync(Report job, WebhookContext context, CancellationToken cancellationToken)
+        public override Task<JobOutcome> HandleAsync(
+            Report job, AttemptContext context, CancellationToken cancellationToken)
         {
             runs.Add($"{job.Name} {context.Attempt}");
-            return Task.FromResult(job.Name != "broken" ? JobResult.Done
+            return Task.FromResult(job.Name != "broken" ? JobOutcome.Done
                 : context.Attempt == 1 ? throw new IOException("no printer")
-                : JobResult.Never.Because("no paper"));
+                : JobOutcome.Never.Because("no paper"));
         }
     }
 }

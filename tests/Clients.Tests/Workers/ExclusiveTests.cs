@@ -160,7 +160,7 @@ public sealed class ExclusiveTests : IAsyncLifetime
         Assert.NotNull(await locks.TryTakeAsync(attempt!, default));
         Assert.Null(await locks.TryTakeAsync(attempt! with { Fence = attempt.Fence - 1 }, default));
 
-        async Task<JobResult> KeepAsync(PulledJob job, CancellationToken token)
+        async Task<JobOutcome> KeepAsync(PulledJob job, CancellationToken token)
         {
             attempt = job;
             return await _work();

@@ -44,10 +44,10 @@ public sealed class HandlerTests
 
         Assert.Equal(["before Ada", "typed Ada Ada", "after Ada", "before 7", "untyped 7", "after 7"], seen);
 
-        Task<JobResult> HandleUntypedAsync(PulledJob job, CancellationToken token)
+        Task<JobOutcome> HandleUntypedAsync(PulledJob job, CancellationToken token)
         {
             seen.Add($"untyped {job.Services!.GetRequiredService<Tenant>().Name}");
-            return Task.FromResult(JobResult.Done);
+            return Task.FromResult(JobOutcome.Done);
         }
     }
 
@@ -80,7 +80,7 @@ public sealed class HandlerTests
     [InlineData("{\"\\udc00\":1}", 1)]
     public void An_invalid_progress_is_refused_in_the_handler(string part, int count)
     {
-        var context = new WebhookContext("w", "a", 1, default, 1);
+        var context = new AttemptContext();
 
         Assert.Throws<ArgumentException>(() => context.ReportProgress(string.Concat(Enumerable.Repeat(part, count))));
     }
@@ -95,7 +95,7 @@ public sealed class HandlerTests
 
     /// <summary>The frames of a local function are so long that, in a long directory, ten would not fit.</summary>
     [MethodImpl(MethodImplOptions.NoOptimization)]
-    private static Task<JobResult> Fail(Exception error, int depth) =>
+    private static Task<JobOutcome> Fail(Exception error, int depth) =>
         depth == 0 ? throw error : Fail(error, depth - 1);
 
     private sealed record Export(string Customer, int PageCount);
@@ -139,14 +139,14 @@ public sealed class HandlerTests
         }
     }
 
-    private sealed class Greeter(Tenant tenant, List<string> seen) : IJobHandler<string>
+    private sealed class Greeter(Tenant tenant, List<string> seen) : JobHandler<string>
     {
         private readonly string? _tenantAtCreation = tenant.Name;
 
-        public Task<JobResult> HandleAsync(string job, WebhookContext context, CancellationToken token)
+        public override Task<JobOutcome> HandleAsync(string job, AttemptContext context, CancellationToken token)
         {
             seen.Add($"typed {_tenantAtCreation} {context.Tags["tenant"]}");
-            return Task.FromResult(JobResult.Done);
+            return Task.FromResult(JobOutcome.Done);
         }
     }
 

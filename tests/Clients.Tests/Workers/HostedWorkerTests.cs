@@ -71,7 +71,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     [Fact]
     public async Task An_abandoned_handler_makes_the_worker_unhealthy_until_it_ends()
     {
-        var end = new TaskCompletionSource<JobResult>();
+        var end = new TaskCompletionSource<JobOutcome>();
         await StartAsync((_, _) => end.Task);
         await GiveJobAsync(timeoutMs: 1);
 
@@ -80,7 +80,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
         await WaitForLogAsync("c/a is still running");
         await SettleAsync();
         var abandoned = await CheckAsync();
-        end.SetResult(JobResult.Never);
+        end.SetResult(JobOutcome.Never);
         await WaitForLogAsync("c/a has ended");
 
         Assert.Equal(JobStopReason.TimedOut, (await _begun.Task).StopReason);
@@ -103,10 +103,10 @@ public sealed class HostedWorkerTests : IAsyncDisposable
             await Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(token));
             return end switch
             {
-                "never" => JobResult.Never,
-                "retry" => JobResult.RetryAfter(TimeSpan.FromMinutes(1)),
-                "postpone" => JobResult.Postpone(TimeSpan.FromMinutes(1)),
-                "done" => JobResult.Done,
+                "never" => JobOutcome.Never,
+                "retry" => JobOutcome.RetryAfter(TimeSpan.FromMinutes(1)),
+                "postpone" => JobOutcome.Postpone(TimeSpan.FromMinutes(1)),
+                "done" => JobOutcome.Done,
                 _ => throw new IOException("The connection is closed."),
             };
         });
@@ -125,7 +125,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     [InlineData("timed_out", JobStopReason.TimedOut, "the route's timeout is over")]
     public async Task A_handler_and_its_report_know_why_it_must_stop(string status, JobStopReason reason, string why)
     {
-        await StartAsync((_, token) => new TaskCompletionSource<JobResult>().Task.WaitAsync(token));
+        await StartAsync((_, token) => new TaskCompletionSource<JobOutcome>().Task.WaitAsync(token));
         await GiveJobAsync();
 
         _nodes.Time.Skip(TimeSpan.FromSeconds(1));
@@ -138,7 +138,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     [Fact]
     public async Task A_report_is_repeated_after_unavailable_and_a_lost_one_is_logged()
     {
-        await StartAsync((_, _) => Task.FromResult(JobResult.Done));
+        await StartAsync((_, _) => Task.FromResult(JobOutcome.Done));
         await GiveJobAsync();
 
         await SettleAsync("unavailable");
@@ -170,7 +170,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     [Fact]
     public async Task The_fallback_for_an_older_node_is_logged()
     {
-        await StartAsync((_, _) => Task.FromResult(JobResult.Decline));
+        await StartAsync((_, _) => Task.FromResult(JobOutcome.Decline));
         await GiveJobAsync();
 
         (await _nodes.NextAsync("settle")).Fail(400, """{"error":"Unknown field.","code":"E001"}""");
@@ -182,7 +182,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     [Fact]
     public async Task A_progress_waits_until_a_plain_extend_has_had_a_result()
     {
-        var end = new TaskCompletionSource<JobResult>();
+        var end = new TaskCompletionSource<JobOutcome>();
         await StartAsync((_, _) => end.Task);
         await GiveJobAsync();
         var haveProgress = new List<bool>();
@@ -196,7 +196,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
             extend.Respond(new { results = new[] { new { status, lease_ms = 30_000 } } });
         }
 
-        end.SetResult(JobResult.Done);
+        end.SetResult(JobOutcome.Done);
         await SettleAsync();
         Assert.Equal([true, false, false, true], haveProgress);
     }
@@ -207,7 +207,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
         await StartAsync();
 
         Assert.True(_log.Reader.TryRead(out var text));
-        Assert.Contains("No IJobHandler<PaymentTimeout> is registered", text, StringComparison.Ordinal);
+        Assert.Contains("No handler of PaymentTimeout is registered", text, StringComparison.Ordinal);
         Assert.False(_log.Reader.TryRead(out _));
     }
 
@@ -239,7 +239,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
         _host = builder.Build();
         await _host.StartAsync();
 
-        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
         {
             _begun.SetResult(job);
             return handler(job, token);

@@ -10,7 +10,7 @@ public sealed class RenewalTests : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<string> _log = Channel.CreateUnbounded<string>();
     private readonly TaskCompletionSource<CancellationToken> _begun = new();
-    private readonly TaskCompletionSource<JobResult> _result = new();
+    private readonly TaskCompletionSource<JobOutcome> _result = new();
     private readonly AnsweredNodes _nodes = new();
     private readonly TimeMachineClient _client;
     private Task _run = Task.CompletedTask;
@@ -141,7 +141,7 @@ public sealed class RenewalTests : IAsyncDisposable
         return receipt;
     }
 
-    private Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         _begun.SetResult(token);
         return _result.Task;
@@ -158,7 +158,7 @@ public sealed class RenewalTests : IAsyncDisposable
 
     private async Task<string?> FinishAsync()
     {
-        _result.TrySetResult(JobResult.Done);
+        _result.TrySetResult(JobOutcome.Done);
         var settle = await _nodes.NextAsync("settle");
         settle.Respond(new { results = new[] { new { status = "settled" } } });
         return (string?)settle.Body["jobs"]![0]!["outcome"];

@@ -37,7 +37,6 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
     [InlineData("void", JobState.Retrying)]
     [InlineData("class", JobState.Retrying)]
     [InlineData("stop reason", JobState.Retrying)]
-    [InlineData("older context", JobState.Retrying)]
     [InlineData("explicit done", JobState.Delivered)]
     [InlineData("no token", JobState.Delivered)]
     [InlineData("context for the id", JobState.Delivered)]
@@ -223,7 +222,6 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
             new ValueTask(_work.LoopAsync(() => token.IsCancellationRequested)),
         "void" => (CancellationToken token) => _work.Block(token),
         "stop reason" => (AttemptContext context) => _work.LoopAsync(() => context.StopReason != JobStopReason.None),
-        "older context" => (WebhookContext context) => _work.LoopAsync(() => context.StopReason != JobStopReason.None),
         "explicit done" => _work.FinishAsync,
         "no token" => () => _work.LoopAsync(() => _work.Told.Task.IsCompleted),
         _ => (AttemptContext context) => _work.LoopAsync(() => context.JobId == "a" && _work.Told.Task.IsCompleted),

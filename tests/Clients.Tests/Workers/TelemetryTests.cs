@@ -128,7 +128,7 @@ public sealed class TelemetryTests : IDisposable
         _isOurs.Value = true;
 
         await client.Routes().PutAsync("work", RouteSpec.ForWorkers);
-        await client.Worker("work").RunOneAsync((_, _) => Task.FromResult(JobResult.Done), default);
+        await client.Worker("work").RunOneAsync((_, _) => Task.FromResult(JobOutcome.Done), default);
 
         Assert.Equal("PUT", Assert.Single(_spans).DisplayName);
     }
@@ -201,10 +201,10 @@ public sealed class TelemetryTests : IDisposable
         await app.Jobs.ScheduleAsync(1, TimeSpan.Zero, "a");
         return app;
 
-        Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
         {
             handle();
-            return Task.FromResult(JobResult.Done);
+            return Task.FromResult(JobOutcome.Done);
         }
     }
 

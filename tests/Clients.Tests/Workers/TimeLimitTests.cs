@@ -27,7 +27,7 @@ public sealed class TimeLimitTests
             .AddRoute("work", Unlimited).AddJob<int>("numbers", "work").AddWorker("work", new(), _ => (job, _) =>
             {
                 seen = job.Timeout;
-                return Task.FromResult(JobResult.Done);
+                return Task.FromResult(JobOutcome.Done);
             }));
 
         await app.Jobs.ScheduleAsync(1, TimeSpan.Zero);

@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.AspNetCore;
+using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Clients;
 using TimeMachine.Silo.Tests.Sql;
 
@@ -59,18 +60,19 @@ public sealed class RetryingStoreTests(PostgresServer server)
         }
     }
 
-    private sealed class FailsOnce(ShopDb db) : IJobHandler<PaymentTimeout>
+    private sealed class FailsOnce(ShopDb db) : JobHandler<PaymentTimeout>
     {
-        public async Task<JobResult> HandleAsync(PaymentTimeout job, WebhookContext context, CancellationToken token)
+        public override async Task<JobOutcome> HandleAsync(
+            PaymentTimeout job, AttemptContext context, CancellationToken token)
         {
             db.Add(new Work(context.Attempt));
             if (context.Attempt == 1)
             {
-                return JobResult.RetryAfter(TimeSpan.FromMinutes(1));
+                return JobOutcome.RetryAfter(TimeSpan.FromMinutes(1));
             }
 
             await db.SaveChangesAsync(token);
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
     }
 

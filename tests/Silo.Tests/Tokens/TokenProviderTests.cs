@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
 using TimeMachine.Silo.Tests.Documents;
@@ -125,7 +124,7 @@ public sealed class TokenProviderTests(IssuerNode node) : IClassFixture<IssuerNo
         await worker;
     }
 
-    private async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         _lines.Enqueue("began");
         for (var poll = new Poll(); !File.Exists(EndPath);)
@@ -134,7 +133,7 @@ public sealed class TokenProviderTests(IssuerNode node) : IClassFixture<IssuerNo
         }
 
         _lines.Enqueue("finished");
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
     private void WriteToken(string token)

@@ -1,15 +1,14 @@
 using System.Text.Json;
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 namespace TimeMachine.ScenarioWorker;
 
 /// <summary>Performs the steps in a job's meta. As a typed handler, it only prints its events.</summary>
-internal sealed class Steps : IJobHandler<string>
+internal sealed class Steps : JobHandler<string>
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
-    public static async Task<JobResult> RunAsync(PulledJob job, CancellationToken token)
+    public static async Task<JobOutcome> RunAsync(PulledJob job, CancellationToken token)
     {
         Console.WriteLine($"@began {job.Id} {job.Progress ?? "null"}");
         token.Register(() => Console.WriteLine($"@told {job.Id}"));
@@ -23,17 +22,18 @@ internal sealed class Steps : IJobHandler<string>
         }
 
         Console.WriteLine($"@finished {job.Id}");
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
-    public Task<JobResult> HandleAsync(string job, WebhookContext context, CancellationToken cancellationToken)
+    public override Task<JobOutcome> HandleAsync(
+        string job, AttemptContext context, CancellationToken cancellationToken)
     {
         Console.WriteLine($"@began {context.JobId} null");
-        return Task.FromResult(JobResult.Done);
+        return Task.FromResult(JobOutcome.Done);
     }
 
     /// <returns>Null if the next step follows.</returns>
-    private static async Task<JobResult?> PerformAsync(
+    private static async Task<JobOutcome?> PerformAsync(
         PulledJob job, string step, string value, CancellationToken token)
     {
         switch (step)
@@ -41,9 +41,9 @@ internal sealed class Steps : IJobHandler<string>
             case "pass":
                 return null;
             case "once":
-                return IsRepeat(job) ? JobResult.Done : null;
+                return IsRepeat(job) ? JobOutcome.Done : null;
             case "only":
-                return value == Environment.GetEnvironmentVariable("SCENARIO_NAME") ? null : JobResult.Done;
+                return value == Environment.GetEnvironmentVariable("SCENARIO_NAME") ? null : JobOutcome.Done;
             case "sleep":
                 await SleepAsync(TimeSpan.FromSeconds(double.Parse(value, provider: null)), token);
                 return null;
@@ -63,13 +63,13 @@ internal sealed class Steps : IJobHandler<string>
             case "odd":
                 throw new OddException();
             case "never":
-                return JobResult.Never.Because("the order is gone");
+                return JobOutcome.Never.Because("the order is gone");
             case "later":
-                return JobResult.RetryAfter(TimeSpan.FromSeconds(1));
+                return JobOutcome.RetryAfter(TimeSpan.FromSeconds(1));
             case "postpone":
-                return JobResult.Postpone(TimeSpan.FromSeconds(1));
+                return JobOutcome.Postpone(TimeSpan.FromSeconds(1));
             case "decline":
-                return JobResult.Decline;
+                return JobOutcome.Decline;
             default:
                 throw new ArgumentException($"The step {step} is unknown.", nameof(step));
         }

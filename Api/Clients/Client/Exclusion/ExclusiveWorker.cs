@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -89,11 +88,11 @@ internal sealed class ExclusiveWorker(
         _isBlocked = false;
     }
 
-    private async Task<JobResult> RunAsync(JobHandler handler, PulledJob job, CancellationToken token)
+    private async Task<JobOutcome> RunAsync(JobHandler handler, PulledJob job, CancellationToken token)
     {
         if (!group.TryEnter(client.Time, $"{job.Collection}/{job.Id}"))
         {
-            return JobResult.Release;
+            return JobOutcome.Release;
         }
 
         long? version = null;
@@ -104,7 +103,7 @@ internal sealed class ExclusiveWorker(
 
             // If the lease was lost meanwhile, the lock may already have its next holder.
             return version is null || token.IsCancellationRequested
-                ? JobResult.Release
+                ? JobOutcome.Release
                 : await handler(job, token).ConfigureAwait(false);
         }
         finally

@@ -1,32 +1,11 @@
 using System.Collections.ObjectModel;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
-/// <summary>Describes the attempt that a <see cref="JobHandler{T}"/> runs. A unit test can create one with <c>new</c>.
-/// </summary>
+/// <summary>Describes the attempt that a handler runs. A unit test can create one with <c>new</c>.</summary>
+/// <remarks>The signature of a webhook covers only <see cref="WebhookId"/>.</remarks>
 public sealed class AttemptContext
 {
-    private readonly HeldJob? _held;
-
-    /// <summary>Creates the context of a first attempt, for a test.</summary>
-    public AttemptContext()
-    {
-    }
-
-    internal AttemptContext(WebhookContext context)
-    {
-        _held = context.Held;
-        JobId = context.JobId;
-        WebhookId = context.WebhookId;
-        Attempt = context.Attempt;
-        TriggerTime = context.TriggerTime;
-        Fence = context.Fence;
-        NominalTime = context.NominalTime;
-        Tags = context.Tags;
-        Progress = context.Progress;
-    }
-
     /// <summary>The id with which the job was scheduled.</summary>
     public string JobId { get; init; } = "";
 
@@ -43,22 +22,27 @@ public sealed class AttemptContext
     /// <summary>Of two overlapping attempts, the later one has the higher number.</summary>
     public long Fence { get; init; }
 
-    /// <inheritdoc cref="WebhookContext.NominalTime"/>
+    /// <summary>For the job of a schedule: the time that it stands for, however late it arrives. Otherwise null.
+    /// </summary>
     public DateTimeOffset? NominalTime { get; init; }
 
-    /// <inheritdoc cref="WebhookContext.Tags"/>
+    /// <summary>The job's tags. A webhook has none.</summary>
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <inheritdoc cref="WebhookContext.Progress"/>
+    /// <summary>The last progress that an earlier attempt has stored, as JSON; null if there is none.</summary>
     public string? Progress { get; init; }
 
-    /// <inheritdoc cref="WebhookContext.StopReason"/>
-    public JobStopReason StopReason => _held?.NoticeStop() ?? JobStopReason.None;
+    /// <summary>Why a worker has canceled the handler's token. For a webhook, it is always <c>None</c>. A
+    /// handler that has read another value succeeds only by returning <c>Done</c>.</summary>
+    public JobStopReason StopReason => Held?.NoticeStop() ?? JobStopReason.None;
 
-    /// <inheritdoc cref="WebhookContext.ReportProgress"/>
+    internal HeldJob? Held { get; init; }
+
+    /// <inheritdoc cref="PulledJob.ReportProgress"/>
+    /// <remarks>A webhook stores no progress.</remarks>
     public void ReportProgress(string json)
     {
         var value = ProgressText.Check(json);
-        _held?.SetProgress(value);
+        Held?.SetProgress(value);
     }
 }

@@ -1,59 +1,87 @@
-using TimeMachine.AspNetCore;
-
 namespace TimeMachine.Client;
 
-/// <summary>A handler's decision about its job. It converts to and from the older <see cref="JobResult"/>.</summary>
-/// <remarks>It needs another name than that class, because programs import both namespaces.</remarks>
+/// <summary>A handler's decision about its job.</summary>
 public sealed record JobOutcome
 {
-    private readonly JobResult _result;
+    private readonly Kind _kind;
 
-    private JobOutcome(JobResult result) => _result = result;
+    private JobOutcome(Kind kind, TimeSpan? delay = null)
+    {
+        _kind = kind;
+        Delay = delay;
+    }
 
-    /// <inheritdoc cref="JobResult.Done"/>
-    public static JobOutcome Done { get; } = new(JobResult.Done);
+    private enum Kind
+    {
+        Done,
+        Retry,
+        Never,
+        Postpone,
+        Decline,
+        Release,
+    }
 
-    /// <inheritdoc cref="JobResult.Never"/>
-    public static JobOutcome Never { get; } = new(JobResult.Never);
+    /// <summary>The job is done, and has succeeded.</summary>
+    public static JobOutcome Done { get; } = new(Kind.Done);
 
-    /// <inheritdoc cref="JobResult.Decline"/>
-    public static JobOutcome Decline { get; } = new(JobResult.Decline);
+    /// <summary>The job can never succeed, and becomes <c>dead</c>. An operator can redrive it.</summary>
+    public static JobOutcome Never { get; } = new(Kind.Never);
+
+    /// <summary>The job has not begun, and this worker cannot run it. It returns without a failure, also in the mode at
+    /// most once: after a second at first, and after up to a minute later on.</summary>
+    /// <remarks>For a webhook, it is a failed attempt, and the route's backoff follows.</remarks>
+    public static JobOutcome Decline { get; } = new(Kind.Decline);
 
     /// <summary>Whether the job succeeds.</summary>
-    public bool IsDone => _result == JobResult.Done;
+    public bool IsDone => _kind == Kind.Done;
 
-    /// <inheritdoc cref="JobResult.IsNever"/>
-    public bool IsNever => _result.IsNever;
+    /// <summary>Whether the job becomes <c>dead</c> at once.</summary>
+    public bool IsNever => _kind == Kind.Never;
 
-    /// <inheritdoc cref="JobResult.IsPostponed"/>
-    public bool IsPostponed => _result.IsPostponed;
+    /// <summary>Whether the outcome comes from <see cref="Postpone"/>.</summary>
+    public bool IsPostponed => _kind == Kind.Postpone;
 
-    /// <inheritdoc cref="JobResult.IsDeclined"/>
-    public bool IsDeclined => _result.IsDeclined;
+    /// <summary>Whether the outcome comes from <see cref="Decline"/>.</summary>
+    public bool IsDeclined => _kind == Kind.Decline;
 
-    /// <inheritdoc cref="JobResult.Reason"/>
-    public string? Reason => _result.Reason;
+    /// <summary>The text of <see cref="Because"/>; null for none.</summary>
+    public string? Reason { get; private init; }
 
-    /// <inheritdoc cref="JobResult.Delay"/>
-    public TimeSpan? Delay => _result.Delay;
+    /// <summary>The delay of <see cref="RetryAfter"/> or <see cref="Postpone"/>; null for the other outcomes.</summary>
+    public TimeSpan? Delay { get; }
 
-    /// <summary>Converts a result.</summary>
-    /// <exception cref="InvalidOperationException">A handler has returned null.</exception>
-    public static implicit operator JobOutcome(JobResult result) =>
-        result == JobResult.Done ? Done : new(result ?? throw ReturnedNull());
+    /// <summary>The job has not begun, and returns at once, as if no worker had pulled it.</summary>
+    internal static JobOutcome Release { get; } = new(Kind.Release);
 
-    /// <summary>Converts an outcome.</summary>
-    /// <exception cref="InvalidOperationException">A handler has returned null.</exception>
-    public static implicit operator JobResult(JobOutcome outcome) => outcome?._result ?? throw ReturnedNull();
+    /// <summary>Tries the job again, no sooner than after a delay of at most one day. This counts as a failed attempt.
+    /// In the mode at most once, the job becomes <c>dead</c> instead.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative, or longer than the cluster would wait.
+    /// </exception>
+    public static JobOutcome RetryAfter(TimeSpan delay) => new(Kind.Retry, Checked(delay));
 
-    /// <inheritdoc cref="JobResult.RetryAfter"/>
-    public static JobOutcome RetryAfter(TimeSpan delay) => JobResult.RetryAfter(delay);
+    /// <summary>Continues the job after a delay of at most one day, but at least a second. This counts as no failure.
+    /// In the mode at most once, the job becomes <c>dead</c> instead.</summary>
+    /// <remarks>For a webhook, it is the same as <see cref="RetryAfter"/>.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative, or longer than the cluster would wait.
+    /// </exception>
+    public static JobOutcome Postpone(TimeSpan delay) => new(Kind.Postpone, Checked(delay));
 
-    /// <inheritdoc cref="JobResult.Postpone"/>
-    public static JobOutcome Postpone(TimeSpan delay) => JobResult.Postpone(delay);
+    /// <summary>Adds the reason of an outcome. Its first 1,024 bytes are stored with the attempt. For a webhook, the
+    /// route must keep responses.</summary>
+    /// <exception cref="InvalidOperationException">The outcome is <see cref="Done"/>.</exception>
+    public JobOutcome Because(string reason) => IsDone
+        ? throw new InvalidOperationException("A job that is done has no reason.")
+        : new JobOutcome(_kind, Delay) { Reason = reason };
 
-    /// <inheritdoc cref="JobResult.Because"/>
-    public JobOutcome Because(string reason) => _result.Because(reason);
+    /// <summary>Checks what the application's code has returned.</summary>
+    /// <exception cref="InvalidOperationException">It is null.</exception>
+    internal static JobOutcome Require(JobOutcome? outcome) =>
+        outcome ?? throw new InvalidOperationException("The handler returned null.");
 
-    private static InvalidOperationException ReturnedNull() => new("The handler returned null.");
+    private static TimeSpan Checked(TimeSpan delay)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimeSpan.FromDays(1));
+        return delay;
+    }
 }

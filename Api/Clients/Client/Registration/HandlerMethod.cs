@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -15,7 +14,7 @@ internal sealed class HandlerMethod
     private static readonly Type[] ResultTypes =
     [
         typeof(void), typeof(Task), typeof(ValueTask), typeof(JobOutcome), typeof(Task<JobOutcome>),
-        typeof(ValueTask<JobOutcome>), typeof(JobResult), typeof(Task<JobResult>),
+        typeof(ValueTask<JobOutcome>),
     ];
 
     private readonly MethodInfo _method;
@@ -52,8 +51,8 @@ internal sealed class HandlerMethod
     [RequiresUnreferencedCode(UsesReflection)]
     public static HandlerMethod Of<TJob>(Type handler)
     {
-        var method = handler.IsAssignableTo(typeof(IJobHandler<TJob>))
-            ? typeof(IJobHandler<TJob>).GetMethod(nameof(IJobHandler<>.HandleAsync))!
+        var method = handler.IsAssignableTo(typeof(JobHandler<TJob>))
+            ? typeof(JobHandler<TJob>).GetMethod(nameof(JobHandler<>.HandleAsync))!
             : FindMethod(typeof(TJob), handler);
         RequireResult(typeof(TJob), method);
         return new(typeof(TJob), method, method.GetParameters(), services => services.GetRequiredService(handler));
@@ -69,7 +68,7 @@ internal sealed class HandlerMethod
         _services.Select(parameter => parameter.FindProblem(services)).OfType<string>();
 
     /// <summary>Returns a handler that takes its services from the scope of one attempt.</summary>
-    public IJobHandler<T> In<T>(IServiceProvider scope) => new ScopedHandler<T>(this, scope);
+    public JobHandler<T> In<T>(IServiceProvider scope) => new ScopedHandler<T>(this, scope);
 
     [RequiresUnreferencedCode(UsesReflection)]
     private static MethodInfo InvokeOf(Delegate handler) => handler.GetType().GetMethod(nameof(Action.Invoke))!;
@@ -121,11 +120,6 @@ internal sealed class HandlerMethod
 
         if (type == typeof(AttemptContext))
         {
-            return static call => new AttemptContext(call.Context);
-        }
-
-        if (type == typeof(WebhookContext))
-        {
             return static call => call.Context;
         }
 
@@ -134,7 +128,7 @@ internal sealed class HandlerMethod
         return call => service.Resolve(call.Scope);
     }
 
-    private async Task<JobResult> RunAsync(Call call)
+    private async Task<JobOutcome> RunAsync(Call call)
     {
         var target = _targetOf(call.Scope);
         var arguments = _arguments.Select(argument => argument(call)).ToArray();
@@ -142,11 +136,7 @@ internal sealed class HandlerMethod
         {
             case JobOutcome outcome:
                 return outcome;
-            case JobResult result:
-                return result;
             case Task<JobOutcome> task:
-                return await task.ConfigureAwait(false);
-            case Task<JobResult> task:
                 return await task.ConfigureAwait(false);
             case ValueTask<JobOutcome> task:
                 return await task.ConfigureAwait(false);
@@ -165,19 +155,19 @@ internal sealed class HandlerMethod
 
     /// <summary>A handler that knows of a stop may have returned because of it. The exception lets middleware roll
     /// back, as if the handler had thrown it.</summary>
-    private JobResult ResultOfReturn(Call call) =>
+    private JobOutcome ResultOfReturn(Call call) =>
         (_takesToken && call.Token.IsCancellationRequested) || call.Context.Held?.IsStopNoticed == true
             ? throw new OperationCanceledException(
                 "The handler has returned after it was told to stop. If its work is finished, it must return "
                 + "JobOutcome.Done.",
                 call.Token)
-            : JobResult.Done;
+            : JobOutcome.Done;
 
-    private sealed record Call(object? Job, WebhookContext Context, IServiceProvider Scope, CancellationToken Token);
+    private sealed record Call(object? Job, AttemptContext Context, IServiceProvider Scope, CancellationToken Token);
 
-    private sealed class ScopedHandler<T>(HandlerMethod method, IServiceProvider scope) : IJobHandler<T>
+    private sealed class ScopedHandler<T>(HandlerMethod method, IServiceProvider scope) : JobHandler<T>
     {
-        public Task<JobResult> HandleAsync(T job, WebhookContext context, CancellationToken cancellationToken) =>
-            method.RunAsync(new Call(job, context, scope, cancellationToken));
+        public override Task<JobOutcome> HandleAsync(T job, AttemptContext context, CancellationToken token) =>
+            method.RunAsync(new Call(job, context, scope, token));
     }
 }

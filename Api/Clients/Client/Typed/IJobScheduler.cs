@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace TimeMachine.Client;
 
 /// <summary>Schedules objects as jobs. Each type must be registered with <c>AddJobType</c> or <c>AddJob</c>, which
@@ -69,31 +67,28 @@ public interface IJobScheduler
     /// <summary>Returns the operations on the schedules of a type, such as pause and delete.</summary>
     public SchedulesClient SchedulesOf<T>();
 
-    // The following members have bodies, so that an application's older implementation still compiles and loads.
-
     /// <summary>Sets a timer that is due after a delay: creates the job, or replaces it in any state. If the old job is
     /// running, the new one does not begin before that attempt ends. So a handler can set its own id again.</summary>
     public Task<SetOutcome> SetAsync<T>(
-        T job, TimeSpan after, string id, CancellationToken cancellationToken = default) => throw Missing();
+        T job, TimeSpan after, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Sets a timer that is due at a time. The rules are those of the overload with a delay.</summary>
     public Task<SetOutcome> SetAsync<T>(
-        T job, DateTimeOffset at, string id, CancellationToken cancellationToken = default) => throw Missing();
+        T job, DateTimeOffset at, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Sets a timer with further settings, which must have an id. The rules are those of the overload with a
     /// delay.</summary>
-    public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default);
 
     /// <summary>Schedules a job with further settings. The rules for the id are those of the overload with a delay.
     /// </summary>
     public Task<JobChange> ScheduleAsync<T>(
-        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+        T job, NewJobOptions options, CancellationToken cancellationToken = default);
 
     /// <summary>Replaces a job with further settings, which must have an id. The rules are those of the overload with a
     /// delay.</summary>
     public Task<JobChange> ReplaceAsync<T>(
-        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+        T job, NewJobOptions options, CancellationToken cancellationToken = default);
 
     /// <summary>Schedules a job unless the same one was scheduled before, even if that has finished or was cancelled.
     /// So a handler can schedule a follow-up job in each of its attempts. The options must have an id. Fails with E003
@@ -101,33 +96,31 @@ public interface IJobScheduler
     /// <returns>False if the job existed.</returns>
     /// <remarks>The cluster remembers a finished job for the retention of its database, by default a day.</remarks>
     public Task<bool> ScheduleOnceAsync<T>(
-        T job, NewJobOptions options, CancellationToken cancellationToken = default) => throw Missing();
+        T job, NewJobOptions options, CancellationToken cancellationToken = default);
 
     /// <summary>Sends a succeeded job again. Fails with E007 unless its route or its database has kept it.</summary>
-    public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
+    public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken = default);
 
     /// <summary>Finds jobs of a type. The type's collection replaces that of the filter. Its jobs in shared lanes
     /// follow the others.</summary>
     public IAsyncEnumerable<Job<T>> SearchAsync<T>(
-        JobSearch? filter = null, CancellationToken cancellationToken = default) => throw Missing();
+        JobSearch? filter = null, CancellationToken cancellationToken = default);
 
     /// <summary>Counts jobs of a type. The type's collection replaces that of the filter.</summary>
-    public Task<JobCount> CountAsync<T>(JobSearch? filter = null, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    public Task<JobCount> CountAsync<T>(JobSearch? filter = null, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="TimeMachineClient.CancelAllAsync"/>
-    public Task<BulkProgress> CancelAllAsync(string tag, string value, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    public Task<BulkProgress> CancelAllAsync(string tag, string value, CancellationToken cancellationToken = default);
 
     /// <summary>Works like <see cref="CancelAllAsync"/>, but cancels only the jobs of one type. It runs an operation
     /// for each collection that may have them, and returns the last with the counts of all.</summary>
     public Task<BulkProgress> CancelAllAsync<T>(
-        string tag, string value, CancellationToken cancellationToken = default) => throw Missing();
+        string tag, string value, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the full id of a job that is scheduled with a lane. It is the id that scheduling returns, and
     /// that the handler gets. No request is sent. <see cref="JobSchedulerLanes"/> calls it for you.</summary>
     /// <exception cref="ArgumentException">The key is invalid, or the id has another key in braces.</exception>
-    public string IdOf<T>(JobLane lane, string id) => throw Missing();
+    public string IdOf<T>(JobLane lane, string id);
 
     /// <summary>Creates the job, or replaces it in any state. An attempt with this object or a newer one follows, and
     /// never during another attempt of the id. So a handler can schedule its own id again.</summary>
@@ -139,14 +132,12 @@ public interface IJobScheduler
     /// <paramref name="after"/>, the job runs once in each such period. Null sets no limit.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<JobChange> DebounceAsync<T>(
-        T job, TimeSpan after, string id, TimeSpan? waitMax = null, CancellationToken cancellationToken = default) =>
-        throw Missing();
+        T job, TimeSpan after, string id, TimeSpan? waitMax = null, CancellationToken cancellationToken = default);
 
     /// <summary>Debounces a job with further settings, which must have an id. The rules are those of the overload with
     /// a delay.</summary>
     public Task<JobChange> DebounceAsync<T>(
-        T job, NewJobOptions options, TimeSpan? waitMax = null, CancellationToken cancellationToken = default) =>
-        throw Missing();
+        T job, NewJobOptions options, TimeSpan? waitMax = null, CancellationToken cancellationToken = default);
 
     /// <summary>Runs a job now, unless it is already waiting or running. Of concurrent calls, only one creates a job.
     /// A finished job with this id is replaced, even a dead one.</summary>
@@ -154,19 +145,14 @@ public interface IJobScheduler
     /// the type's schedule with this id, or of its <see cref="JobTypeOptions{T}.Schedule"/> with equal data. Nothing
     /// was changed then.</returns>
     /// <remarks>A key without the scope <c>read</c> does not see the runs of schedules.</remarks>
-    public Task<bool> EnqueueAsync<T>(T job, string id, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    public Task<bool> EnqueueAsync<T>(T job, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Enqueues a job with further settings, which must have an id. The rules are those of the overload with
     /// an id.</summary>
-    public Task<bool> EnqueueAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    public Task<bool> EnqueueAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="JobsClient.GiveUpAsync"/>
-    public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken = default) => throw Missing();
-
-    private NotSupportedException Missing([CallerMemberName] string member = "") =>
-        new($"{GetType().Name} does not implement {nameof(IJobScheduler)}.{member}.");
+    public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken = default);
 }
 
 /// <summary>One job of a batch.</summary>

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -35,7 +34,7 @@ public sealed class JobType<T> : JobType
 
     /// <summary>Returns whether an application runs these jobs. By default, it does if it has their handler.</summary>
     internal Func<IServiceProvider, bool> IsHandledBy { get; init; } = static services =>
-        services.GetService<IServiceProviderIsService>()?.IsService(typeof(IJobHandler<T>))
+        services.GetService<IServiceProviderIsService>()?.IsService(typeof(JobHandler<T>))
         ?? services.GetServices<HandledType>().Any(static handled => handled.DataType == typeof(T));
 
     private JobDataReport Report { get; init; }

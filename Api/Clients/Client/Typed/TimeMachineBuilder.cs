@@ -3,7 +3,6 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -67,9 +66,9 @@ public sealed partial class TimeMachineBuilder
     /// <remarks>If neither a worker nor a webhook can reach the handler, the start logs a warning.</remarks>
     public TimeMachineBuilder AddHandler<
         TJob, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>()
-        where THandler : class, IJobHandler<TJob>
+        where THandler : JobHandler<TJob>
     {
-        Services.AddScoped<IJobHandler<TJob>, THandler>();
+        Services.AddScoped<JobHandler<TJob>, THandler>();
         NoteHandler<TJob>();
         return this;
     }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -9,8 +8,8 @@ internal sealed class JobRunner(WorkerParts worker)
     /// <summary>A handler that has not ended this long after it was told to stop is abandoned.</summary>
     public static readonly TimeSpan AbandonAfter = TimeSpan.FromSeconds(5);
 
-    private static readonly JobResult StillRunning =
-        JobResult.Decline.Because("An earlier attempt of this job is still running in this worker.");
+    private static readonly JobOutcome StillRunning =
+        JobOutcome.Decline.Because("An earlier attempt of this job is still running in this worker.");
 
     /// <summary>The webhook ids of the running handlers. A job that hangs thus takes only one thread.</summary>
     private readonly ConcurrentDictionary<string, HeldJob> _running = new();
@@ -58,21 +57,21 @@ internal sealed class JobRunner(WorkerParts worker)
     private static bool IsCutOff(HeldJob held) =>
         held.StopReason == JobStopReason.WorkerStopping || held.WhyStopped == LeaseKeeper.MayHaveLapsed;
 
-    private static async Task NoteLateDoneAsync(Task<(JobResult?, Exception?)> call, Action? onLateDone)
+    private static async Task NoteLateDoneAsync(Task<(JobOutcome?, Exception?)> call, Action? onLateDone)
     {
         var (result, _) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        if (result == JobResult.Done)
+        if (result is { IsDone: true })
         {
             onLateDone?.Invoke();
         }
     }
 
-    private async Task<(JobResult? Result, Exception? Error)> CallAsync(HeldJob held, JobHandler handler)
+    private async Task<(JobOutcome? Result, Exception? Error)> CallAsync(HeldJob held, JobHandler handler)
     {
         try
         {
             var result = await handler(held.Job, held.Token).ConfigureAwait(false);
-            return (result ?? throw new InvalidOperationException("The handler returned null."), null);
+            return (JobOutcome.Require(result), null);
         }
 #pragma warning disable CA1031 // Whatever a handler throws fails only its own job.
         catch (Exception error)
@@ -90,11 +89,11 @@ internal sealed class JobRunner(WorkerParts worker)
     /// <summary>An application may close what a handler needs as soon as it begins to stop.</summary>
     private bool IsExcused(HeldJob held) => IsCutOff(held) || (held.WhyStopped is null && IsStopping());
 
-    private Settlement ReportOf(HeldJob held, JobResult? result, Exception? error) =>
+    private Settlement ReportOf(HeldJob held, JobOutcome? result, Exception? error) =>
         result is null ? ReportOf(held, error!) : ReportOf(held, result);
 
     /// <summary>Turns a result into its report, and logs it unless the job is done.</summary>
-    public Settlement ReportOf(HeldJob held, JobResult result)
+    public Settlement ReportOf(HeldJob held, JobOutcome result)
     {
         var isRetry = result is { Delay: not null, IsPostponed: false };
         if ((isRetry && IsExcused(held)) || (result.IsNever && IsCutOff(held)))
@@ -141,7 +140,7 @@ internal sealed class JobRunner(WorkerParts worker)
         var why = held.WhyStopped ?? LeaseKeeper.WorkerStops;
         worker.Log.Warn($"The job {held.Name} is postponed, because {why}.", error);
         var text = $"The job had to stop, because {why}";
-        var result = JobResult.Postpone(delay ?? TimeSpan.Zero)
+        var result = JobOutcome.Postpone(delay ?? TimeSpan.Zero)
             .Because(error is null ? $"{text}." : ErrorText.Of(text, error));
         return Settlement.Of(held, result);
     }
@@ -156,7 +155,7 @@ internal sealed class JobRunner(WorkerParts worker)
 
     /// <summary>Waits until the handler has ended, or the job cannot keep its lease any longer.</summary>
     private async Task<Settlement> DelayAsync(
-        HeldJob held, Task<(JobResult?, Exception?)> call, Settlement abandonment, Action? onLateDone)
+        HeldJob held, Task<(JobOutcome?, Exception?)> call, Settlement abandonment, Action? onLateDone)
     {
         await Task.WhenAny(call.WaitAsync(CancellationToken.None), held.WaitUntilOverAsync()).ConfigureAwait(false);
         if (!call.IsCompleted)
@@ -169,7 +168,7 @@ internal sealed class JobRunner(WorkerParts worker)
         return ReportOf(held, result, error);
     }
 
-    private async Task WatchAbandonedAsync(HeldJob held, Task<(JobResult?, Exception?)> call)
+    private async Task WatchAbandonedAsync(HeldJob held, Task<(JobOutcome?, Exception?)> call)
     {
         // The handler may block a thread of the pool, but no longer has a slot.
         using var thread = new ReservedThreads(1);

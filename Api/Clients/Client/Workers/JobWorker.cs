@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -9,7 +8,7 @@ namespace TimeMachine.Client;
 /// <param name="job">The job.</param>
 /// <param name="cancellationToken">Canceled when the job must stop: see <see cref="PulledJob.StopReason"/>. A handler
 /// that has not ended 5 s later is abandoned.</param>
-public delegate Task<JobResult> JobHandler(PulledJob job, CancellationToken cancellationToken);
+public delegate Task<JobOutcome> JobHandler(PulledJob job, CancellationToken cancellationToken);
 
 /// <summary>Pulls the jobs of a route and runs them. It asks only for free slots, keeps the leases of running jobs, and
 /// continues on another node if one fails.</summary>

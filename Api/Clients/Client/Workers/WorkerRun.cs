@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -11,8 +10,8 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
 
     private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
 
-    private static readonly JobResult OtherSuspect =
-        JobResult.Decline.Because("This process already runs another job whose last workers have died.");
+    private static readonly JobOutcome OtherSuspect =
+        JobOutcome.Decline.Because("This process already runs another job whose last workers have died.");
 
     private readonly ProcessJobs _process = worker.Options.Process;
     private readonly BusyReports _busy = new(worker);
@@ -251,7 +250,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         return !isLate && !stop.HasBegun;
     }
 
-    private void ReportLateDone(HeldJob held) => Track(Settler.SettleAsync(held, Settlement.Of(held, JobResult.Done)));
+    private void ReportLateDone(HeldJob held) => Track(Settler.SettleAsync(held, Settlement.Of(held, JobOutcome.Done)));
 
     private void Track(Task job)
     {

@@ -5,7 +5,7 @@ internal sealed class ReminderTicks(
     ReminderStore store, ReminderHosts hosts, IGrainFactory grains, OrleansReminders orleans)
 {
     /// <summary>Calls the grain of a due tick, unless its reminder was changed or removed.</summary>
-    public async Task<JobResult> TickAsync(PulledJob job, CancellationToken token)
+    public async Task<JobOutcome> TickAsync(PulledJob job, CancellationToken token)
     {
         if (JobNotification.Of(job.Id, job.Meta) is { } notification)
         {
@@ -16,19 +16,19 @@ internal sealed class ReminderTicks(
         var grain = meta.GrainId;
         if (!store.Owns(meta))
         {
-            return JobResult.Decline.Because(
+            return JobOutcome.Decline.Because(
                 $"The tick is not for the service '{store.Service}'. Give each service its own route.");
         }
 
         if (!hosts.IsKnown(grain))
         {
-            return JobResult.Decline.Because($"No silo of the service '{store.Service}' has the grain {grain}.");
+            return JobOutcome.Decline.Because($"No silo of the service '{store.Service}' has the grain {grain}.");
         }
 
         var stored = await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false);
         if (stored?.Meta.Timing != meta.Timing)
         {
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
 
         // An interrupted import or export leaves a reminder in both places. Orleans then delivers its ticks.
@@ -38,7 +38,7 @@ internal sealed class ReminderTicks(
             await CallAsync(meta, token).ConfigureAwait(false);
         }
 
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
     private Task CallAsync(ReminderMeta meta, CancellationToken token)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load.Workloads;
@@ -83,12 +82,12 @@ internal static class WorkerWorkloads
         result.Add("repeated jobs", repeatCount);
         return lateness;
 
-        async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+        async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
         {
             if (Interlocked.Exchange(ref seen[JobText.NumberOf(job.Meta)], true))
             {
                 Interlocked.Increment(ref repeatCount);
-                return JobResult.Done;
+                return JobOutcome.Done;
             }
 
             var late = TimeProvider.System.GetUtcNow() - job.TriggerTime;
@@ -99,7 +98,7 @@ internal static class WorkerWorkloads
                 await stop.CancelAsync();
             }
 
-            return JobResult.Done;
+            return JobOutcome.Done;
         }
     }
 }

@@ -1,4 +1,3 @@
-using TimeMachine.AspNetCore;
 using TimeMachine.Client;
 
 namespace TimeMachine.BenchmarkApplication;
@@ -36,9 +35,9 @@ internal sealed class TimeMachineProduct(JobsClient collection) : IProduct
     private static JobSpec SpecOf(string text, DateTimeOffset due) =>
         new() { Id = $"{Guid.NewGuid():N}", Route = Route, TriggerTime = due, Meta = $"\"{text}\"" };
 
-    private static async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private static async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         await Handler.RunAsync(job.Meta.Trim('"'));
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 }

@@ -147,11 +147,11 @@ public sealed class BusyWorkerTests : IAsyncLifetime
         return _hosts[^1];
     }
 
-    private async Task<JobResult> HandleAsync(PulledJob job, CancellationToken token)
+    private async Task<JobOutcome> HandleAsync(PulledJob job, CancellationToken token)
     {
         _begun.Enqueue(job.Id);
         await _parentsEnd.Task.WaitAsync(token);
-        return JobResult.Done;
+        return JobOutcome.Done;
     }
 
     private void Note(string text, Exception? error) => _log.Enqueue(text);

@@ -9,7 +9,7 @@ public sealed class SuspectTests : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Channel<string> _log = Channel.CreateUnbounded<string>();
-    private readonly TaskCompletionSource<JobResult> _slow = new();
+    private readonly TaskCompletionSource<JobOutcome> _slow = new();
     private readonly TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AnsweredNodes _nodes = new();
     private readonly TimeMachineClient _client;
@@ -84,7 +84,7 @@ public sealed class SuspectTests : IAsyncDisposable
 
         await GiveAsync(("last", 3));
         await SettleAsync("last release");
-        _slow.SetResult(JobResult.Done);
+        _slow.SetResult(JobOutcome.Done);
         await SettleAsync("slow done");
 
         await GiveAsync(("last", 3));
@@ -102,15 +102,15 @@ public sealed class SuspectTests : IAsyncDisposable
         var pull = await _nodes.NextAsync("pull");
 
         pull.Respond(new { jobs = Array.Empty<int>() });
-        _slow.SetResult(JobResult.Done);
+        _slow.SetResult(JobOutcome.Done);
         var report = await _nodes.NextAsync("settle");
         report.Respond(ResultsOf(1, "settled"));
     }
 
-    private Task<JobResult> Handle(PulledJob job, CancellationToken token)
+    private Task<JobOutcome> Handle(PulledJob job, CancellationToken token)
     {
         _began.TrySetResult();
-        return job.Id == "slow" ? _slow.Task.WaitAsync(token) : Task.FromResult(JobResult.Done);
+        return job.Id == "slow" ? _slow.Task.WaitAsync(token) : Task.FromResult(JobOutcome.Done);
     }
 
     private static object ResultsOf(int count, string status) =>

@@ -152,10 +152,10 @@ public sealed class WorkerPoolTests : IAsyncLifetime
         Assert.Contains("watch", _app.Requests);
     }
 
-    private Task<JobResult> NoteAsync(PulledJob job, CancellationToken token)
+    private Task<JobOutcome> NoteAsync(PulledJob job, CancellationToken token)
     {
         _begun.Enqueue(job);
-        return Task.FromResult(JobResult.Done);
+        return Task.FromResult(JobOutcome.Done);
     }
 
     private async Task CreateRoutesAsync(int count)

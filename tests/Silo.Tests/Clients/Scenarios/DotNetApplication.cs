@@ -120,14 +120,14 @@ internal sealed class DotNetApplication(WebApplication app) : IAsyncDisposable
     private static async Task<object> TakeAsync<T>(IAsyncEnumerable<T> items, int count) =>
         await items.Take(count).ToListAsync();
 
-    private static Task<JobResult> HandleOrderAsync(JsonNode meta, DateTimeOffset? nominalTime) => meta["fail"] is null
-        ? Task.FromResult(JobResult.Done)
+    private static Task<JobOutcome> HandleOrderAsync(JsonNode meta, DateTimeOffset? nominalTime) => meta["fail"] is null
+        ? Task.FromResult(JobOutcome.Done)
         : throw new InvalidOperationException(
             $"order {meta["order"]} of {nominalTime?.ToUnixTimeMilliseconds()} has no address");
 
-    private sealed class Handler : IJobHandler<JsonNode>
+    private sealed class Handler : JobHandler<JsonNode>
     {
-        public Task<JobResult> HandleAsync(JsonNode job, WebhookContext context, CancellationToken token) =>
+        public override Task<JobOutcome> HandleAsync(JsonNode job, AttemptContext context, CancellationToken token) =>
             HandleOrderAsync(job, context.NominalTime);
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
@@ -30,12 +29,13 @@ internal sealed record RegisteredWorker(
         return (worker, worker.Exclusive?.Wrap(inScope) ?? inScope);
     }
 
-    private static async Task<JobResult> HandleInScopeAsync(
+    private static async Task<JobOutcome> HandleInScopeAsync(
         IServiceProvider services, JobHandler handler, PulledJob job, CancellationToken token)
     {
         var scope = services.CreateAsyncScope();
         await using var _ = scope.ConfigureAwait(false);
-        NextHandler last = async (passed, stop) => await handler(passed, stop).ConfigureAwait(false);
+        NextHandler last = async (passed, stop) =>
+            JobOutcome.Require(await handler(passed, stop).ConfigureAwait(false));
         var chain = scope.ServiceProvider.GetServices<IWorkerMiddleware>().Reverse().Aggregate(last, Wrap);
         return await chain(job with { Services = scope.ServiceProvider }, token).ConfigureAwait(false);
     }

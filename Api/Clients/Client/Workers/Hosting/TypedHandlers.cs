@@ -1,9 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
-using TimeMachine.AspNetCore;
 
 namespace TimeMachine.Client;
 
-/// <summary>Passes each job to the <see cref="IJobHandler{T}"/> of its collection, and each notification to that of
+/// <summary>Passes each job to the <see cref="JobHandler{T}"/> of its collection, and each notification to that of
 /// <see cref="JobNotification"/>. A job that has none is declined, because another worker or the next deployment may
 /// have one.</summary>
 internal static class TypedHandlers
@@ -32,12 +31,12 @@ internal static class TypedHandlers
     }
 
     /// <summary>Passes a notification to the application's handler of notifications.</summary>
-    public static Task<JobResult> NotifyAsync(JobNotification notification, PulledJob job, CancellationToken token) =>
-        job.Services!.GetService<IJobHandler<JobNotification>>() is { } handler
+    public static Task<JobOutcome> NotifyAsync(JobNotification notification, PulledJob job, CancellationToken token) =>
+        job.Services!.GetService<JobHandler<JobNotification>>() is { } handler
             ? handler.HandleAsync(notification, ContextOf(job), token)
-            : Task.FromResult(JobResult.Decline.Because(notification.DescribeUnhandled()));
+            : Task.FromResult(JobOutcome.Decline.Because(notification.DescribeUnhandled()));
 
-    private static Task<JobResult> HandleAsync(JobTypes types, string route, PulledJob job, CancellationToken token)
+    private static Task<JobOutcome> HandleAsync(JobTypes types, string route, PulledJob job, CancellationToken token)
     {
         if (JobNotification.Of(job.Id, job.Meta) is { } notification)
         {
@@ -48,39 +47,43 @@ internal static class TypedHandlers
 
         return types.Find(job.Collection, job.Id) is { } type
             ? type.Accept(new TypedCall(job, token))
-            : Task.FromResult(JobResult.Decline.Because(types.WhyUnknown(job.Collection)));
+            : Task.FromResult(JobOutcome.Decline.Because(types.WhyUnknown(job.Collection)));
     }
 
-    private static WebhookContext ContextOf(PulledJob job) =>
-        new(job.WebhookId, job.Id, job.Attempt, job.TriggerTime, job.Fence)
-        {
-            NominalTime = job.NominalTime,
-            Tags = job.Tags,
-            Progress = job.Progress,
-            Held = job.Held,
-        };
+    private static AttemptContext ContextOf(PulledJob job) => new()
+    {
+        JobId = job.Id,
+        WebhookId = job.WebhookId,
+        Attempt = job.Attempt,
+        TriggerTime = job.TriggerTime,
+        Fence = job.Fence,
+        NominalTime = job.NominalTime,
+        Tags = job.Tags,
+        Progress = job.Progress,
+        Held = job.Held,
+    };
 
-    private static string NoHandlerOf(JobType type) => $"No IJobHandler<{type.DataType.Name}> is registered.";
+    private static string NoHandlerOf(JobType type) => $"No handler of {type.DataType.Name} is registered.";
 
     private sealed class HandlerType : IJobTypeVisitor<Type>
     {
-        Type IJobTypeVisitor<Type>.Visit<T>(JobType<T> type) => typeof(IJobHandler<T>);
+        Type IJobTypeVisitor<Type>.Visit<T>(JobType<T> type) => typeof(JobHandler<T>);
     }
 
-    private sealed class TypedCall(PulledJob job, CancellationToken token) : IJobTypeVisitor<Task<JobResult>>
+    private sealed class TypedCall(PulledJob job, CancellationToken token) : IJobTypeVisitor<Task<JobOutcome>>
     {
-        Task<JobResult> IJobTypeVisitor<Task<JobResult>>.Visit<T>(JobType<T> type)
+        Task<JobOutcome> IJobTypeVisitor<Task<JobOutcome>>.Visit<T>(JobType<T> type)
         {
             if (type.Format.FindOtherOwner(job.Meta) is { } owner)
             {
-                return Task.FromResult(JobResult.Decline.Because(
+                return Task.FromResult(JobOutcome.Decline.Because(
                     $"It belongs to the service '{owner}', and this is '{type.Format.Owner}'. "
                     + "Give each service its own route or database."));
             }
 
-            if (job.Services!.GetService<IJobHandler<T>>() is not { } handler)
+            if (job.Services!.GetService<JobHandler<T>>() is not { } handler)
             {
-                return Task.FromResult(JobResult.Decline.Because(NoHandlerOf(type)));
+                return Task.FromResult(JobOutcome.Decline.Because(NoHandlerOf(type)));
             }
 
             return handler.HandleAsync(type.ReadArrived(job.Id, job.Meta), ContextOf(job), token);

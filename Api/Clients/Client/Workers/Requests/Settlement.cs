@@ -1,5 +1,3 @@
-using TimeMachine.AspNetCore;
-
 namespace TimeMachine.Client;
 
 /// <summary>The report of one attempt.</summary>
@@ -37,14 +35,14 @@ internal sealed record Settlement(string Lease, string Outcome)
         Lease.Length + (Error?.Length ?? 0) + (ErrorType?.Length ?? 0) + (ErrorStack?.Length ?? 0)
         + (Progress?.Length ?? 0);
 
-    public static Settlement Of(HeldJob held, JobResult result)
+    public static Settlement Of(HeldJob held, JobOutcome result)
     {
-        if (result == JobResult.Done)
+        if (result.IsDone)
         {
             return new(held.Job.Lease, Done);
         }
 
-        if (result == JobResult.Release)
+        if (result == JobOutcome.Release)
         {
             return new(held.Job.Lease, Release);
         }

@@ -1,2 +1,0 @@
-// The deprecated path of this sample.
-import '../samples/tutorial/recipient.mjs';
