@@ -47,7 +47,7 @@ public sealed class DeploymentTests(SharedNode node)
         await run.WaitForAllDeliveredAsync();
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_stop_releases_the_jobs_that_have_not_begun(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"mode":"at_most_once"}""");
@@ -66,7 +66,7 @@ public sealed class DeploymentTests(SharedNode node)
         Assert.Empty((await run.WaitForStateAsync("job", "scheduled")).Errors);
     }
 
-    [Theory, On(Four | DotNetEmbedded | PythonAsync, NeedsNewNode = true)]
+    [Theory, On(Four | DotNetEmbedded | PythonAsync)]
     public async Task Jobs_that_a_stop_cuts_off_return_without_a_failure(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, OneAttempt);
@@ -85,7 +85,7 @@ public sealed class DeploymentTests(SharedNode node)
         Assert.Equal(1, run.Count(Told, "polite"));
     }
 
-    [Theory, On(Four | DotNetEmbedded, NeedsNewNode = true)]
+    [Theory, On(Four | DotNetEmbedded)]
     public async Task A_job_that_fails_during_a_stop_returns_without_a_failure(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, OneAttempt);
@@ -115,7 +115,7 @@ public sealed class DeploymentTests(SharedNode node)
         await run.WaitForStateAsync("job", "dead");
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_declined_job_returns_after_a_pause_until_a_new_worker_takes_it(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"attempts_max":1,"mode":"at_most_once"}""");
@@ -134,7 +134,7 @@ public sealed class DeploymentTests(SharedNode node)
         await run.WaitForStateAsync("job", "delivered");
     }
 
-    [Theory, On(DotNetTyped, NeedsNewNode = true)]
+    [Theory, On(DotNetTyped)]
     public async Task A_job_whose_type_has_no_handler_is_declined(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, OneAttempt);
@@ -163,7 +163,7 @@ public sealed class DeploymentTests(SharedNode node)
         Assert.NotEmpty((await run.WaitForStateAsync("job", "delivered")).Errors);
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_burst_spreads_over_the_idle_workers(WorkerKind kind)
     {
         const int Burst = 12;

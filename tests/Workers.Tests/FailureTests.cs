@@ -19,7 +19,7 @@ public sealed class FailureTests(SharedNode node)
         Assert.Matches(@"the order has failed; caused by [\w.]+: the card was declined", failure.Message);
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_failure_has_its_worker_its_type_and_its_first_frames(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, OneAttempt);
@@ -61,7 +61,7 @@ public sealed class FailureTests(SharedNode node)
         Assert.NotEqual("lease_expired", Assert.Single((await run.WaitForStateAsync("huge", "dead")).Errors).Error);
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task Jobs_that_may_have_killed_two_workers_do_not_run_together(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"lease_ms":3000,"attempts_max":10}""");

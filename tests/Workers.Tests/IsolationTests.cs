@@ -50,7 +50,7 @@ public sealed class IsolationTests(SharedNode node)
         await run.WaitForStateAsync("job", "cancelled");
     }
 
-    [Theory, On(Libraries | PythonAsync, NeedsNewNode = true)]
+    [Theory, On(Libraries | PythonAsync)]
     public async Task A_lane_waits_for_a_cancelled_handler_whose_slot_serves_other_jobs(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
@@ -114,7 +114,7 @@ public sealed class IsolationTests(SharedNode node)
         await run.WaitForEventAsync(Told);
     }
 
-    [Theory, On(Four | PythonAsync, NeedsNewNode = true)]
+    [Theory, On(Four | PythonAsync)]
     public async Task A_handler_that_hangs_is_reported_as_a_timeout_and_frees_its_slot(WorkerKind kind)
     {
         // The timeout limits the first lease, which must not lapse on a slow machine.
@@ -138,9 +138,7 @@ public sealed class IsolationTests(SharedNode node)
         run.Start(run.Usual with { Slots = 1 });
         await run.WaitForEventAsync(Began);
 
-        // Without protocol 2, a decline is one more retry.
-        var (outcome, count) = SharedNode.IsOlder ? ("retry", 3) : ("decline", 1);
-        await run.WaitForRequestsAsync("returns", request => request.Outcomes.Contains(outcome), count);
+        await run.WaitForRequestsAsync("returns", request => request.Outcomes.Contains("decline"));
 
         Assert.Equal(1, run.Count(Began));
         run.Open("gate");

@@ -3,7 +3,7 @@ namespace TimeMachine.Workers.Tests;
 /// <summary>Progress, postponements, and the limit of a route's running jobs.</summary>
 public sealed class LongWorkTests(SharedNode node)
 {
-    [Theory, On(Four | PythonAsync, NeedsNewNode = true)]
+    [Theory, On(Four | PythonAsync)]
     public async Task A_running_job_shows_its_worker_and_its_newest_progress(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
@@ -19,7 +19,7 @@ public sealed class LongWorkTests(SharedNode node)
         Assert.True((long)sent[^1]!["sequence"]! > (long)sent[0]!["sequence"]!);
     }
 
-    [Theory, On(Four | PythonAsync, NeedsNewNode = true)]
+    [Theory, On(Four | PythonAsync)]
     public async Task The_last_progress_reaches_the_next_attempt(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
@@ -34,7 +34,7 @@ public sealed class LongWorkTests(SharedNode node)
             received => Assert.Equal(["null", "7"], received));
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_postponement_is_no_failure(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"attempts_max":1}""");
@@ -60,7 +60,7 @@ public sealed class LongWorkTests(SharedNode node)
         Assert.InRange(failures[1].At - failures[0].At, 1_000, long.MaxValue);
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_route_limits_its_running_jobs_across_all_workers(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"concurrency":2}""");

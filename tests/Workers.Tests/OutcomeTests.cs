@@ -5,7 +5,7 @@ public sealed class OutcomeTests(SharedNode node)
 {
     private const WorkerKind MayJustReturn = TypeScript | Python | PythonAsync | Tm;
 
-    [Theory, On(MayJustReturn, NeedsNewNode = true)]
+    [Theory, On(MayJustReturn)]
     public async Task A_handler_that_returns_at_a_stop_runs_again_without_a_failure(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"attempts_max":1}""");

@@ -51,7 +51,7 @@ public sealed class RequestTests(SharedNode node)
         Assert.InRange(run.Requests.DistinctBy(request => request.Connection).Count(), 1, run.Requests.Count / 2);
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_job_that_is_lost_on_its_way_returns_without_an_attempt(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind, """{"mode":"at_most_once"}""");
@@ -68,7 +68,7 @@ public sealed class RequestTests(SharedNode node)
             request.Response?.Contains("\"lease\"", StringComparison.Ordinal) == true;
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_job_that_is_cancelled_before_its_receipt_does_not_begin(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);
@@ -82,40 +82,5 @@ public sealed class RequestTests(SharedNode node)
         await run.WaitForEventAsync(Began, "next");
 
         Assert.Equal(0, run.Count(Began, "cancelled"));
-    }
-
-    [Theory, On(Four)]
-    public async Task Without_protocol_2_a_worker_sends_none_of_its_additions(WorkerKind kind)
-    {
-        await using var run = await node.BeginAsync(kind);
-        run.Faults = request => request.IsPull ? new Fault.Without("protocol") : null;
-        await run.Jobs.CreateAsync("postponed", "once progress:1 postpone");
-        await run.Jobs.CreateAsync("declined", "once decline");
-        await run.Jobs.CreateAsync("failed", "once fail");
-
-        var worker = run.Start();
-        await run.WaitForAllDeliveredAsync();
-
-        Assert.Equal(["done", "retry"], run.Requests.SelectMany(one => one.Outcomes).Except(["release"]).Order());
-        Assert.All(run.Requests, one => Assert.DoesNotMatch("\"(progress|error_type|error_stack)\":", $"{one.Body}"));
-        Assert.DoesNotContain(run.Requests, request => request.IsSettle && request.Body.ContainsKey("worker"));
-        Assert.Matches("\"delay_ms\": 1000", string.Concat(run.Requests.Select(request => request.Body)));
-        await run.WaitAsync("a line about progress", () => worker.HasLogged("progress"));
-    }
-
-    [Theory, On(Four, NeedsNewNode = true)]
-    public async Task A_report_that_an_older_node_refuses_is_repeated_without_the_additions(WorkerKind kind)
-    {
-        await using var run = await node.BeginAsync(kind);
-        var refusal = new Fault.Page(
-            400, "application/problem+json", """{"status":"error","code":"E001","error":"A field is unknown."}""");
-        run.Faults = request => request.IsSettle && request.Body.ContainsKey("worker") ? refusal : null;
-        await run.Jobs.CreateAsync("job", "once fail");
-
-        run.Start();
-
-        var failure = Assert.Single((await run.WaitForStateAsync("job", "delivered")).Errors);
-        Assert.Contains("the order has failed", failure.Message, StringComparison.Ordinal);
-        Assert.Contains(run.Requests, request => request.Fault is not null);
     }
 }

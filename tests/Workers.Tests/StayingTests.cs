@@ -111,7 +111,7 @@ public sealed class StayingTests(SharedNode node)
         Assert.Equal(1, run.Count(Finished));
     }
 
-    [Theory, On(Four, NeedsNewNode = true)]
+    [Theory, On(Four)]
     public async Task A_worker_without_a_free_slot_is_listed_as_busy_until_it_pulls_again(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);

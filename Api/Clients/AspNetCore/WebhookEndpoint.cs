@@ -84,27 +84,15 @@ internal sealed partial class WebhookEndpoint(
 
     private Task NotifyAsync(JobNotification notification, Webhook webhook)
     {
-        var handler = webhook.Http.RequestServices.GetService<JobHandler<JobNotification>>();
-        if (types.Find(webhook.Collection) is { } type && IsFor(type, notification, webhook, handler is not null))
+        var route = Uri.UnescapeDataString(webhook.Http.Request.Headers["Time-Machine-Route"].ToString());
+        if (types.Find(webhook.Collection) is { } type && notification.IsFor(type, route))
         {
             return type.Accept(new Request(this, webhook));
         }
 
-        return handler is null
-            ? RefuseJobAsync(webhook, notification.DescribeUnhandled())
-            : RunOnceAsync(handler, notification, webhook);
-    }
-
-    /// <summary>Returns whether a type was registered for the notification's own route.</summary>
-    private static bool IsFor(JobType type, JobNotification notification, Webhook webhook, bool hasOwnHandler)
-    {
-        if (webhook.Http.Request.Headers["Time-Machine-Route"] is [{ } route])
-        {
-            return notification.IsFor(type, Uri.UnescapeDataString(route));
-        }
-
-        // A node of 0.3.1 or earlier does not name the route.
-        return !hasOwnHandler && notification.IsFor(type, type.Route) && type.SharesMemberWith(webhook.Meta);
+        return webhook.Http.RequestServices.GetService<JobHandler<JobNotification>>() is { } handler
+            ? RunOnceAsync(handler, notification, webhook)
+            : RefuseJobAsync(webhook, notification.DescribeUnhandled());
     }
 
     private Task HandleAsync<T>(JobType<T> type, Webhook webhook)

@@ -3,8 +3,7 @@ using System.Globalization;
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Stores a lane at the end of <see cref="OutboxEntry.Tags"/>, so that the table needs no migration.</summary>
-/// <remarks>The mark is not a valid name of a tag. If a relay of the release 0.2.0 sends it as one, the cluster refuses
-/// the job, and the entry waits for a newer relay.</remarks>
+/// <remarks>The mark is not a valid name of a tag, so no tag can be taken for it.</remarks>
 internal static class OutboxLanes
 {
     private const string Mark = "{lane}=";
@@ -15,8 +14,8 @@ internal static class OutboxLanes
 
     /// <summary>Returns the tags and the lane's limits, such as <c>region=eu,{lane}=1;500</c>. The id has the key.
     /// </summary>
-    /// <remarks>A relay of the release 0.3 needs both numbers. So a limit that the caller has not named is stored as
-    /// its default, and a third part lists such limits, as in <c>{lane}=1;0;cg</c>.</remarks>
+    /// <remarks>A limit that the caller has not named is stored as its default, and a third part lists such limits, as
+    /// in <c>{lane}=1;0;cg</c>.</remarks>
     /// <exception cref="ArgumentException">The cluster would refuse the limits.</exception>
     public static string? Join(string? tags, JobLane? lane)
     {

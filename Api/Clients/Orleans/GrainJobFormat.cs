@@ -3,7 +3,7 @@ using Orleans.Serialization;
 
 namespace TimeMachine.Orleans;
 
-/// <summary>The meta of a grain's job. It has <c>grain</c> and <c>data</c>, which the release 0.2.0 reads too, and
+/// <summary>The meta of a grain's job. It has <c>grain</c> and <c>data</c>, and
 /// <c>service</c> if it has an owner. If the JSON would not give a grain the same object as a call does, it also has
 /// <c>orleans</c>: the data in Orleans' own serialization, as base64. That form has only the numbers of enums, so
 /// <c>enums</c> then lists the number that each stored name had.</summary>
@@ -42,7 +42,7 @@ internal sealed class GrainJobFormat<T>(
             return MetaText.Fit(WithOwner(plain!));
         }
 
-        // A silo of the release 0.2.0 cannot read the text in the place of the data, and so fails the attempt.
+        // The text in the place of the data tells an operator where the data is.
         var stub = $$"""{"grain":{{JsonSerializer.Serialize(data.Grain)}},"data":"see '{{BinaryMember}}'"}""";
 
         // The two forms also differ in harmless ways, such as a shared string. That must not make a job too large.

@@ -29,15 +29,14 @@ public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number,
     [Id(0)]
     public DateTimeOffset? NominalTime { get; init; }
 
-    /// <summary>The job's tags. A cluster below feature level 4 sends none.</summary>
+    /// <summary>The job's tags.</summary>
     public IReadOnlyDictionary<string, string> Tags
     {
         get => TagsConverter.MarkStored(StoredTags?.AsReadOnly() ?? ReadOnlyDictionary<string, string>.Empty);
         init => StoredTags = value.ToDictionary();
     }
 
-    /// <summary>Of two attempts of a job or a lane, the later one has the higher number. It is 0 if a silo of the
-    /// release 0.2.0 has pulled the job.</summary>
+    /// <summary>Of two attempts of a job or a lane, the later one has the higher number.</summary>
     [Id(4)]
     public long Fence { get; init; }
 

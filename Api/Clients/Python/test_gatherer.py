@@ -78,7 +78,7 @@ class GathererTests(unittest.TestCase):
             self.assert_scheduled("abc", respond)
             self.assertCountEqual(self.keys[1:], [call["idempotency_key"] for call in self.gatherings[0]])
 
-    def test_an_older_node_gets_single_calls_even_without_retries(self):
+    def test_an_address_that_refuses_gatherings_gets_single_calls_even_without_retries(self):
         self.assert_scheduled("abc", mock.Mock(side_effect=error_of("", 405, "", {})), retry_for=0)
         self.assertEqual((len(self.gatherings), len(self.keys)), (1, 3))
 
@@ -115,17 +115,6 @@ class GathererTests(unittest.TestCase):
         self.assertEqual({one["id"] for one in calls}, {"a/?"})
         self.assertEqual((calls[0]["debounce"], calls[0]["wait_max_ms"]), (True, 1000))
         self.assertEqual(calls[3 + actions.index("move")]["body"]["delay_ms"], 2000)
-
-    def test_a_node_that_refuses_actions_gets_them_alone_and_creates_together(self):
-        def put(client, job_id, meta):
-            return client.replace("c", meta, id=job_id, route="hook", after=timedelta())["id"]
-
-        self.enterContext(mock.patch("time_machine_client.gatherer.PAUSE_SECONDS", 10 * PATIENCE))
-        client = TimeMachine("http://a", retry_for=0)
-        refuses = mock.Mock(side_effect=error_of("", 400, "", {}))
-        for call, respond, gathering_count in [(put, refuses, 1), (put, refuses, 0), (schedule, succeeds, 1)]:
-            self.assert_scheduled("abc", respond, call=call, client=client)
-            self.assertEqual(len(self.gatherings), gathering_count)
 
     def test_a_change_with_a_condition_is_sent_alone(self):
         def put(client, job_id, _meta):

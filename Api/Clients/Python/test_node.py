@@ -63,7 +63,7 @@ class Node(ThreadingHTTPServer):
     def pull(self, body):
         jobs = [self.jobs.pop(0) for _ in self.jobs[:body["max"]]]
         time.sleep(0 if jobs else 0.02)
-        return 200, {"jobs": jobs, "protocol": 2}
+        return 200, {"jobs": jobs}
 
     def bodies(self, action):
         return [request.body for request in self.requests if request.action == action]

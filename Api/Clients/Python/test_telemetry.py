@@ -28,19 +28,13 @@ class TelemetryTests(NodeTests):
         super().setUp()
         self.spans.clear()
 
-    def test_the_report_names_a_new_trace_if_the_pull_has_allowed_it(self):
-        def pull(body):
-            status, pulled = self.node.pull(body)
-            return status, pulled | {"accepts_trace_ids": all(job["id"] != "old" for job in pulled["jobs"])}
-
-        self.node.responses["pull"] = pull
-        self.node.jobs += [job_of("old"), job_of("traced", traceparent=f"00-{TRACE_ID}-b7ad6b7169203331-01")]
-        self.node.jobs += [job_of("plain")]
+    def test_the_report_names_a_new_trace(self):
+        self.node.jobs += [job_of("traced", traceparent=f"00-{TRACE_ID}-b7ad6b7169203331-01"), job_of("plain")]
         self.work(lambda _job, _cancelled: None, slots=1)
 
-        reported = [self.node.report_of(lease).get("trace_id") for lease in ("old", "traced", "plain")]
+        reported = [self.node.report_of(lease).get("trace_id") for lease in ("traced", "plain")]
 
-        self.assertEqual(reported, [None, None, f"{self.spans.get_finished_spans()[2].context.trace_id:032x}"])
+        self.assertEqual(reported, [None, f"{self.spans.get_finished_spans()[1].context.trace_id:032x}"])
 
     def test_only_a_job_makes_a_span_which_continues_its_trace_and_is_measured(self):
         reader = InMemoryMetricReader()

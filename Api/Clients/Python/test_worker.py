@@ -167,15 +167,6 @@ class ResponseTests(NodeTests):
         self.node.responses["settle"] = usual
         wait_for(lambda: worker_health().is_healthy)
 
-    def test_the_fallback_for_an_older_node_is_logged(self):
-        usual = self.node.responses["settle"]
-        refusal = (400, {"error": "Unknown field.", "code": "E001"})
-        self.node.responses["settle"] = lambda body: refusal if "worker" in body else usual(body)
-        with self.assertLogs("time_machine_client") as logs:
-            self.work(succeed, job_of("a"))
-            wait_for(lambda: len(self.node.reports()) == 2)
-        self.assertRegex(str(logs.output), "repeated without.*Unknown field")
-
     def test_a_refusal_ends_all_standalone_workers_of_the_process_with_its_error(self):
         first = self.work(succeed, stop=None, name="first")
         wait_for(lambda: self.node.bodies("pull"))

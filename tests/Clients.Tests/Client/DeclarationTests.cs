@@ -114,19 +114,6 @@ public sealed class DeclarationTests : IAsyncLifetime
         Assert.Equal(1, status);
     }
 
-    [Theory]
-    [InlineData("timeout_ms")]
-    [InlineData("replace_retries")]
-    public async Task An_option_that_an_older_cluster_refuses_names_the_level_that_it_needs(string field)
-    {
-        var refusal = $$$"""{"error":"No.","code":"E001","details":{"field":"{{{field}}}"}}""";
-        using var older = new ScriptedNodes(ScriptedNodes.Responds(400, refusal));
-
-        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => Build(Hook, older).StartAsync());
-
-        Assert.Contains("feature level 6", failure.Message, StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task A_route_of_the_other_type_fails_the_start()
     {

@@ -81,25 +81,6 @@ public sealed class GatheringTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_refuses_actions_gets_them_alone_and_creates_together()
-    {
-        Wire.Response = ScriptedNodes.Refuses(400, "E001");
-        var refused = Jobs.PutAsync(Job with { Id = "a" });
-        _clock.Advance(Gatherer.Patience);
-        await refused;
-        Wire.Response = null;
-
-        var other = _client.Jobs("other");
-        _ = other.CancelAsync("hangs");
-        var later = Task.WhenAll(other.CreateAsync(Job), other.PutAsync(Job with { Id = "b" }));
-        _clock.Advance(Gatherer.Patience);
-        await later;
-
-        Assert.Equal(["a", "b"], Wire.Singles);
-        Assert.Equal(["put", null], Wire.Gatherings.Select(calls => (string?)Assert.Single(calls)!["action"]));
-    }
-
-    [Fact]
     public async Task The_warning_of_gathered_calls_is_logged_once()
     {
         var body = ScriptedNodes.Change.Replace("}", ""","warning":"Look."}""", StringComparison.Ordinal);
@@ -175,7 +156,7 @@ public sealed class GatheringTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_older_node_gets_single_calls()
+    public async Task An_address_that_refuses_gatherings_gets_single_calls()
     {
         Wire.Response = ScriptedNodes.Refuses(405, "E027");
 

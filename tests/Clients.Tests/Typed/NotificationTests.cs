@@ -125,26 +125,18 @@ public sealed class NotificationTests
         Assert.Equal(handled, string.Join(' ', _inbox.Select(job => job!.GetType().Name)));
     }
 
-    [Theory]
-    [InlineData("work", false, "Purge")]
-    [InlineData("newer", true, "Purge JobNotification")]
-    [InlineData("newer", false, "Purge")]
-    [InlineData("alerts", false, "Obituary")]
-    public async Task From_an_older_node_only_a_type_of_another_route_can_get_a_webhooks_notification(
-        string route, bool hasPager, string handled)
+    [Fact]
+    public async Task Without_the_header_of_its_route_a_notification_does_not_reach_the_handler_of_jobs()
     {
         await using var app = await StartAsync(hasWorker: false, builder =>
         {
-            _ = route == "alerts"
-                ? builder.AddJob<Obituary>("purges", route).AddHandler<Obituary, Mourning>()
-                : builder.AddJob<Purge>("purges", route).AddHandler<Purge, Failing>();
+            AddPager(builder.AddJob<Purge>("purges", "newer").AddHandler<Purge, Failing>());
             builder.Services.AddSingleton<IStartupFilter, WithoutRouteHeader>();
-            _ = hasPager ? AddPager(builder) : builder;
         });
 
         await KillUntypedAsync(app);
 
-        Assert.Equal(handled, string.Join(' ', _inbox.Select(job => job!.GetType().Name)));
+        Assert.Equal(["Purge", "JobNotification"], _inbox.Select(job => job!.GetType().Name));
     }
 
     [Fact]

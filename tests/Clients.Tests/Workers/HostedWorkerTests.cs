@@ -168,18 +168,6 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task The_fallback_for_an_older_node_is_logged()
-    {
-        await StartAsync((_, _) => Task.FromResult(JobOutcome.Decline));
-        await GiveJobAsync();
-
-        (await _nodes.NextAsync("settle")).Fail(400, """{"error":"Unknown field.","code":"E001"}""");
-
-        Assert.Equal("retry", (string?)(await SettleAsync())["outcome"]);
-        Assert.Contains("Unknown field.", await WaitForLogAsync("repeated without"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_progress_waits_until_a_plain_extend_has_had_a_result()
     {
         var end = new TaskCompletionSource<JobOutcome>();
@@ -249,7 +237,7 @@ public sealed class HostedWorkerTests : IAsyncDisposable
     private async Task GiveJobAsync(int timeoutMs = 3_600_000)
     {
         (await _nodes.NextAsync("pull")).Respond(JsonNode.Parse($$"""
-            {"protocol":2,"jobs":[{"lease":"a","collection":"c","id":"a","meta":1,"webhook_id":"w","attempt":1,
+            {"jobs":[{"lease":"a","collection":"c","id":"a","meta":1,"webhook_id":"w","attempt":1,
             "fence":1,"trigger_time":1,"lease_ms":3600000,"timeout_ms":{{timeoutMs}}}]}
             """)!);
         await _begun.Task.WaitAsync(AnsweredNodes.Patience);

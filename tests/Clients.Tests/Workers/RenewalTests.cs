@@ -133,7 +133,7 @@ public sealed class RenewalTests : IAsyncDisposable
         options = options with { Slots = 1, OnError = (text, _) => _log.Writer.TryWrite(text) };
         _run = _client.Worker("r", options).RunAsync(HandleAsync, _stop.Token);
         (await _nodes.NextAsync("pull")).Respond(JsonNode.Parse($$"""
-            {"protocol":2,"awaits_receipts":true,"jobs":[{"lease":"a","collection":"c","id":"a","meta":1,
+            {"awaits_receipts":true,"jobs":[{"lease":"a","collection":"c","id":"a","meta":1,
             "webhook_id":"w","attempt":1,"fence":1,"trigger_time":1,"lease_ms":5000,"timeout_ms":{{timeoutMs}}}]}
             """)!);
         var receipt = await ExtendAsync(TimeSpan.Zero, "held", leaseMs: 5_000);

@@ -85,11 +85,9 @@ public sealed class TelemetryTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, false, false)]
-    [InlineData(true, true, false)]
-    [InlineData(true, false, true)]
-    public void A_report_has_a_trace_only_if_the_cluster_accepts_it_and_lacks_it(
-        bool isAccepted, bool isOfJob, bool isSent)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_report_has_a_trace_only_if_the_cluster_lacks_it(bool isOfJob)
     {
         var trace = ActivityTraceId.CreateFromString(new string('a', 32));
         var job = new PulledJob
@@ -106,14 +104,12 @@ public sealed class TelemetryTests : IDisposable
             FirstLease = default,
             TraceParent = isOfJob ? $"00-{trace}-{1:x16}-01" : null,
         };
-        var response = new PulledJobs([job], Protocol: 2) { AcceptsTraceIds = isAccepted };
-        var held = new HeldJob(job, response, pulledAt: default, log: null!);
+        var held = new HeldJob(job, pulledAt: default, log: null!);
 
         held.NoteTrace(trace);
 
         var body = SettleBody.Of([(held, new Settlement(job.Lease, Settlement.Done))], "one");
-        Assert.Equal(isSent ? $"{trace}" : null, body.Jobs[0].TraceId);
-        Assert.Null(body.WithoutAdditions().Jobs[0].TraceId);
+        Assert.Equal(isOfJob ? null : $"{trace}", body.Jobs[0].TraceId);
     }
 
     [Theory]

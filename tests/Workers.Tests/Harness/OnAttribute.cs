@@ -14,11 +14,6 @@ public sealed class OnAttribute(WorkerKind workers) : DataAttribute
 
     public WorkerKind Workers => workers;
 
-    /// <summary>Whether the scenario needs receipts, protocol 2, or something else that 0.2.0 lacks.</summary>
-    public bool NeedsNewNode { get; set; }
-
-    public override bool SupportsDiscoveryEnumeration() => true;
-
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(
         MethodInfo testMethod, DisposalTracker disposalTracker) =>
         new([.. Enum.GetValues<WorkerKind>().Where(IsChosen).Select(RowOf)]);
@@ -47,6 +42,6 @@ public sealed class OnAttribute(WorkerKind workers) : DataAttribute
     private TheoryDataRow<WorkerKind> RowOf(WorkerKind kind) => new(kind)
     {
         Traits = { ["worker"] = [LanguageOf(kind)] },
-        Skip = NeedsNewNode && SharedNode.IsOlder ? "The node is too old." : FindMissing(LanguageOf(kind)),
+        Skip = FindMissing(LanguageOf(kind)),
     };
 }

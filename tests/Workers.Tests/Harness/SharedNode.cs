@@ -17,13 +17,9 @@ namespace TimeMachine.Workers.Tests.Harness;
 /// <summary>The one node of all scenarios, in a process.</summary>
 public sealed class SharedNode : IAsyncLifetime
 {
-    private static readonly string? OlderSilo = Environment.GetEnvironmentVariable("OLDER_SILO");
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-workers-").FullName;
     private ChaosCluster _cluster = null!;
     private int _scenarioCount;
-
-    /// <summary>Whether the node lacks receipts and protocol 2.</summary>
-    public static bool IsOlder => OlderSilo is not null;
 
     internal string Key { get; } = RandomNumberGenerator.GetHexString(48);
 
@@ -42,9 +38,8 @@ public sealed class SharedNode : IAsyncLifetime
             FirstPort = FreePorts.First(),
             Directory = _directory,
             ApiKey = Key,
-            Silo = OlderSilo,
         });
-        await _cluster.WaitLevelAboveAsync(IsOlder ? 0 : (int)FeatureLevel.Newest.Value - 1);
+        await _cluster.WaitLevelAboveAsync((int)FeatureLevel.Newest.Value - 1);
     }
 
     public ValueTask DisposeAsync()

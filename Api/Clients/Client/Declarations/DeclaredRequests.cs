@@ -30,14 +30,9 @@ internal sealed class DeclaredRequests(TimeMachineClient client, Action<string> 
                 failure.Error with { Message = text + failure.Error.Message, MayHaveTakenEffect = false });
         }
 
-        var remedy = failure.Error switch
-        {
-            { Status: (int)HttpStatusCode.Forbidden } =>
-                " Use a key with that scope, or create it with tm and remove the declaration.",
-            { Details.Field: "replace_retries" } => " It needs feature level 6, so upgrade the cluster first.",
-            { Details.Field: "timeout_ms" } => " Only a pull route can have no time limit, from feature level 6 on.",
-            _ => "",
-        };
+        var remedy = failure.Error.Status == (int)HttpStatusCode.Forbidden
+            ? " Use a key with that scope, or create it with tm and remove the declaration."
+            : "";
         return new InvalidOperationException(text + failure.Message + remedy, failure);
     }
 

@@ -17,9 +17,6 @@ internal sealed class GatheredCall(RestRequest request, string key)
     private readonly (string? Parent, string? State) _trace = request.Trace;
     private readonly string _head = HeadOf(request);
 
-    /// <summary>Whether it is neither a create nor a cancel. Older nodes gather only those two.</summary>
-    public bool HasAction => _head.StartsWith("\"action\"", StringComparison.Ordinal);
-
     public int Bytes => FrameBytes + _head.Length + Encoding.UTF8.GetByteCount(request.Json ?? "") + key.Length
         + _trace.Parent.AsSpan().Length + _trace.State.AsSpan().Length;
 

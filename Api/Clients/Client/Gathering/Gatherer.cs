@@ -13,9 +13,6 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     private readonly Lock _gate = new();
     private readonly long?[] _pausedAt = new long?[connection.Nodes.Count];
 
-    /// <summary>An address that has refused a gathering with actions may still accept creates and cancels.</summary>
-    private readonly long?[] _actionsPausedAt = new long?[connection.Nodes.Count];
-
     /// <summary>The lanes with a request under way, each with the calls that wait for it.</summary>
     private readonly Dictionary<Lane, Gathering?> _lanes = [];
 
@@ -56,7 +53,7 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     {
         lock (_gate)
         {
-            var isPaused = IsRecent(_pausedAt[lane.Node]) || (call.HasAction && IsRecent(_actionsPausedAt[lane.Node]));
+            var isPaused = IsRecent(_pausedAt[lane.Node]);
             isFirst = !isPaused && _lanes.TryAdd(lane, null);
             if (isPaused || isFirst)
             {
@@ -136,13 +133,12 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
             return;
         }
 
-        // An older node, or a proxy, does not support the operation.
+        // A proxy may not let the operation pass.
         if (error is not { IsTransient: true })
         {
             lock (_gate)
             {
-                var pausedAt = gathering.HasActions ? _actionsPausedAt : _pausedAt;
-                pausedAt[node] = clock.GetTimestamp();
+                _pausedAt[node] = clock.GetTimestamp();
             }
         }
 

@@ -19,8 +19,6 @@ internal sealed class Gathering(string url)
     /// <summary>Whether a call has no result yet, and was not cancelled.</summary>
     public bool IsOpen => _calls.Exists(static call => !call.Task.IsCompleted);
 
-    public bool HasActions => _calls.Exists(static call => call.HasAction);
-
     public bool TryAdd(GatheredCall call)
     {
         var bytes = _bytes + call.Bytes;

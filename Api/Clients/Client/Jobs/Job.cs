@@ -13,7 +13,7 @@ public sealed record Job
     [JsonPropertyName("db")]
     public string? Database { get; init; }
 
-    /// <summary>The <c>webhook-id</c> that recipients get for this version; null from an older node.</summary>
+    /// <summary>The <c>webhook-id</c> that recipients get for this version.</summary>
     public string? WebhookId { get; init; }
 
     /// <summary>The time for which a schedule created this job. It is null for other jobs.</summary>
@@ -58,8 +58,8 @@ public sealed record Job
     /// <summary>The last 16 attempts of an unfinished, dead, unknown or kept succeeded job; otherwise null.</summary>
     public IReadOnlyList<JobAttempt>? Attempts { get; init; }
 
-    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. From
-    /// feature level 5 on, a job keeps it even without <see cref="Attempts"/>.</summary>
+    /// <summary>The last attempt of a finished job, without the texts of its error; null if there was none. A job
+    /// keeps it even without <see cref="Attempts"/>.</summary>
     public JobAttempt? LastAttempt { get; init; }
 
     /// <summary>The recipient's last HTTP status. Only succeeded, cancelled and expired jobs have one.</summary>
@@ -100,7 +100,7 @@ public sealed record Job
     [JsonConverter(typeof(RawJsonConverter))]
     public string? Progress { get; init; }
 
-    /// <summary>When the attempt under way began. Null if there is none, and below feature level 6.</summary>
+    /// <summary>When the attempt under way began. Null if there is none.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
     /// <summary>The name of the worker that is running it; otherwise null.</summary>

@@ -10,12 +10,12 @@ public sealed partial class JobsClient
 
     private bool HasFullIds { get; init; }
 
-    /// <summary>Reads a lane of this collection, even an empty one. It needs feature level 5.</summary>
+    /// <summary>Reads a lane of this collection, even an empty one.</summary>
     public Task<WaitingLane> GetLaneAsync(string key, CancellationToken cancellationToken = default) =>
         _client.ReadAsync(new(HttpMethod.Get, LanePathOf(key)), ClientJson.Default.WaitingLane, cancellationToken);
 
     /// <summary>Sets the limits of a lane, without creating a job. They hold until they are removed, whatever limits
-    /// its jobs name. It needs feature level 5.</summary>
+    /// its jobs name.</summary>
     /// <param name="lane">The key and the limits. If only one limit is null, the lane keeps it. If both are, it gets
     /// one slot and no gap.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

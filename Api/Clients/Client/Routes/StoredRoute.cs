@@ -26,7 +26,7 @@ public sealed record StoredRoute(string Id, long Version, RouteSpec Spec, int Se
     /// <summary>Its next closing; null if it has no hours, or stays open for a year.</summary>
     public DateTimeOffset? ClosesAt { get; init; }
 
-    /// <summary>When a job that always fails becomes dead; null if the node is of 0.3.1 or earlier.</summary>
+    /// <summary>When a job that always fails becomes dead.</summary>
     public GivingUp? GivesUp { get; init; }
 
     /// <summary>Whether a restore, a fill or a repair has paused it, and nobody has paused or resumed it since.

@@ -14,7 +14,7 @@ public record Recurrence : ScheduleTiming
     public OverlapPolicy? Overlap { get; init; }
 
     /// <summary>Whether the job of a new time cancels the earlier jobs that wait for a retry. They then do not count
-    /// for <see cref="Overlap"/>. Default: false. It needs feature level 6.</summary>
+    /// for <see cref="Overlap"/>. Default: false.</summary>
     public bool? ReplaceRetries { get; init; }
 
     /// <summary>Delays all jobs by one fixed amount of up to this time, which differs between schedules. At most a
@@ -46,8 +46,7 @@ public record Recurrence : ScheduleTiming
 /// <see cref="JobNotification"/> receives it.</param>
 public sealed record OverdueAlert([property: JsonPropertyName("after_ms")] TimeSpan After, string Route)
 {
-    /// <summary>Whether the route gets a second job when the schedule is no longer overdue. It needs feature level 5.
-    /// </summary>
+    /// <summary>Whether the route gets a second job when the schedule is no longer overdue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnRecovery { get; init; }
 }

@@ -46,7 +46,7 @@ public sealed record Schedule : ScheduleSpec
     /// <summary>The 32 newest ranges that a backfill leaves out.</summary>
     public IReadOnlyList<FilledTimes>? Filled { get; init; }
 
-    /// <summary>The timing in plain English; null from an older node.</summary>
+    /// <summary>The timing in plain English.</summary>
     public string? Description { get; init; }
 
     /// <summary>Why the times may not be the intended ones, and what to do; otherwise null.</summary>
@@ -139,7 +139,7 @@ internal sealed record SchedulePage(IReadOnlyList<Schedule> Schedules, string? C
 
 /// <summary>The next times of a timing, and what it means.</summary>
 /// <param name="Times">Fewer than requested if the timing ends.</param>
-/// <param name="Description">The timing in plain English; null from an older node.</param>
+/// <param name="Description">The timing in plain English.</param>
 /// <param name="Warning">Why the times may not be the intended ones, and what to do; otherwise null.</param>
 public sealed record ScheduleTimes(
     IReadOnlyList<ScheduleTime> Times, string? Description = null, string? Warning = null)

@@ -86,7 +86,7 @@ public sealed record RouteDelay
     /// </summary>
     public DateTimeOffset? BacklogEndsAt { get; init; }
 
-    /// <summary>The causes of delay that the estimate ignores, such as <c>lanes</c>; null from an older node.</summary>
+    /// <summary>The causes of delay that the estimate ignores, such as <c>lanes</c>.</summary>
     public IReadOnlyList<string>? LeftOut { get; init; }
 }
 

@@ -116,15 +116,6 @@ public sealed class JobType<T> : JobType
         return new JobType<T>(Collection, Route, contract, _tags) { Losses = TypeLosses.Find(contract) };
     }
 
-    internal override bool SharesMemberWith(string meta)
-    {
-        using var stored = JsonDocument.Parse(meta);
-        var match = new MemberMatch(stored.RootElement, Json);
-        return Json.Kind != JsonTypeInfoKind.Object
-            || Json.Properties.Any(static member => member.IsExtensionData)
-            || stored.RootElement.EnumerateObject().Any(field => match.Find(field.Name) is not null);
-    }
-
     internal override JobType BindTo(IServiceProvider services)
     {
         var log = services.GetService<ILogger<JobTypes>>();

@@ -42,9 +42,6 @@ public abstract class JobType
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
     public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
 
-    /// <summary>Returns whether an object of this type would get any value from a JSON object.</summary>
-    internal abstract bool SharesMemberWith(string meta);
-
     /// <summary>Returns the other metas with which the same job may be stored. They are computed on demand.</summary>
     internal abstract IEnumerable<string> OtherFormsOf(string meta);
 

@@ -21,16 +21,13 @@ internal sealed class HeldJob
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WorkerLog _log;
-    private readonly bool _acceptsTraceId;
     private Stop? _why;
     private volatile string? _progress;
     private volatile bool _isStopNoticed;
 
-    public HeldJob(PulledJob job, PulledJobs response, TimeSpan pulledAt, WorkerLog log)
+    public HeldJob(PulledJob job, TimeSpan pulledAt, WorkerLog log)
     {
         _log = log;
-        _acceptsTraceId = response.AcceptsTraceIds;
-        HasProtocol2 = response.HasProtocol2;
         Job = job with { Held = this };
         TimeoutAt = job.Timeout == NoTimeout ? TimeSpan.MaxValue : pulledAt + job.Timeout;
         Confirm(pulledAt, job.FirstLease, pulledAt);
@@ -41,9 +38,7 @@ internal sealed class HeldJob
     /// <summary>The collection and the id, for messages.</summary>
     public string Name => $"{Job.Collection}/{Job.Id}";
 
-    public bool HasProtocol2 { get; }
-
-    /// <summary>The trace of the attempt's span; null if the cluster knows it already, or does not accept it.</summary>
+    /// <summary>The trace of the attempt's span; null if the cluster knows it already.</summary>
     public string? TraceId { get; private set; }
 
     public CancellationToken Token => _cancellation.Token;
@@ -111,21 +106,11 @@ internal sealed class HeldJob
         return reason;
     }
 
-    public void SetProgress(string json)
-    {
-        if (HasProtocol2)
-        {
-            _progress = json;
-        }
-        else
-        {
-            _log.NoteUnstoredProgress();
-        }
-    }
+    public void SetProgress(string json) => _progress = json;
 
     public void NoteTrace(ActivityTraceId trace)
     {
-        if (!_acceptsTraceId || trace == default)
+        if (trace == default)
         {
             return;
         }

@@ -19,15 +19,12 @@ public sealed class JobWorker : IHealthCheck
 
     private readonly WorkerParts _parts;
     private readonly JobRunner _runner;
-    private readonly RepeatedFailure _fallbacks;
 
     internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time, WorkerShare share)
     {
         options.Check();
         _parts = new WorkerParts(route, options, calls, time, share);
         _runner = new JobRunner(_parts);
-        _fallbacks = new RepeatedFailure(time);
-        calls.OnFallback = NoteFallback;
     }
 
     internal WorkerLog Log => _parts.Log;
@@ -83,21 +80,11 @@ public sealed class JobWorker : IHealthCheck
             return false;
         }
 
-        var held = new HeldJob(job, pulled, pulledAt: default, Log);
+        var held = new HeldJob(job, pulledAt: default, Log);
         var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false)
             ?? throw new UnreachableException("Only the keeper of a lease can cancel a job.");
         var body = SettleBody.Of([(held, report)], _parts.Options.Name);
         await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    private void NoteFallback(RequestError error)
-    {
-        var text = "A node has refused a request, so it is repeated without progress and details of errors, and with "
-            + $"retry for decline and postpone. {error}";
-        if (_fallbacks.Note(text))
-        {
-            Log.Warn(text);
-        }
     }
 }

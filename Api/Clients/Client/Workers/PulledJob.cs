@@ -15,7 +15,7 @@ public sealed record PulledJob
     [JsonConverter(typeof(RawJsonConverter))]
     public required string Meta { get; init; }
 
-    /// <summary>Its tags. A cluster below feature level 4 sends none.</summary>
+    /// <summary>Its tags.</summary>
     public IReadOnlyDictionary<string, string> Tags { get => field ?? ReadOnlyDictionary<string, string>.Empty; init; }
 
     /// <summary>The last progress that an earlier attempt has stored, as JSON; null if there is none.</summary>

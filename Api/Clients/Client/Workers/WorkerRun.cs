@@ -132,7 +132,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
 
         var pulledAt = worker.Now;
-        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulled, pulledAt, worker.Log))).ToList();
+        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulledAt, worker.Log))).ToList();
         var admitted = _process.Admit(worker, jobs);
         admitted.ForEach(job => LogLapses(job.Held));
         if (admitted.Count > 0 && (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax))

@@ -83,8 +83,7 @@ internal sealed class DirectoryReservation : IDisposable
     private async Task LockAsync(CancellationToken token)
     {
         const string Reserved = "Another tm has reserved the directory. Wait until it has ended.";
-        const string Running = "The node has not stopped within a minute. Stop the application or the tm that runs it. "
-            + "An application with version 0.4.0 of the package does not stop its node on request.";
+        const string Running = "The node has not stopped within a minute. Stop the application or the tm that runs it.";
         _request = await WaitAsync(_directory.TryReserve, Reserved, token).ConfigureAwait(false);
         _owner?.Return(_directory.ReservationFile);
         _lock = await WaitAsync(_directory.TryLockReserved, Running, token).ConfigureAwait(false);

@@ -41,8 +41,7 @@ internal sealed class NodeConnector(LocalDirectory directory)
         return OperatingSystem.IsLinux() && !PortOwner.IsNode(port, key)
             ? throw new IOException(
                 "The node runs in another container or as another user, and has no socket in the directory. "
-                + "Version 0.4.0 creates none, and some file systems allow none. Stop the instance that "
-                + "runs the node.")
+                + "Some file systems allow none. Stop the instance that runs the node.")
             : await ConnectToPortAsync(port, token).ConfigureAwait(false);
     }
 

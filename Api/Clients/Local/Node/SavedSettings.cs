@@ -8,7 +8,7 @@ namespace TimeMachine.Local;
 /// <remarks>Each method may throw <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>.</remarks>
 internal sealed class SavedSettings(LocalDirectory directory)
 {
-    /// <summary>Version 0.4 reads and writes only this file, which therefore has no checksum.</summary>
+    /// <summary>A directory of version 0.4 has only this file, which has no checksum.</summary>
     private string PlainFile => Path.Combine(directory.FullPath, "settings");
 
     private string CheckedFile => PlainFile + ".copy";
@@ -36,7 +36,7 @@ internal sealed class SavedSettings(LocalDirectory directory)
 
     public void Write(IReadOnlyDictionary<string, string> settings)
     {
-        // A node that tm starts needs none of the left-out settings, and that of an older tm would refuse them.
+        // A node that tm starts needs none of the left-out settings.
         var lines = settings
             .Where(static one => !one.Key.StartsWith("Backup:", StringComparison.OrdinalIgnoreCase))
             .Where(static one => !one.Key.Equals("Node:AllowUnsafeDisk", StringComparison.OrdinalIgnoreCase))

@@ -247,7 +247,7 @@ class TimeMachine:
         return self.api.list_lanes(self.database, limit=limit)["lanes"]
 
     def get_lane(self, collection: str, key: str) -> LaneSummary:
-        """Reads a lane with its limits. It needs feature level 5, as do the next two methods."""
+        """Reads a lane with its limits."""
         return self.api.get_lane(self.database, collection, key)
 
     def set_lane_limits(

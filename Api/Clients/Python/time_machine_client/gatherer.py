@@ -51,8 +51,6 @@ class Gatherer:
         self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
         self._paused_until = [-math.inf] * len(urls)
-        # An address that has refused a gathering with actions may still accept creates and cancels.
-        self._actions_paused_until = [-math.inf] * len(urls)
 
     @property
     def _lock(self) -> threading.Lock:
@@ -62,7 +60,7 @@ class Gatherer:
     def send(self, node: int, request: Request) -> dict[str, Any]:
         text = _json_of(request)
         has_condition = "If-Match" in request.headers or "If-None-Match" in request.headers
-        if has_condition or len(text) > CALL_BYTES_MAX or self._is_paused(node, text):
+        if has_condition or len(text) > CALL_BYTES_MAX or time.monotonic() < self._paused_until[node]:
             return self._try(node, request)
 
         # A forked process must not wait for the threads of its parent.
@@ -78,10 +76,6 @@ class Gatherer:
                 result.cancel()  # A call that was interrupted while it waited is not sent.
             else:
                 self._end(own)
-
-    def _is_paused(self, node: int, call: bytes) -> bool:
-        now = time.monotonic()
-        return now < self._paused_until[node] or (_has_action(call) and now < self._actions_paused_until[node])
 
     def _join(self, node: int, turn: _Turn, request: Request, text: bytes) -> Result | None:
         if not turn.takes_calls or len(turn.calls) == CALLS_MAX or turn.size + len(text) + 1 >= BYTES_MAX:
@@ -113,11 +107,9 @@ class Gatherer:
         except TimeMachineError as failure:
             error, is_refused = failure, not failure.is_transient
         finally:
-            # An older node, or a proxy, does not support the operation.
+            # A proxy may not let the operation pass.
             if waiting and is_refused:
-                has_actions = any(_has_action(text) for text, _ in calls)
-                paused_until = self._actions_paused_until if has_actions else self._paused_until
-                paused_until[node] = time.monotonic() + PAUSE_SECONDS
+                self._paused_until[node] = time.monotonic() + PAUSE_SECONDS
             self._end(turn)
             for result in waiting.values():
                 _fail(result, error)
@@ -153,11 +145,6 @@ def _json_of(request: Request) -> bytes:
     if not request.body:
         return text
     return text[:-1] + (b',"body":' if names else b',"create":') + request.body + b"}"
-
-
-def _has_action(call: bytes) -> bool:
-    """Returns whether a call is neither a create nor a cancel. Older nodes gather only those two."""
-    return call.startswith(b'{"action"')
 
 
 def _request_of(first: Request, calls: list[bytes]) -> Request:

@@ -30,7 +30,7 @@ def full_id_of(id: str, lane: LaneArgument | None) -> str:
 
 
 def spec_of(fields: Fields) -> JobSpec:
-    """Converts a job to what the cluster accepts. A job without a lane has no such field, which older nodes refuse."""
+    """Converts a job to what the cluster accepts."""
     job = to_rest(fields)
     lane = job.pop("lane", None)
     if lane is None:

@@ -56,7 +56,7 @@ def notification_of(job: Mapping[str, Any]) -> JobNotification | None:
     meta = job.get("meta")
     if not RESERVED_ID.match(job["id"]) or not isinstance(meta, dict) or "state" not in meta:
         return None
-    # Below feature level 5, the meta has no type.
+    # A notification that was stored below feature level 5 has no type.
     subject = "schedule" if "schedule" in meta else "job"
     return cast(JobNotification, {"type": f"timemachine.{subject}.{meta['state']}", **meta})
 

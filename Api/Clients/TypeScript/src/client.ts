@@ -219,7 +219,7 @@ export class TimeMachine {
     return (await dataOf(this.api.GET('/count/{db}/lanes', this.#query({ limit })))).lanes;
   }
 
-  /** Reads a lane with its limits. It needs feature level 5, as do the next two methods. */
+  /** Reads a lane with its limits. */
   getLane(collection: string, key: string): Promise<Schemas['LaneSummary']> {
     return dataOf(this.api.GET('/lane/{db}/{collection}/{key}', this.#lane(collection, key)));
   }

@@ -3,8 +3,6 @@ export interface GatheredCall {
   /** The path of the gathering. */
   path: string;
   json: string;
-  /** Whether it is neither a create nor a cancel. Older nodes gather only those two. */
-  hasAction: boolean;
 }
 
 /** A flag or an integer is written alike in a query and in JSON. */
@@ -25,17 +23,17 @@ export function callOf({ pathname, searchParams }: URL, init: RequestInit): Gath
     traceparent: headers.get('traceparent') ?? undefined,
     tracestate: headers.get('tracestate') ?? undefined,
   };
-  if (segments.length === 4) return { path, json: jsonOf(fields, 'create', init), hasAction: false };
+  if (segments.length === 4) return { path, json: jsonOf(fields, 'create', init) };
 
   const id = decodeURIComponent(segments[4]);
-  if (init.method === 'DELETE') return { path, json: JSON.stringify({ cancel: id, ...fields }), hasAction: false };
+  if (init.method === 'DELETE') return { path, json: JSON.stringify({ cancel: id, ...fields }) };
 
   for (const [name, value] of searchParams) {
     if (!plainValue.test(value)) return undefined;
     fields[name] = /\d/.test(value) ? Number(value) : value === 'true';
   }
   const action = init.method === 'PUT' ? 'put' : segments[5];
-  return { path, json: jsonOf({ action, id, ...fields }, 'body', init), hasAction: true };
+  return { path, json: jsonOf({ action, id, ...fields }, 'body', init) };
 }
 
 /** The body is inserted as text, so that its numbers stay exact. */

@@ -31,18 +31,14 @@ interface Lane {
 export class Gatherer {
   readonly #lanes = new Map<string, Lane>();
   readonly #pausedUntil: number[];
-  /** An address that has refused a gathering with actions may still accept creates and cancels. */
-  readonly #actionsPausedUntil: number[];
 
   constructor(private readonly urls: string[]) {
     this.#pausedUntil = urls.map(() => 0);
-    this.#actionsPausedUntil = urls.map(() => 0);
   }
 
   async send(node: number, alone: Try, call: GatheredCall): Promise<Outcome> {
     const bytes = encoder.encode(call.json).length + 1;
-    const pausedUntil = Math.max(this.#pausedUntil[node], call.hasAction ? this.#actionsPausedUntil[node] : 0);
-    if (bytes > callBytesMax || performance.now() < pausedUntil) return tryOnce(alone);
+    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return tryOnce(alone);
 
     const url = this.urls[node] + call.path;
     const lane = this.#lanes.get(url);
@@ -86,9 +82,8 @@ export class Gatherer {
     if (open.size === 0) return;
 
     const failure = outcome instanceof TimeMachineError ? outcome : undefined;
-    const pausedUntil = calls.some((call) => call.hasAction) ? this.#actionsPausedUntil : this.#pausedUntil;
-    // An older node, or a proxy, does not support the operation.
-    if (!failure?.isTransient) pausedUntil[node] = performance.now() + pauseMs;
+    // A proxy may not let the operation pass.
+    if (!failure?.isTransient) this.#pausedUntil[node] = performance.now() + pauseMs;
     for (const end of open.values()) {
       // Each call needs its own error, because its retries change it.
       const error = new TimeMachineError(failure?.message ?? `${url} sent no result.`, { cause: failure?.cause });

@@ -33,7 +33,7 @@ export function keylessIdOf(job: JobId): string | undefined {
   return keyInBraces.test(id) || (typeof job === 'object' && job.lane === null) ? undefined : id;
 }
 
-/** Converts a job to what the cluster accepts. A job without a lane has no such field, which older nodes refuse. */
+/** Converts a job to what the cluster accepts. */
 export function specOf({ lane, ...fields }: NewJob): Schemas['JobSpec'] {
   const job = toRest<Schemas['JobSpec']>(fields);
   if (lane == null) return job;

@@ -42,7 +42,7 @@ const reservedId = /^\{[^}]*\}@dead-/;
 /** Returns a job's notification or alert; undefined for a job of the application. */
 export function notificationOf({ id, meta }: { id: string; meta?: unknown }): JobNotification | undefined {
   if (!reservedId.test(id) || typeof meta !== 'object' || meta === null || !('state' in meta)) return undefined;
-  // Below feature level 5, the meta has no type.
+  // A notification that was stored below feature level 5 has no type.
   const type = `timemachine.${'schedule' in meta ? 'schedule' : 'job'}.${String(meta.state)}`;
   return { type, ...meta } as JobNotification;
 }

@@ -34,7 +34,6 @@ export class FakeNode {
   bodies = { pull: [], extend: [], settle: [] };
   watches = [];
   extended = 'held';
-  acceptsTraceIds;
   #jobs = [];
   #changes = new EventEmitter();
 
@@ -66,7 +65,7 @@ export class FakeNode {
       return Response.json({ results: body.leases.map(() => result) });
     }
     if (this.#jobs.length === 0) await this.#waitForJobs();
-    return Response.json({ jobs: this.#jobs.splice(0, body.max), protocol: 2, accepts_trace_ids: this.acceptsTraceIds });
+    return Response.json({ jobs: this.#jobs.splice(0, body.max) });
   };
 
   /** Serves on loopback, for a worker that uses its thread. Returns the address. */

@@ -54,7 +54,7 @@ test('after a lost response, each call is repeated alone with its key', async ()
   }
 });
 
-test('an older node gets single calls, even without retries', async (t) => {
+test('an address that refuses gatherings gets single calls, even without retries', async (t) => {
   t.mock.method(performance, 'now', () => 0);
   const { ids, gatherings, client } = scheduleAll(three, () => new Response('', { status: 405 }), { retryForMs: 0 });
   await Promise.all(ids);
@@ -91,15 +91,6 @@ test('each operation that changes one job is gathered', async () => {
   assert.deepEqual(calls.map((call) => call.action).sort(), ['put', 'put', 'put', ...actions].sort());
   assert.deepEqual(calls.find((call) => call.action === 'move').body, { delay_ms: 1 });
   assert.equal(calls.find((call) => call.debounce === true).wait_max_ms, 5);
-});
-
-test('a node that refuses actions gets them alone, and creates together', async (t) => {
-  t.mock.method(performance, 'now', () => 0);
-  const older = (calls) => (calls.some((call) => call.action) ? new Response('', { status: 400 }) : succeeds(calls));
-  const { client, gatherings } = scheduleAll([jobOf('first')], older, { retryForMs: 0 });
-  await client.replace('c', jobOf('a'));
-  await Promise.all(three.flatMap((job) => [client.schedule('d', job), client.replace('d', job)]));
-  assert.deepEqual(gatherings.map((calls) => calls.map((call) => call.action)), [['put'], [undefined, undefined]]);
 });
 
 test('a change with a condition is sent alone', () => {

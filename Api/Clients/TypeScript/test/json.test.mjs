@@ -103,7 +103,7 @@ test('a repeated key has its last value, and a string of digits stays a string',
 
 test('a worker gets the digits of an integer, and cannot report a progress that JSON would destroy', async (t) => {
   const node = new FakeNode();
-  const jobs = JSON.stringify({ jobs: [jobOf('a', { meta: 'id' })], protocol: 2 });
+  const jobs = JSON.stringify({ jobs: [jobOf('a', { meta: 'id' })] });
   node.script.pull.push(new Response(jobs.replace('"meta":"id"', '"meta":1234567890123456789')));
   const job = await new Promise((resolve) => node.start(t, resolve));
   assert.equal(job.meta, 1234567890123456789n);

@@ -93,7 +93,6 @@ test('failed and abandoned attempts are errors in spans and metrics, and a postp
 
 test('a report names the trace that its span has begun, even if the handler is abandoned', async (t) => {
   const node = new FakeNode();
-  node.acceptsTraceIds = true;
   const hang = (signal) => (signal.addEventListener('abort', () => advance(5_000)), advance(2_000), forever());
   const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
   node.give(jobOf('traced', { traceparent }), jobOf('plain'), jobOf('hangs', { timeout_ms: 2_000 }));
@@ -103,13 +102,4 @@ test('a report names the trace that its span has begun, even if the handler is a
   const [, plain, hangs] = exporter.getFinishedSpans().map((span) => span.spanContext().traceId);
   assert.deepEqual(node.reports.map((report) => report.trace_id), [undefined, plain, hangs]);
   assert.match(hangs, /^[0-9a-f]{32}$/);
-});
-
-test('a report has no trace unless the pull has allowed it', async (t) => {
-  const node = new FakeNode();
-  node.give(jobOf('a'));
-  node.start(t, () => undefined);
-
-  assert.deepEqual(await node.reportOf('a'), { lease: 'a', outcome: 'done' });
-  assert.equal(exporter.getFinishedSpans().length, 1);
 });

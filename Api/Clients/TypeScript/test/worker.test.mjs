@@ -230,14 +230,13 @@ test('large reports are split into requests that a node accepts', async (t) => {
   assert.ok(Math.max(...sizes) < 512 * 1024);
 });
 
-test('a report is repeated after an error that only looks like a refusal, and a fallback is logged', async (t) => {
+test('a report is repeated after an error that only looks like a refusal', async (t) => {
   const node = new FakeNode();
-  node.script.settle.push(refusal(403, 'firewall'), refusal(404, 'E010'), refusal(400, 'E001'));
+  node.script.settle.push(refusal(403, 'firewall'), refusal(404, 'E010'));
   node.give(jobOf('a'));
   const worker = node.start(t, () => undefined);
   await worker.logged(/settles jobs again/);
-  assert.equal(node.reports.length, 4);
-  assert.ok(worker.lines.some((line) => /repeated without/.test(line)));
+  assert.equal(node.reports.length, 3);
 });
 
 test('a report that a proxy rejects is sent alone, and then without its texts', async (t) => {
@@ -347,7 +346,7 @@ test('a suspect job is postponed as soon as its worker stops', async (t) => {
 test('a second suspect job is declined without a receipt, and each lapse is logged', async (t) => {
   const node = new FakeNode();
   const jobs = ['a', 'b'].map((id) => jobOf(id, { suspect: true, lapses: 2 }));
-  node.script.pull.push(Response.json({ jobs, protocol: 2, awaits_receipts: true }));
+  node.script.pull.push(Response.json({ jobs, awaits_receipts: true }));
   const worker = node.start(t, () => undefined);
   assert.deepEqual([(await node.reportOf('a')).outcome, (await node.reportOf('b')).outcome], ['done', 'decline']);
   assert.deepEqual(node.bodies.extend.map((body) => body.leases), [['a']]);
@@ -385,7 +384,7 @@ test('a job whose next crash is its last waits for the running jobs, and runs al
     await new Promise((resolve) => setImmediate(resolve));
     events.push(`${job.id} ends`);
   };
-  const pulled = () => Response.json({ jobs: [jobOf('new'), jobOf('last', { suspect: true, lapses: 3 })], protocol: 2 });
+  const pulled = () => Response.json({ jobs: [jobOf('new'), jobOf('last', { suspect: true, lapses: 3 })] });
   other.give(jobOf('running'));
   other.start(t, handler);
   await until(() => events.length > 0);

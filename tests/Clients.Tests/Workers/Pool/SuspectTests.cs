@@ -119,7 +119,6 @@ public sealed class SuspectTests : IAsyncDisposable
     private async Task GiveAsync(params (string Id, int Lapses)[] jobs) => (await _nodes.NextAsync("pull")).Respond(new
     {
         awaits_receipts = true,
-        protocol = 2,
         jobs = jobs.Select(job => new
         {
             collection = "c",

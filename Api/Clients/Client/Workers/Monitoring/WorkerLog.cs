@@ -9,7 +9,6 @@ internal sealed partial class WorkerLog(string route, WorkerOptions options)
     private static readonly Func<ILogger, string, string, int, string, IDisposable?> JobScope = LoggerMessage
         .DefineScope<string, string, int, string>("Job {Collection}/{JobId}, attempt {Attempt}, route {Route}");
 
-    private bool _hasNotedProgress;
     private bool _hasNotedListener;
 
     public IDisposable? BeginScope(PulledJob job) => options.Logger is { } logger
@@ -39,14 +38,6 @@ internal sealed partial class WorkerLog(string route, WorkerOptions options)
     public void Warn(string text, Exception? error = null) => Write(LogLevel.Warning, text, error);
 
     public void Error(string text, Exception? error = null) => Write(LogLevel.Error, text, error);
-
-    public void NoteUnstoredProgress()
-    {
-        if (!Interlocked.Exchange(ref _hasNotedProgress, true))
-        {
-            Warn("The progress of jobs is not stored, because the cluster is below feature level 4. Upgrade it.");
-        }
-    }
 
     [LoggerMessage(EventName = "WorkerFailed", Message = "Worker of the route {Route}: {Text}")]
     private static partial void Write(ILogger log, LogLevel level, Exception? error, string route, string text);

@@ -162,7 +162,7 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
     [LoggerMessage(
         LogLevel.Information,
         "Each idle worker sends its own requests, because POST /watch was refused with the status {Status} {Code}. "
-        + "It needs feature level 6, and must pass any proxy.")]
+        + "Let it pass your proxy.")]
     private static partial void LogFallback(ILogger logger, int? status, string? code);
 
     private sealed record Fallback(long BegunAt);

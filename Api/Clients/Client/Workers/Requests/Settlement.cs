@@ -65,10 +65,6 @@ internal sealed record Settlement(string Lease, string Outcome)
     public static Settlement Failure(HeldJob held, string text) =>
         new(held.Job.Lease, Retry) { Error = text, Progress = held.Progress };
 
-    /// <summary>Returns the report for a node without protocol 2.</summary>
-    public Settlement WithoutAdditions() =>
-        new(Lease, Outcome is Decline or Postpone ? Retry : Outcome) { Delay = Delay, Error = Error };
-
     /// <summary>Returns the report without the application's texts, which a filtering proxy may refuse.</summary>
     public Settlement WithoutTexts() =>
         new(Lease, Outcome) { Delay = Delay, Error = Error is null ? null : "A proxy has refused the error text." };

@@ -2,14 +2,8 @@ namespace TimeMachine.Client;
 
 internal sealed record PullBody(int Max, [property: JsonPropertyName("wait_ms")] TimeSpan Wait, string Worker);
 
-internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false, int Protocol = 1)
-    : IJsonOnDeserialized
+internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false) : IJsonOnDeserialized
 {
-    public bool AcceptsTraceIds { get; init; }
-
-    [JsonIgnore]
-    public bool HasProtocol2 => Protocol >= 2;
-
     void IJsonOnDeserialized.OnDeserialized()
     {
         if (Jobs.Any(static job => job is null))
@@ -33,21 +27,10 @@ internal sealed record ExtendBody(
 internal sealed record ProgressEntry(
     string Lease, int Sequence, [property: JsonConverter(typeof(RawJsonConverter))] string Value);
 
-internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs, string? Worker = null)
+internal sealed record SettleBody(IReadOnlyList<Settlement> Jobs, string Worker)
 {
-    /// <summary>Whether only a node with protocol 2 accepts it.</summary>
-    [JsonIgnore]
-    public bool HasAdditions => Worker is not null || Jobs.Any(static job => job != job.WithoutAdditions());
-
-    /// <summary>Returns the body for some reports. Each gets only what the response to its pull has allowed.</summary>
-    public static SettleBody Of(IReadOnlyList<(HeldJob Held, Settlement Settlement)> reports, string worker) => new(
-        [.. reports.Select(static one => ReportOf(one.Held, one.Settlement))],
-        reports.All(static one => one.Held.HasProtocol2) ? worker : null);
-
-    public SettleBody WithoutAdditions() => new([.. Jobs.Select(static job => job.WithoutAdditions())]);
-
-    private static Settlement ReportOf(HeldJob held, Settlement settlement) =>
-        held.HasProtocol2 ? settlement with { TraceId = held.TraceId } : settlement.WithoutAdditions();
+    public static SettleBody Of(IReadOnlyList<(HeldJob Held, Settlement Settlement)> reports, string worker) =>
+        new([.. reports.Select(static one => one.Settlement with { TraceId = one.Held.TraceId })], worker);
 }
 
 internal sealed record LeaseResults(IReadOnlyList<LeaseResult> Results) : IJsonOnDeserialized

@@ -19,9 +19,6 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// A pull gets this time on top of its wait.</summary>
     private static readonly TimeSpan TryMax = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>Gets the refusal after which a request is repeated without the additions of protocol 2.</summary>
-    public Action<RequestError>? OnFallback { get; set; }
-
     /// <summary>The second segment of a route's path and of a watch's is the database.</summary>
     private string WatchPath => $"/watch/{path.Split('/')[2]}";
 
@@ -61,34 +58,13 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
         return response.Results;
     }
 
-    public async Task<IReadOnlyList<LeaseResult>> ExtendAsync(ExtendBody body, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await SendAsync(connection.Nodes, ExtendOf(body), cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.Progress is not null)
-        {
-            OnFallback?.Invoke(error.Error);
-            return await ExtendAsync(body with { Progress = null }, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task<IReadOnlyList<LeaseResult>> ExtendAsync(ExtendBody body, CancellationToken cancellationToken) =>
+        SendAsync(connection.Nodes, ExtendOf(body), cancellationToken);
 
     /// <summary>Reports follow the pulls. Otherwise slots would wait for a frozen node that the pulls have left.
     /// </summary>
-    public async Task<IReadOnlyList<LeaseResult>> SettleAsync(SettleBody body, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = Post("/settle", body, ClientJson.Default.SettleBody);
-            return await SendAsync(home, request, cancellationToken).ConfigureAwait(false);
-        }
-        catch (TimeMachineException error) when (error.Code == RequestError.InvalidRequest && body.HasAdditions)
-        {
-            OnFallback?.Invoke(error.Error);
-            return await SettleAsync(body.WithoutAdditions(), cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task<IReadOnlyList<LeaseResult>> SettleAsync(SettleBody body, CancellationToken cancellationToken) =>
+        SendAsync(home, Post("/settle", body, ClientJson.Default.SettleBody), cancellationToken);
 
     /// <summary>Whether another node may give a better response. An overload concerns the whole cluster.</summary>
     private static bool ConcernsOneNode(RequestError error) =>

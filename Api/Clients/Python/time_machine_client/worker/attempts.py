@@ -11,7 +11,7 @@ from ..failures import CUT_DELAY, is_delay_cut
 from .context import RunningJob, running_job
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
-from .jobs import CANCELLED, HeldJob, JobProgress
+from .jobs import CANCELLED, HeldJob
 from .logs import Trouble, WorkerLog
 from .outcomes import CUT_OFFS, RELEASED, Outcome, outcome_of
 from .telemetry import Telemetry
@@ -45,7 +45,6 @@ class Attempts:
     _unreported: dict[HeldJob, Outcome] = field(default_factory=dict)
     """The abandoned jobs that were cancelled. A report would let the next job of their lane begin beside them."""
     _lock: threading.Lock = field(default_factory=threading.Lock)
-    _has_warned_of_progress: bool = False
 
     def __post_init__(self) -> None:
         self._delays = Trouble(self.log.warn)
@@ -118,7 +117,7 @@ class Attempts:
     @contextmanager
     def _attempt(self, held: HeldJob) -> Iterator[None]:
         """Each thread and each task has its own context, so the variable needs no reset."""
-        running_job.set(RunningJob(self.log.route, held.job.copy(), partial(self._set_progress, held)))
+        running_job.set(RunningJob(self.log.route, held.job.copy(), held.progress.set))
         outcome = Outcome("retry", "The worker has failed outside the handler. See its log.")
         try:
             with self.telemetry.observe(held.job) as observed:
@@ -178,15 +177,6 @@ class Attempts:
             self.report(held, RELEASED)
             self._delays.note("Jobs are released, because handlers block the event loop or the interpreter. "
                               "Move blocking calls to asyncio.to_thread or to another process.")
-
-    def _set_progress(self, held: HeldJob, value: object) -> None:
-        if held.has_protocol_2:
-            held.progress.set(value)
-            return
-        JobProgress().set(value)  # A value is refused in the same way before and after the cluster's upgrade.
-        if not self._has_warned_of_progress:
-            self._has_warned_of_progress = True
-            self.log.warn("The progress of jobs is not stored, because the cluster is below feature level 4.")
 
     def _move(self, held: HeldJob, source: set[HeldJob], target: set[HeldJob] | None = None) -> bool:
         """Returns false if another thread has taken the job out of the source."""

@@ -2,7 +2,6 @@ import random
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import partial
 from typing import Any, TypeVar
 
 from ..api import Api, Extend, LeaseResult, Progress, Pull, PulledJobs, Settle, Settlement, Watch
@@ -63,8 +62,6 @@ class RouteCalls:
         self._node = random.randrange(len(self._urls))
         self.on_failure: Callable[[str], None] = lambda _: None
         """Gets the name of each request that has failed."""
-        self.on_fallback: Callable[[str], None] = lambda _: None
-        """Gets a warning when a request is repeated without the additions of protocol 2."""
 
     def pull(self, count: int, offers_receipts: bool) -> PulledJobs:
         """Tries one node. After a failure, the next request goes to another one."""
@@ -90,41 +87,29 @@ class RouteCalls:
             raise
 
     def extend(self, leases: list[str], progress: Sequence[Progress] = ()) -> list[LeaseResult]:
-        def call(body: Extend, api: Api) -> list[LeaseResult]:
+        body: Extend = {"leases": leases, "lease_ms": self.source.renewal_ms, "worker": self.source.worker}
+        if progress:
+            body["progress"] = list(progress)
+
+        def call(api: Api) -> list[LeaseResult]:
             response = api.extend_leases(*self._names, body, time_machine_worker_version=self._version)
             return _results_of(response, len(leases), EXTEND_STATUSES)
 
-        plain: Extend = {"leases": leases, "lease_ms": self.source.renewal_ms, "worker": self.source.worker}
-        newer: Extend = {**plain, "progress": list(progress)}
-        return self._send_either("extend", call, newer if progress else plain, plain)
+        return self._on_any_node("extend", call)
 
-    def settle(self, reports: list[Settlement] | None, plain_reports: list[Settlement]) -> list[LeaseResult]:
-        """`reports` are those of protocol 2, if the cluster has it. `plain_reports` lack its additions."""
-        def call(body: Settle, api: Api) -> list[LeaseResult]:
-            return _results_of(api.settle_jobs(*self._names, body), len(plain_reports), SETTLE_STATUSES)
+    def settle(self, reports: list[Settlement]) -> list[LeaseResult]:
+        body: Settle = {"jobs": reports, "worker": self.source.worker}
 
-        plain: Settle = {"jobs": plain_reports}
-        newer: Settle = {"jobs": reports or [], "worker": self.source.worker}
-        return self._send_either("settle", call, newer if reports else plain, plain)
+        def call(api: Api) -> list[LeaseResult]:
+            return _results_of(api.settle_jobs(*self._names, body), len(reports), SETTLE_STATUSES)
+
+        return self._on_any_node("settle", call)
 
     def report_busy(self) -> bool:
         """Says that the worker has no free slot. Returns whether due jobs wait."""
         body: Watch = {"routes": [self.source.route], "wait_ms": WATCH_WAIT_MS, "worker": self.source.worker}
         headers = {"Time-Machine-Worker-Busy": "true", "Time-Machine-Worker-Version": self._version}
         return bool(self._api_of(self._node, HASTY_TIMEOUT, headers).watch_routes(self.source.database, body)["ready"])
-
-    def _send_either(
-        self, request: str, call: Callable[[T, Api], list[LeaseResult]], body: T, plain: T
-    ) -> list[LeaseResult]:
-        """A node of an older version refuses the additions of protocol 2."""
-        try:
-            return self._on_any_node(request, partial(call, body))
-        except TimeMachineError as error:
-            if error.code != "E001" or body is plain:
-                raise
-            self.on_fallback("A node has refused a request, so it is repeated without progress and details of errors, "
-                             f"and with retry for decline and postpone. {error}")
-        return self._on_any_node(request, partial(call, plain))
 
     def _on_any_node(self, request: str, call: Callable[[Api], T]) -> T:
         first = self._node

@@ -69,10 +69,7 @@ class HeldJob:
     """A job from its pull until it is settled. Times are those of `time.monotonic`."""
 
     job: PulledJob
-    has_protocol_2: bool
     timeout_at: float
-    accepts_trace_id: bool = False
-    """Whether the job's pull has allowed a trace id in its report."""
     own_trace_id: str = ""
     """The trace that the attempt's span has begun. It is empty if the span continues the job's trace."""
     ready_at: float = math.inf

@@ -47,10 +47,7 @@ class LeaseKeeper:
             return self._changed.wait_for(condition, TICK)
 
     def hold(self, pulled: PulledJobs, pulled_at: float) -> list[HeldJob]:
-        has_protocol_2 = isinstance(protocol := pulled.get("protocol"), int) and protocol >= 2
-        accepts_trace_ids = pulled.get("accepts_trace_ids") is True
-        jobs = [HeldJob(job, has_protocol_2, pulled_at + _timeout_of(job), accepts_trace_ids)
-                for job in pulled["jobs"]]
+        jobs = [HeldJob(job, pulled_at + _timeout_of(job)) for job in pulled["jobs"]]
         with self._changed:
             self._held.update(jobs)
         # The first statement of a handler may block the interpreter, so the other process must know the leases before.

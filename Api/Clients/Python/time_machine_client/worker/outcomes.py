@@ -5,7 +5,7 @@ from typing import Literal
 
 from ..api import Settlement
 from ..errors import Decline, GiveUp, Postpone, RetryLater
-from ..failures import ERROR_BYTES_MAX, cut, delay_of, stack_of, text_of, type_of
+from ..failures import delay_of, stack_of, text_of, type_of
 from .jobs import MAY_HAVE_LAPSED, WORKER_STOPS, HeldJob
 
 STOP_DELAY_MS = 1000
@@ -25,34 +25,25 @@ class Outcome:
         return self.kind in ("retry", "dead")
 
     def report(self, held: HeldJob) -> Settlement:
-        """Returns the report for protocol 2."""
-        report = self._with_basics({"lease": held.lease, "outcome": self.kind}, self.error)
+        report: Settlement = {"lease": held.lease, "outcome": self.kind}
+        if self.error:
+            report["error"] = self.error
+        if self.delay_ms is not None:
+            report["delay_ms"] = self.delay_ms
         if self.error_type:
             report["error_type"] = self.error_type
         if self.error_stack:
             report["error_stack"] = self.error_stack
         if self.kind != "done" and self.has_progress and (progress := held.progress.newest.value) is not None:
             report["progress"] = progress
+        if held.own_trace_id:
+            report["trace_id"] = held.own_trace_id
         return report
-
-    def plain_report(self, held: HeldJob) -> Settlement:
-        """Returns the report for an older node, which has no field for the error's type."""
-        kind = "retry" if self.kind in ("decline", "postpone") else self.kind
-        has_type = not self.error_type or self.error.startswith(self.error_type)
-        error = self.error if has_type else cut(f"{self.error_type}: {self.error}", ERROR_BYTES_MAX)
-        return self._with_basics({"lease": held.lease, "outcome": kind}, error)
 
     def without_texts(self) -> "Outcome":
         """A filtering proxy may refuse the application's texts."""
         error = "A proxy has refused the error text." if self.error else ""
         return Outcome(self.kind, error, delay_ms=self.delay_ms, has_progress=False)
-
-    def _with_basics(self, report: Settlement, error: str) -> Settlement:
-        if error:
-            report["error"] = error
-        if self.delay_ms is not None:
-            report["delay_ms"] = self.delay_ms
-        return report
 
 
 DONE = Outcome("done")

@@ -3,7 +3,6 @@ import threading
 import time
 from collections.abc import Callable
 
-from ..api import Settlement
 from ..errors import TimeMachineError
 from .calls import LEASES_MAX, RouteCalls, is_refusal, is_rejection
 from .jobs import HeldJob
@@ -112,10 +111,8 @@ class Reports:
         return outcome.without_texts() if was_alone else outcome
 
     def _statuses_of(self, batch: dict[HeldJob, Outcome]) -> list[str]:
-        has_protocol_2 = all(held.has_protocol_2 for held in batch)
-        reports = [_report_of(held, outcome) for held, outcome in batch.items()] if has_protocol_2 else None
         try:
-            results = self._calls.settle(reports, [outcome.plain_report(held) for held, outcome in batch.items()])
+            results = self._calls.settle([outcome.report(held) for held, outcome in batch.items()])
         except TimeMachineError as error:
             return [self._status_after(error, batch)] * len(batch)
         statuses: list[str] = [result["status"] for result in results]
@@ -141,10 +138,3 @@ class Reports:
             self._rejection_counts.pop(held, None)
         if not self._rejection_counts:
             self._trouble.end()
-
-
-def _report_of(held: HeldJob, outcome: Outcome) -> Settlement:
-    report = outcome.report(held)
-    if held.accepts_trace_id and held.own_trace_id:
-        report["trace_id"] = held.own_trace_id
-    return report

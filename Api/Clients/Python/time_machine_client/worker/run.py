@@ -42,7 +42,6 @@ class WorkerRun:
         self._reports = Reports(calls, self._keeper.drop, self._log)
         telemetry = Telemetry(calls.source)
         calls.on_failure = telemetry.count_failure
-        calls.on_fallback = Trouble(self._log.warn).note
         dispatch = Dispatch(handler, options.on_notification, self._log)
         self._attempts = Attempts(
             WrappedHandler(dispatch, options.middleware, self._loop, self._is_stopping), self._loop, self._reports.add,

@@ -42,12 +42,7 @@ export class Calls {
   readonly #path: string;
   #node: number;
 
-  /** @param onFallback Gets a warning when a request is repeated without the additions of protocol 2. */
-  constructor(
-    private readonly holder: VersionedHolder,
-    private readonly closed: AbortSignal,
-    private readonly onFallback?: (text: string) => void,
-  ) {
+  constructor(private readonly holder: VersionedHolder, private readonly closed: AbortSignal) {
     this.#urls = urlsOf(holder.options);
     this.#fetch = fetchOf(holder.options);
     this.#database = encodeURIComponent(holder.options.database ?? 'default');
@@ -67,16 +62,12 @@ export class Calls {
   }
 
   extend(leases: string[], leaseMs: number, progress: Progress): Promise<LeaseResult[]> {
-    const plain = { leases, lease_ms: leaseMs, worker: this.holder.name };
-    const send = (body: object) => this.#postForResults('extend', body, leases.length, { timeoutMs: tryMsMax });
-    return progress.length > 0 ? this.#withFallback(send, { ...plain, progress }, plain) : send(plain);
+    const body = { leases, lease_ms: leaseMs, worker: this.holder.name, ...(progress.length > 0 && { progress }) };
+    return this.#postForResults('extend', body, leases.length, { timeoutMs: tryMsMax });
   }
 
-  /** @param extended The same reports with the additions of protocol 2, if one of them allows these. */
-  settle(plain: Settlement[], extended?: Settlement[]): Promise<LeaseResult[]> {
-    const send = (body: object) => this.#postForResults('settle', body, plain.length, { timeoutMs: settleMsMax });
-    if (!extended) return send({ jobs: plain });
-    return this.#withFallback(send, { jobs: extended, worker: this.holder.name }, { jobs: plain });
+  settle(jobs: Settlement[]): Promise<LeaseResult[]> {
+    return this.#postForResults('settle', { jobs, worker: this.holder.name }, jobs.length, { timeoutMs: settleMsMax });
   }
 
   /** Says that the worker has no free slot. Returns whether due jobs wait. */
@@ -93,19 +84,6 @@ export class Calls {
       this.#postForResults('extend', { leases: [] }, 0, { timeoutMs: tryMsMax, nodeOffset, isProbe: true }));
     const results = await Promise.allSettled(tries);
     return results.some((result) => result.status === 'fulfilled' || failureOf(result.reason).code !== undefined);
-  }
-
-  /** An older node refuses the additions of protocol 2. */
-  async #withFallback<T>(send: (body: object) => Promise<T>, extended: object, plain: object): Promise<T> {
-    try {
-      return await send(extended);
-    } catch (error) {
-      const { code, message } = failureOf(error);
-      if (code !== 'E001') throw error;
-      const losses = 'without progress and details of errors, and with retry for decline and postpone';
-      this.onFallback?.(`A node has refused a request, so it is repeated ${losses}. ${message}`);
-      return send(plain);
-    }
   }
 
   async #postForResults(action: string, body: object, count: number, sending: Sending): Promise<LeaseResult[]> {

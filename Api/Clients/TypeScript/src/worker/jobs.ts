@@ -138,7 +138,7 @@ export class Jobs<Meta> {
     } else {
       turns.countBegin();
       const observation = this.owner.telemetry.observe(job);
-      const traceId = ticket.acceptsTraceId ? observation.ownTraceId : undefined;
+      const traceId = observation.ownTraceId;
       if (traceId) send({ kind: 'trace', lease: ticket.lease, traceId });
       void this.#run(new Attempt(job, { ...ticket, traceId }, this.owner.route, observation, stop));
     }

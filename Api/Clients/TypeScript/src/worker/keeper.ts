@@ -31,7 +31,7 @@ export class Keeper {
 
   constructor(private readonly holder: Holder, private readonly tell: (news: News) => void) {
     setMaxListeners(0, this.#closed.signal, this.#stopping.signal); // Each open request listens.
-    this.#calls = new Calls(holder, this.#closed.signal, (text) => tell({ kind: 'failed', subject: 'fallback', text }));
+    this.#calls = new Calls(holder, this.#closed.signal);
     this.#settler = new Settler(this.#calls, tell, (leases) => this.#free(leases), this.#closed.signal);
     this.#leases = new Leases(this.#calls, this.#settler, new Turns(holder.begun), tell, holder.renewalMs);
     this.#busy = new Busy(this.#calls, tell);
@@ -131,9 +131,8 @@ export class Keeper {
 
   #announce(pulled: Schemas['PulledJobs'], solo?: SoloJob): ArrivedJob[] {
     const jobs = pulled.jobs as WorkerJob[];
-    const allowed = { hasProtocol2: (pulled.protocol ?? 1) >= 2, acceptsTraceId: pulled.accepts_trace_ids === true };
     const claims = sharedCells(jobs.length);
-    const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}`, ...allowed }));
+    const tickets = jobs.map((job) => ({ lease: job.lease, name: `${job.collection}/${job.id}` }));
     const arrived = tickets.map((ticket, index) => ({
       ...ticket,
       timeoutAt: jobs[index].timeout_ms === noTimeoutMs ? Infinity : performance.now() + jobs[index].timeout_ms,

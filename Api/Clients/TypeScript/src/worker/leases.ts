@@ -49,7 +49,6 @@ export class Leases {
   readonly #timer = setInterval(() => this.#tick(), tickMs);
   #tickAt = now();
   #shutdownAt?: number;
-  #hasWarnedOfProgress = false;
 
   constructor(
     private readonly calls: Calls,
@@ -77,12 +76,7 @@ export class Leases {
   noteProgress(lease: string, json: string): void {
     const held = this.#held.get(lease);
     if (!held || held.isReported || held.progress?.json === json) return;
-    if (held.hasProtocol2) {
-      held.progress = { json, sequence: (held.progress?.sequence ?? 0) + 1 };
-    } else if (!this.#hasWarnedOfProgress) {
-      this.#hasWarnedOfProgress = true;
-      this.tell({ kind: 'warning', text: 'Progress is not stored, because the cluster is below feature level 4.' });
-    }
+    held.progress = { json, sequence: (held.progress?.sequence ?? 0) + 1 };
   }
 
   noteTrace(lease: string, traceId: string): void {
@@ -158,8 +152,8 @@ export class Leases {
   }
 
   #abandon(held: Held, reason: StopReason, time: number): void {
-    const { lease, name, hasProtocol2, acceptsTraceId, traceId } = held;
-    const ticket = { lease, name, hasProtocol2, acceptsTraceId, traceId };
+    const { lease, name, traceId } = held;
+    const ticket = { lease, name, traceId };
     const message = `The job had to stop, because ${stopReasons[reason]}. Its handler did not end within 5 s.`;
     const ending: Ending = { outcome: isCutOff(reason) ? 'postpone' : 'retry', failure: { message } };
     // The report of a cancelled job would let the next job of its lane begin beside the handler.

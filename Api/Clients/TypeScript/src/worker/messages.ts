@@ -28,11 +28,7 @@ export interface Ticket {
   lease: string;
   /** The job's collection and id. */
   name: string;
-  /** Whether the job's pull has allowed the additions of protocol 2. */
-  hasProtocol2: boolean;
-  /** Whether the job's pull has allowed a trace id in its report. */
-  acceptsTraceId: boolean;
-  /** The trace of the attempt's span, if the cluster accepts it and does not know it. */
+  /** The trace of the attempt's span, if the cluster does not know it. */
   traceId?: string;
 }
 
@@ -94,7 +90,7 @@ export type News =
   | { kind: 'probed'; isReached: boolean }
   | { kind: 'drained' };
 
-export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit' | 'fallback' | 'delay';
+export type Subject = 'pull' | 'extend' | 'settle' | 'receipt' | 'block' | 'decline' | 'limit' | 'delay';
 
 /** Whether a node itself has refused a request for good. Any other error may pass. */
 export const isRefusal = ({ code }: { code?: string }): boolean => ['E001', 'E024', 'E025'].includes(code ?? '');

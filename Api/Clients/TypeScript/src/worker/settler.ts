@@ -91,9 +91,8 @@ export class Settler {
   }
 
   async #trySend(reports: Report[]): Promise<string[]> {
-    const extended = reports.some(({ ticket }) => ticket.hasProtocol2) ? reports.map(extendedOf) : undefined;
     try {
-      const results = await this.calls.settle(reports.map(plainOf), extended);
+      const results = await this.calls.settle(reports.map(settlementOf));
       for (const { ticket } of reports) this.#rejected.delete(ticket.lease);
       if (this.#rejected.size === 0) this.tell({ kind: 'recovered', subject: 'settle' });
       return results.map((result) => result.status);
@@ -134,25 +133,15 @@ function isAlone(report: Report): boolean {
   return report.rejectionCount >= sharedRejectionsMax;
 }
 
-/** Returns a report in the form that every node accepts. */
-function plainOf({ ticket, ending }: Report): Settlement {
+function settlementOf({ ticket, ending, progressJson }: Report): Settlement {
   const { outcome, failure } = ending;
   return {
     lease: ticket.lease,
-    outcome: outcome === 'decline' || outcome === 'postpone' ? 'retry' : outcome,
+    outcome,
     error: failure?.message,
     delay_ms: ending.delayMs ?? (outcome === 'postpone' ? postponementMs : undefined),
-  };
-}
-
-function extendedOf(report: Report): Settlement {
-  const { ticket, ending, progressJson } = report;
-  if (!ticket.hasProtocol2) return plainOf(report);
-  return {
-    ...plainOf(report),
-    outcome: ending.outcome,
-    error_type: ending.failure?.type,
-    error_stack: ending.failure?.stack,
+    error_type: failure?.type,
+    error_stack: failure?.stack,
     trace_id: ticket.traceId,
     progress: progressJson === undefined ? undefined : parseExact(progressJson),
   };
