@@ -71,7 +71,7 @@ internal sealed class ClosesRun(ChaosOptions options, ChaosCluster cluster, Text
         return found;
     }
 
-    private static bool IsOver(Job job) => job.State is JobState.Delivered or JobState.Dead or JobState.Unknown;
+    private static bool IsOver(Job job) => job.State is JobState.Succeeded or JobState.Dead or JobState.Unknown;
 
     /// <summary>Compares what the recipients saw with what the nodes counted.</summary>
     /// <param name="counted">What they counted in the run.</param>

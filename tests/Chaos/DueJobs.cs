@@ -43,7 +43,7 @@ internal sealed class DueJobs(RunClock clock, RunJobs calls, Report report)
         await WaitForOutcomesAsync();
         var repeats = Ledger.RepeatedIds.Count();
         var (delivered, dead, unknown) =
-            (await calls.CountAsync(JobState.Delivered), await calls.CountAsync(JobState.Dead),
+            (await calls.CountAsync(JobState.Succeeded), await calls.CountAsync(JobState.Dead),
                 await calls.CountAsync(JobState.Unknown));
         report.Say(string.Create(
             CultureInfo.InvariantCulture,
@@ -70,6 +70,6 @@ internal sealed class DueJobs(RunClock clock, RunJobs calls, Report report)
         }
     }
 
-    private async Task<int> CountEndedAsync() => await calls.CountAsync(JobState.Delivered)
+    private async Task<int> CountEndedAsync() => await calls.CountAsync(JobState.Succeeded)
         + await calls.CountAsync(JobState.Dead) + await calls.CountAsync(JobState.Unknown);
 }

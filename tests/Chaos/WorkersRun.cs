@@ -124,7 +124,7 @@ internal sealed class WorkersRun(ChaosOptions options, ChaosCluster cluster, Tex
     {
         var untilMs = _clock.NowMs + (long)JobTime.TotalMilliseconds + RunClock.PatienceMs;
         int deliveredCount;
-        while ((deliveredCount = await _jobs.CountAsync(JobState.Delivered)) < _count && _clock.NowMs < untilMs)
+        while ((deliveredCount = await _jobs.CountAsync(JobState.Succeeded)) < _count && _clock.NowMs < untilMs)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
         }

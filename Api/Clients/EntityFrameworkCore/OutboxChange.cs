@@ -51,7 +51,7 @@ internal sealed class OutboxChange(
         {
             // A debounce stores the job as the successor of one that is running.
             var unchanged = Traced with { IfVersion = other.Version!.Value };
-            await (other.State == JobState.Claimed
+            await (other.State == JobState.Running
                 ? jobs.DebounceAsync(JobOf(id), waitMax: null, unchanged, token)
                 : jobs.PutAsync(JobOf(id), unchanged, token)).ConfigureAwait(false);
         }
@@ -86,7 +86,7 @@ internal sealed class OutboxChange(
         catch (TimeMachineException refusal) when (refusal is { Code: JobExists, Error.Details: { } existing })
         {
             // A running job with the same content is refused only after a cancel.
-            return existing is { SameContent: true, State: not (JobState.Cancelled or JobState.Claimed) }
+            return existing is { SameContent: true, State: not (JobState.Cancelled or JobState.Running) }
                 ? null
                 : existing;
         }
@@ -95,7 +95,7 @@ internal sealed class OutboxChange(
     /// <summary>A create also accepts an equal job that has begun, although a successor will replace it.</summary>
     private static async Task<ErrorDetails?> FindOtherSuccessorAsync(
         JobsClient jobs, JobChange change, CancellationToken token) =>
-        change is { IsCreated: false, State: JobState.Claimed or JobState.Retrying }
+        change is { IsCreated: false, State: JobState.Running or JobState.Retrying }
         && await jobs.GetAsync(change.Id, token).ConfigureAwait(false) is { Successor: { } successor } job
         && successor.Version != change.Version
             ? new ErrorDetails { State = job.State, Version = successor.Version }
@@ -124,7 +124,7 @@ internal sealed class OutboxChange(
         {
             OutboxLog.NotFound(log, entry.Collection, id ?? entry.JobId);
         }
-        else if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
+        else if (outcome is CancelOutcome.Stopped or CancelOutcome.Succeeded)
         {
             OutboxLog.TooLate(log, entry.Collection, job!.Id, outcome);
         }

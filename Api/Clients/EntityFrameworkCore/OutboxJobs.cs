@@ -48,7 +48,7 @@ internal sealed class OutboxJobs(TimeMachineClient client, JobTypes? types)
         {
             Collection = collection,
             IdPrefix = $"{{{key}}}",
-            States = [JobState.Scheduled, JobState.Claimed, JobState.Retrying],
+            States = [JobState.Scheduled, JobState.Running, JobState.Retrying],
         };
         await foreach (var job in client.SearchAsync(filter, null, token).ConfigureAwait(false))
         {

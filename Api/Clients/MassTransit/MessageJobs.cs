@@ -54,7 +54,7 @@ internal sealed partial class MessageJobs(
     private async Task CancelAsync(Guid token, CancellationToken cancellation)
     {
         var outcome = await jobs.CancelAsync(IdOf(token), null, cancellation).ConfigureAwait(false);
-        if (outcome is CancelOutcome.Stopped or CancelOutcome.Delivered)
+        if (outcome is CancelOutcome.Stopped or CancelOutcome.Succeeded)
         {
             LogTooLate(log, token, outcome);
         }

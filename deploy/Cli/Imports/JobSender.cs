@@ -143,7 +143,7 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
     private void Count(string place, BatchResult result, bool isReplacement)
     {
         // A job that an earlier import has created counts only if it waits or was delivered.
-        if (result.Error is { Details: not { SameContent: true, State: JobState.Delivered } } error)
+        if (result.Error is { Details: not { SameContent: true, State: JobState.Succeeded } } error)
         {
             var state = error.Details?.State is { } known ? $" It is {known.ToString().ToLowerInvariant()}." : "";
             problems.Add($"{place}: {error}{state}{(IsWaiting(error) ? " --replace replaces it." : "")}");

@@ -34,7 +34,7 @@ internal static class Hints
         { Code: "E005", Details.Version: { } version, Details.State: JobState.Retrying } =>
             $"To change it anyway, add --if-version {version}. The recipient then gets it as a new job.",
         { Code: "E005" or "E006" or "E008", Details.State: { } state } =>
-            $"The job is {Words.OfState(state.ToString().ToLowerInvariant())}.",
+            $"The job is {state.ToString().ToLowerInvariant()}.",
         { Code: "E007" } => "Only a kept job can be replayed. --keep-succeeded of 'tm route update' or "
             + "'tm database set' keeps the jobs that succeed afterwards.",
         { Code: "E010" } => "'tm route list DATABASE' shows the routes, and 'tm route set' creates one.",

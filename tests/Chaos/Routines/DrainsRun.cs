@@ -132,7 +132,7 @@ internal sealed class DrainsRun(ChaosOptions options, ChaosCluster cluster, Text
 
     private async Task JudgeAsync(int createdCount)
     {
-        var deliveredCount = await _jobs.CountAsync(JobState.Delivered);
+        var deliveredCount = await _jobs.CountAsync(JobState.Succeeded);
         var unknownCount = await _jobs.CountAsync(JobState.Unknown);
         var runCount = _runs.Distinct().Count();
         _report.Say($"{createdCount} jobs: {deliveredCount} delivered, {unknownCount} unknown, "

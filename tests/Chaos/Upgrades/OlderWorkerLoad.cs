@@ -38,13 +38,13 @@ internal sealed class OlderWorkerLoad(ChaosCluster cluster, string tree, RunCloc
 
         // A job whose outcome was lost would run again later. So its first run does not end the wait.
         var endMs = clock.NowMs + RunClock.PatienceMs;
-        while (await jobs.CountAsync(JobState.Delivered) < ledger.Jobs.Count && clock.NowMs < endMs)
+        while (await jobs.CountAsync(JobState.Succeeded) < ledger.Jobs.Count && clock.NowMs < endMs)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
         }
 
         await clock.WaitAsync(() => ledger.Arrived == ledger.Jobs.Count, endMs - clock.NowMs);
-        return new Outcome(kind, ledger, await jobs.CountAsync(JobState.Delivered), worker.HasEnded);
+        return new Outcome(kind, ledger, await jobs.CountAsync(JobState.Succeeded), worker.HasEnded);
     }
 
     private static IEnumerable<(string Id, long TriggerMs)> JobsOfSecond(long firstMs) =>

@@ -74,7 +74,7 @@ internal sealed class FleetLoad(ChaosCluster cluster, string gates, int seed)
 
     private static bool IsOfKind(Job job, string kind) => job.Id.StartsWith(kind, StringComparison.Ordinal);
 
-    private static bool IsRight(Job job) => job.State == (IsOfKind(job, Hopeless) ? JobState.Dead : JobState.Delivered);
+    private static bool IsRight(Job job) => job.State == (IsOfKind(job, Hopeless) ? JobState.Dead : JobState.Succeeded);
 
     private static string Describe(List<Job> jobs)
     {

@@ -26,7 +26,7 @@ public sealed class AbortedWebhookTests
         await app.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
 
         Assert.Equal(runCount, runs.Count);
-        Assert.Equal(JobState.Delivered, (await app.Jobs.GetAsync<PaymentTimeout>("a"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await app.Jobs.GetAsync<PaymentTimeout>("a"))!.Details.State);
 
         async Task RunAsync(AttemptContext context, IHttpContextAccessor http)
         {

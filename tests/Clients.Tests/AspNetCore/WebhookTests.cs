@@ -27,7 +27,7 @@ public sealed class WebhookTests : IAsyncLifetime
         var (data, context) = Assert.Single(_handler.Calls);
         Assert.Equal((42, "order/42", 1), (data.Order, context.JobId, context.Attempt));
         Assert.Equal(job.TriggerTime, context.TriggerTime);
-        Assert.Equal(JobState.Delivered, await StateOfAsync("order/42"));
+        Assert.Equal(JobState.Succeeded, await StateOfAsync("order/42"));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class WebhookTests : IAsyncLifetime
         await _app.Jobs.RedriveAsync<PaymentTimeout>("a");
         await _app.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
 
-        Assert.Equal((3, JobState.Delivered), (_handler.Calls.Count, await StateOfAsync("a")));
+        Assert.Equal((3, JobState.Succeeded), (_handler.Calls.Count, await StateOfAsync("a")));
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class SchedulerTests : IAsyncLifetime
         var message = await jobs.CancelAsync<PaymentTimeout>("order-42") switch
         {
             CancelOutcome.Won => "Thank you for your payment.",
-            CancelOutcome.Stopped or CancelOutcome.Delivered => "Your payment may have been too late.",
+            CancelOutcome.Stopped or CancelOutcome.Succeeded => "Your payment may have been too late.",
             _ => "Your order is closed.",
         };
 

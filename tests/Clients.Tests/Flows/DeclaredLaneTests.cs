@@ -28,7 +28,7 @@ public sealed class DeclaredLaneTests
         Assert.Equal(JobState.Dead, (await jobs.GiveUpAsync<Invoice>("ada", "march")).State);
         await jobs.RedriveAsync<Invoice>("ada", "march");
         await SendAsync(app, HttpStatusCode.OK);
-        Assert.Equal(JobState.Delivered, (await jobs.GetAsync<Invoice>("ada", "march"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await jobs.GetAsync<Invoice>("ada", "march"))!.Details.State);
         await jobs.ReplayAsync<Invoice>("ada", "march");
         await jobs.CancelAsync<Invoice>(lane: "ada", id: "march");
         Assert.Equal(JobState.Cancelled, (await jobs.GetAsync<Invoice>("ada", "march"))!.Details.State);

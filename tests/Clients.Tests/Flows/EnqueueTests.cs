@@ -13,7 +13,7 @@ public sealed class EnqueueTests
     [Theory]
     [InlineData(JobState.Scheduled, false)]
     [InlineData(JobState.Retrying, false)]
-    [InlineData(JobState.Delivered, true)]
+    [InlineData(JobState.Succeeded, true)]
     [InlineData(JobState.Dead, true)]
     [InlineData(JobState.Cancelled, true)]
     [InlineData(JobState.Expired, true)]
@@ -66,7 +66,7 @@ public sealed class EnqueueTests
     public async Task A_call_that_is_overtaken_after_it_has_seen_the_finished_job_changes_nothing()
     {
         await using var app = await StartAsync(new());
-        await BringToAsync(app, "a", JobState.Delivered);
+        await BringToAsync(app, "a", JobState.Succeeded);
         using var handler = new BeforePut(() => app.Jobs.EnqueueAsync(new Scan(2), "a"));
         var options = new TimeMachineOptions { Urls = { app.Cluster.Url }, Handler = handler };
         using var slow = new TimeMachineClient(options);
@@ -109,7 +109,7 @@ public sealed class EnqueueTests
     public async Task An_id_is_required_and_the_error_for_a_used_one_names_the_remedy()
     {
         await using var app = await StartAsync(new());
-        await BringToAsync(app, "a", JobState.Delivered);
+        await BringToAsync(app, "a", JobState.Succeeded);
 
         var error = await Assert.ThrowsAsync<TimeMachineException>(
             () => app.Jobs.ScheduleAsync(new Scan(1), TimeSpan.Zero, "a"));

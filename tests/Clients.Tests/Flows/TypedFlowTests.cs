@@ -45,7 +45,7 @@ public sealed class TypedFlowTests
 
         Assert.Equal([0, 1, 2], app.Cluster.Deliveries.Select(sent => sent.SentAt.Hour));
         Assert.All(app.Cluster.Deliveries, sent => Assert.Equal(("{k}index:a", null), (sent.JobId, sent.Exception)));
-        Assert.Equal(JobState.Delivered, (await app.Jobs.GetAsync<Edit>("{k}index:a"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await app.Jobs.GetAsync<Edit>("{k}index:a"))!.Details.State);
     }
 
     [Fact]

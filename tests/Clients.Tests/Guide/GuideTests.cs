@@ -57,7 +57,7 @@ public sealed partial class GuideTests(GuideShop shop) : IClassFixture<GuideShop
         shop.Mailer.IsFull = false;
         await jobs.RedriveAsync<Email>("welcome-ada");
         await shop.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
-        Assert.Equal(JobState.Delivered, (await jobs.GetAsync<Email>("welcome-ada"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await jobs.GetAsync<Email>("welcome-ada"))!.Details.State);
     }
 
     [Fact]

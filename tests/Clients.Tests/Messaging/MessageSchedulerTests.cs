@@ -66,7 +66,7 @@ public sealed class MessageSchedulerTests : IAsyncLifetime
         Assert.Equal(CancelOutcome.Won, outcome);
         Assert.Single(_app.Cluster.Deliveries);
         Assert.Equal(2, (await NextAsync()).Message.Cart);
-        Assert.Equal(CancelOutcome.Delivered, await jobs.CancelMessageAsync(kept.TokenId));
+        Assert.Equal(CancelOutcome.Succeeded, await jobs.CancelMessageAsync(kept.TokenId));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class JobTypeTests
         var job = (await app.Jobs.GetAsync<PaymentTimeout>("a"))!;
         Assert.Equal([new PaymentTimeout(42)], _inbox);
         Assert.Equal(("payment-timeout", "payment-timeout"), (delivery.Collection, delivery.Route));
-        Assert.Equal((JobState.Delivered, 42), (job.Details.State, job.Data!.Order));
+        Assert.Equal((JobState.Succeeded, 42), (job.Details.State, job.Data!.Order));
         Assert.Empty(log);
     }
 

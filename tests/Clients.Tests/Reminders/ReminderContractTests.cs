@@ -91,7 +91,7 @@ public sealed class ReminderContractTests
 
         Assert.Equal(["a: slow"], shop.Ticks.Texts);
         var schedule = await server.Client.Schedules("orleans-reminders:shop").GetAsync("bell:a:slow");
-        Assert.Equal(JobState.Delivered, Assert.Single(schedule!.FinishedJobs).State);
+        Assert.Equal(JobState.Succeeded, Assert.Single(schedule!.FinishedJobs).State);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace TimeMachine.Clients.Tests.Silos;
 public sealed class StoppedGrainTests
 {
     [Theory]
-    [InlineData(true, JobState.Delivered)]
+    [InlineData(true, JobState.Succeeded)]
     [InlineData(false, JobState.Retrying)]
     public async Task A_grain_that_was_told_to_stop_succeeds_only_if_it_says_so(bool saysDone, JobState state)
     {

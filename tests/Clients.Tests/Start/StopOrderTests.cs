@@ -31,7 +31,7 @@ public sealed class StopOrderTests
         await StopDuringJobAsync(application.Host, hasStopped: () => _events.Contains("stopped"));
 
         Assert.Equal(["job", "stopping", "stop", "stopped"], _events);
-        Assert.Equal(JobState.Delivered, (await application.ReadOldAsync()).State);
+        Assert.Equal(JobState.Succeeded, (await application.ReadOldAsync()).State);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class StopOrderTests
         await application.Host.StopAsync().WaitAsync(StartingApplication.Patience);
 
         Assert.Empty(_events);
-        Assert.NotEqual(JobState.Claimed, (await application.ReadOldAsync()).State);
+        Assert.NotEqual(JobState.Running, (await application.ReadOldAsync()).State);
     }
 
     private async Task HandleAsync(CancellationToken token)

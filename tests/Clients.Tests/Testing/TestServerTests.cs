@@ -51,7 +51,7 @@ public sealed class TestServerTests(ITestOutputHelper output) : IAsyncLifetime
         await _cluster.AdvanceAsync(TimeSpan.FromTicks(1));
 
         Assert.Equal("a", Assert.Single(_cluster.Deliveries).JobId);
-        Assert.Equal(JobState.Delivered, (await Jobs.GetAsync("a"))!.State);
+        Assert.Equal(JobState.Succeeded, (await Jobs.GetAsync("a"))!.State);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class SchedulingTests
         await app.Cluster.AdvanceAsync(2 * Hour);
 
         var job = (await app.Jobs.GetAsync<PaymentTimeout>("a"))!.Details;
-        Assert.Equal((JobState.Delivered, 2), (job.State, job.AttemptCount));
+        Assert.Equal((JobState.Succeeded, 2), (job.State, job.AttemptCount));
         Assert.Equal([new Receipt(42)], inbox);
     }
 

@@ -23,7 +23,7 @@ public sealed class HandlerTests
         Assert.Equal([0, 1], waiting.Attempts!.Select(attempt => (attempt.At - waiting.TriggerTime).Minutes));
         Assert.Equal("2", waiting.Progress);
         Assert.Equal(("postponed", "w1"), (waiting.Attempts![^1].Error, waiting.Attempts[^1].Worker));
-        Assert.Equal(JobState.Delivered, (await app.Jobs.GetAsync<Export>("a"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await app.Jobs.GetAsync<Export>("a"))!.Details.State);
     }
 
     [Fact]

@@ -37,9 +37,9 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
     [InlineData("void", JobState.Retrying)]
     [InlineData("class", JobState.Retrying)]
     [InlineData("stop reason", JobState.Retrying)]
-    [InlineData("explicit done", JobState.Delivered)]
-    [InlineData("no token", JobState.Delivered)]
-    [InlineData("context for the id", JobState.Delivered)]
+    [InlineData("explicit done", JobState.Succeeded)]
+    [InlineData("no token", JobState.Succeeded)]
+    [InlineData("context for the id", JobState.Succeeded)]
     public async Task A_return_after_a_stop_is_a_success_only_if_it_says_so_or_cannot_see_the_stop(
         string shape, JobState state)
     {
@@ -86,7 +86,7 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
 
     [Theory]
     [InlineData("task", JobState.Unknown)]
-    [InlineData("no token", JobState.Delivered)]
+    [InlineData("no token", JobState.Succeeded)]
     public async Task A_return_after_a_lost_lease_counts_only_if_the_handler_cannot_see_the_stop(
         string shape, JobState state)
     {
@@ -106,7 +106,7 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
         var host = await BeginAsync(
             builder => builder.AddJobType(HandlerOf("task"), OneAttempt).AddWorkerMiddleware<Impatience>());
 
-        await WaitForAsync(async () => (await GetAsync("a")).State != JobState.Claimed);
+        await WaitForAsync(async () => (await GetAsync("a")).State != JobState.Running);
         await host.StopAsync();
 
         Assert.Equal(JobState.Dead, (await GetAsync("a")).State);
@@ -147,7 +147,7 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
         _work.Gate.SetResult();
         await WaitForAsync(() => _work.Events.Contains("{ada}next has ended"));
 
-        Assert.Equal(JobState.Claimed, cancelled.State);
+        Assert.Equal(JobState.Running, cancelled.State);
         Assert.Equal(
             ["{ada}a has begun", "{ada}a has ended", "{ada}next has begun", "{ada}next has ended"],
             _work.Events.Where(text => text.StartsWith("{ada}", StringComparison.Ordinal)));
@@ -187,7 +187,7 @@ public sealed class StoppedHandlerTests : IAsyncLifetime
         _work.Gate.SetResult();
         await WaitForAsync(() => _work.Events.Count == 4);
 
-        Assert.Equal(JobState.Claimed, cancelled.State);
+        Assert.Equal(JobState.Running, cancelled.State);
         Assert.Equal(["a has begun", "a has ended", $"{next} has begun", $"{next} has ended"], _work.Events);
     }
 

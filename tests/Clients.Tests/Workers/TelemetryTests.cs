@@ -180,7 +180,7 @@ public sealed class TelemetryTests : IDisposable
 
         await app.Cluster.AdvanceAsync(TimeSpan.Zero);
 
-        Assert.Equal(JobState.Delivered, (await app.Jobs.GetAsync<int>("a"))!.Details.State);
+        Assert.Equal(JobState.Succeeded, (await app.Jobs.GetAsync<int>("a"))!.Details.State);
 
         static bool IsOfJob(Activity span) => span.Kind == ActivityKind.Consumer;
     }

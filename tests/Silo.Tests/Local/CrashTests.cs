@@ -43,7 +43,7 @@ public sealed class CrashTests : IDisposable
     {
         var dead = Enumerable.Range(1, jobCount).Select(static number => $"Finished: c{number} Dead");
         var done = Enumerable.Range(1, CrashingApplication.HarmlessCount)
-            .Select(static number => $"Finished: h{number} Delivered");
+            .Select(static number => $"Finished: h{number} Succeeded");
         var lines = log.Split('\n', StringSplitOptions.TrimEntries);
         Assert.Equal(
             dead.Concat(done), lines.Where(static line => line.StartsWith("Finished", StringComparison.Ordinal)));

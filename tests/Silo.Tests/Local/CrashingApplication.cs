@@ -79,7 +79,7 @@ internal static class CrashingApplication
             await timer.WaitForNextTickAsync();
             jobs = await client.Jobs("crash").ListAsync().Concat(client.Jobs("harmless").ListAsync()).ToListAsync();
         }
-        while (jobs.Exists(static job => job.State is not (JobState.Dead or JobState.Delivered)));
+        while (jobs.Exists(static job => job.State is not (JobState.Dead or JobState.Succeeded)));
 
         jobs.ForEach(static job => Console.WriteLine($"Finished: {job.Id} {job.State}"));
     }

@@ -38,8 +38,8 @@ public sealed class LocalLeaseTests : IDisposable
         await second.StartAsync();
 
         await WaitForStateAsync(second, "with-node", JobState.Retrying);
-        Assert.Equal(JobState.Claimed, await StateOfAsync(second, "living"));
-        Assert.Equal(JobState.Claimed, await StateOfAsync(second, "unproven"));
+        Assert.Equal(JobState.Running, await StateOfAsync(second, "living"));
+        Assert.Equal(JobState.Running, await StateOfAsync(second, "unproven"));
         await second.StopAsync();
     }
 

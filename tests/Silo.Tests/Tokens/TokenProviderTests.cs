@@ -119,7 +119,7 @@ public sealed class TokenProviderTests(IssuerNode node) : IClassFixture<IssuerNo
         var options = new WorkerOptions { OnError = (text, error) => _lines.Enqueue($"{text} {error}") };
         var worker = client.Worker("r", options).RunAsync(HandleAsync, stop);
         var events = client.EventsAsync(cursor: cursor, cancellationToken: stop);
-        await events.FirstAsync(static change => change.Job?.State == JobState.Delivered, stop);
+        await events.FirstAsync(static change => change.Job?.State == JobState.Succeeded, stop);
         _lines.Enqueue("event delivered");
         await worker;
     }

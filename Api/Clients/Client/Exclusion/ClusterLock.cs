@@ -97,7 +97,7 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
 
     private async Task<bool> IsRunningAsync(LockHolder holder, CancellationToken token) =>
         await client.Jobs(holder.Collection).GetAsync(holder.Id, token).ConfigureAwait(false)
-            is { State: JobState.Claimed };
+            is { State: JobState.Running };
 }
 
 /// <summary>The meta of a lock. Instances of different releases read it, so its fields never change.</summary>

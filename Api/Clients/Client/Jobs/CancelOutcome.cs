@@ -13,7 +13,9 @@ public enum CancelOutcome
     Stopped,
 
     /// <summary>The cancel was too late: the job has succeeded.</summary>
-    Delivered,
+    /// <remarks>Its JSON has the word of REST, because jobs may have stored it.</remarks>
+    [JsonStringEnumMemberName("Delivered"), FormerName("delivered")]
+    Succeeded,
 
     /// <summary>An earlier call has cancelled the job. That call may have been too late.</summary>
     AlreadyCancelled,

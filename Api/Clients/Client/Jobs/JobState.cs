@@ -1,20 +1,24 @@
 namespace TimeMachine.Client;
 
 /// <summary>The state of a job. The first three are unfinished.</summary>
+/// <remarks>REST says <c>claimed</c> for <see cref="Running"/>, and <c>delivered</c> for <see cref="Succeeded"/>. An
+/// application's JSON has these words too, because its jobs may have stored them.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<JobState>))]
 public enum JobState
 {
     /// <summary>The job waits for its trigger time.</summary>
     Scheduled,
 
-    /// <summary>An attempt is under way. The console and the manual say <i>running</i>.</summary>
-    Claimed,
+    /// <summary>An attempt is under way.</summary>
+    [JsonStringEnumMemberName("Claimed"), FormerName("claimed")]
+    Running,
 
     /// <summary>An attempt has failed, and the job waits for the next one.</summary>
     Retrying,
 
-    /// <summary>The job is done. The console and the manual say <i>succeeded</i>.</summary>
-    Delivered,
+    /// <summary>The job is done.</summary>
+    [JsonStringEnumMemberName("Delivered"), FormerName("delivered")]
+    Succeeded,
 
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead,

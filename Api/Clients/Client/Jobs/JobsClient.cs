@@ -85,7 +85,7 @@ public sealed partial class JobsClient
                     : SetOutcome.Replaced;
             }
             catch (TimeMachineException refusal)
-                when (refusal.Error is { Code: RequestError.TooLate, Details.State: JobState.Claimed })
+                when (refusal.Error is { Code: RequestError.TooLate, Details.State: JobState.Running })
             {
                 await DebounceAsync(job, null, null, cancellationToken).ConfigureAwait(false);
                 return SetOutcome.ReplacedWhileRunning;
@@ -141,7 +141,7 @@ public sealed partial class JobsClient
     public IAsyncEnumerable<Job> ListAsync(JobFilter? filter = null, CancellationToken cancellationToken = default)
     {
         var query = RestPath.QueryOf(
-            ("state", filter?.State?.ToString().ToLowerInvariant()),
+            ("state", filter?.State?.RestName()),
             ("route", filter?.Route),
             ("from", TimeConverter.TextOf(filter?.From)),
             ("to", TimeConverter.TextOf(filter?.To)));
@@ -261,7 +261,7 @@ public sealed partial class JobsClient
     private static CancelOutcome? OutcomeOf(RequestError error) => (error.Code, error.Details?.State) switch
     {
         (RequestError.JobNotFound, _) => CancelOutcome.NotFound,
-        (RequestError.Finished, JobState.Delivered) => CancelOutcome.Delivered,
+        (RequestError.Finished, JobState.Succeeded) => CancelOutcome.Succeeded,
         (RequestError.Finished, JobState.Cancelled) => CancelOutcome.AlreadyCancelled,
         (RequestError.Finished, JobState.Expired) => CancelOutcome.Expired,
         _ => null,

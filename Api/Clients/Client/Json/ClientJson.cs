@@ -11,7 +11,7 @@ namespace TimeMachine.Client;
     Converters =
     [
         typeof(TimeConverter), typeof(DurationConverter), typeof(TagsConverter), typeof(StoredRouteConverter),
-        typeof(SnakeCaseConverter<JobState>), typeof(DayConverter),
+        typeof(JobStateConverter), typeof(DayConverter),
     ])]
 [JsonSerializable(typeof(ActivitySummary))]
 [JsonSerializable(typeof(AttemptHistory))]

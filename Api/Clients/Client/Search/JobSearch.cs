@@ -46,7 +46,7 @@ public sealed record JobSearch
     [
         ("collection", Collection),
         ("route", Route),
-        ("state", States is null ? null : string.Join(',', States).ToLowerInvariant()),
+        ("state", States is null ? null : string.Join(',', States.Select(JobStates.RestName))),
         ("id_prefix", IdPrefix),
         ("lane_id", LaneId),
         ("tags", Tags is null ? null : TagsConverter.TextOf(Tags)),

@@ -5,7 +5,7 @@ namespace TimeMachine.Local;
 /// <summary>The work that a store holds in all its databases.</summary>
 internal sealed record LeftJobs(long UnfinishedCount, long DeadCount, long ScheduleCount)
 {
-    private static readonly JobState[] Unfinished = [JobState.Scheduled, JobState.Claimed, JobState.Retrying];
+    private static readonly JobState[] Unfinished = [JobState.Scheduled, JobState.Running, JobState.Retrying];
     private static readonly JobState[] Dead = [JobState.Dead, JobState.Unknown];
     private static readonly JobSearch Locks = new() { Collection = ClusterLock.Home };
 

@@ -76,7 +76,7 @@ internal static class LaneWorkloads
         await TriggerWorkloads.FinishAsync(result, recipient);
         if (herdCount > 0)
         {
-            var sent = await target.Client.CountAsync(new() { Route = Route, States = [JobState.Delivered] });
+            var sent = await target.Client.CountAsync(new() { Route = Route, States = [JobState.Succeeded] });
             result.Add("sent jobs of the long lane", sent.Total - (2 * count));
         }
 
