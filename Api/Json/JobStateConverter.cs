@@ -5,7 +5,12 @@ internal sealed class JobStateConverter : JsonConverter<JobStatus>
 {
     public static IReadOnlyDictionary<JobStatus, string> Words { get; } = Enum.GetValues<JobStatus>()
         .Where(state => state != JobStatus.None)
-        .ToDictionary(state => state, state => JsonNamingPolicy.SnakeCaseLower.ConvertName(state.ToString()));
+        .ToDictionary(state => state, state => state switch
+        {
+            JobStatus.Running => "claimed",
+            JobStatus.Succeeded => "delivered",
+            _ => JsonNamingPolicy.SnakeCaseLower.ConvertName(state.ToString()),
+        });
 
     public static string WordOf(JobStatus state) => Words.GetValueOrDefault(state, "other");
 

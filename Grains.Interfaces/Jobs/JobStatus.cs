@@ -12,13 +12,13 @@ public enum JobStatus
     Scheduled = 1,
 
     /// <summary>An attempt is committed, and has no outcome yet.</summary>
-    Claimed = 2,
+    Running = 2,
 
     /// <summary>The job waits for its next attempt.</summary>
     Retrying = 3,
 
     /// <summary>The recipient accepted the job.</summary>
-    Delivered = 4,
+    Succeeded = 4,
 
     /// <summary>The job was given up. It can be redriven.</summary>
     Dead = 5,
@@ -26,7 +26,7 @@ public enum JobStatus
     /// <summary>An at-most-once job, or a job in doubt, may or may not have arrived. It can be redriven.</summary>
     Unknown = 6,
 
-    /// <summary>The job was deleted before it was delivered.</summary>
+    /// <summary>The job was deleted before it succeeded.</summary>
     Cancelled = 7,
 
     /// <summary>The job could not be sent within <see cref="Job.ExpireAfterMs"/>.</summary>

@@ -6,7 +6,7 @@ namespace TimeMachine.Grains.Interfaces.Validation;
 public static class SearchRules
 {
     private static readonly ImmutableArray<JobStatus> Waiting = [JobStatus.Scheduled, JobStatus.Retrying];
-    private static readonly ImmutableArray<JobStatus> Unfinished = [.. Waiting, JobStatus.Claimed];
+    private static readonly ImmutableArray<JobStatus> Unfinished = [.. Waiting, JobStatus.Running];
     private static readonly ImmutableArray<JobStatus> Undelivered = [JobStatus.Dead, JobStatus.Unknown];
 
     /// <summary>Checks the conditions of a search.</summary>
@@ -65,7 +65,7 @@ public static class SearchRules
         BulkKind.Run => Waiting,
         BulkKind.Move => [JobStatus.Scheduled],
         BulkKind.Redrive => Undelivered,
-        BulkKind.Replay => [JobStatus.Delivered],
+        BulkKind.Replay => [JobStatus.Succeeded],
         _ => [],
     };
 

@@ -11,7 +11,7 @@ internal sealed class RouteActivityResponse(RouteActivity route)
     public long? Waiting => route.States?[JobStatus.Scheduled] + route.States?[JobStatus.Retrying];
 
     /// <summary>The jobs that are being sent. Absent if jobs cannot be counted.</summary>
-    public long? Open => route.States?[JobStatus.Claimed];
+    public long? Open => route.States?[JobStatus.Running];
 
     /// <summary>All dead jobs, including older ones. Absent if jobs cannot be counted.</summary>
     public long? Dead => route.States?[JobStatus.Dead];

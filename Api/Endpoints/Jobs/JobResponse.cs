@@ -123,7 +123,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
 
     long IVersioned.Version => job.Successor?.Version ?? job.Version;
 
-    private bool IsCompact => job.State is JobStatus.Delivered or JobStatus.Cancelled or JobStatus.Expired;
+    private bool IsCompact => job.State is JobStatus.Succeeded or JobStatus.Cancelled or JobStatus.Expired;
 
     private static AttemptResponse Describe(Attempt attempt) => new(
         attempt.Number,

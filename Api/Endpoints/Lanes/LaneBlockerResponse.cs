@@ -14,5 +14,5 @@ internal sealed class LaneBlockerResponse(LaneBlocker blocker)
     public int AttemptCount => blocker.AttemptCount;
 
     /// <summary>When the next attempt is due, in milliseconds since 1970. Absent during an attempt.</summary>
-    public long? NextAttemptAt => blocker.State == JobStatus.Claimed ? null : blocker.DueMs;
+    public long? NextAttemptAt => blocker.State == JobStatus.Running ? null : blocker.DueMs;
 }

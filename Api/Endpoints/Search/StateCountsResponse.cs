@@ -11,13 +11,13 @@ internal sealed class StateCountsResponse
     public long Scheduled => _counts[JobStatus.Scheduled];
 
     /// <summary>Jobs with an attempt under way.</summary>
-    public long Claimed => _counts[JobStatus.Claimed];
+    public long Claimed => _counts[JobStatus.Running];
 
     /// <summary>Jobs that wait for another attempt.</summary>
     public long Retrying => _counts[JobStatus.Retrying];
 
     /// <summary>Jobs that the recipient accepted.</summary>
-    public long Delivered => _counts[JobStatus.Delivered];
+    public long Delivered => _counts[JobStatus.Succeeded];
 
     /// <summary>Jobs that were given up.</summary>
     public long Dead => _counts[JobStatus.Dead];

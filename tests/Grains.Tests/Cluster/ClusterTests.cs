@@ -26,7 +26,7 @@ public sealed class ClusterTests
             Route = "hook",
             Meta = "{\"order\":7}"u8.ToArray(),
         })).OrThrow();
-        var job = await UntilAsync(jobs, "order-7", JobStatus.Delivered);
+        var job = await UntilAsync(jobs, "order-7", JobStatus.Succeeded);
 
         Assert.True(created.IsNew);
         Assert.Equal(created.Version, job.Version);
@@ -89,7 +89,7 @@ public sealed class ClusterTests
 
         for (var number = 0; number < 100; number++)
         {
-            await UntilAsync(jobs, $"{number}", JobStatus.Delivered);
+            await UntilAsync(jobs, $"{number}", JobStatus.Succeeded);
         }
 
         Assert.Equal(100, recipient.Requests.Select(BodyOf).Distinct().Count());
@@ -100,7 +100,7 @@ public sealed class ClusterTests
         Assert.All(
             events.GroupBy(change => change.Id, change => change.State),
             states => Assert.Matches(
-                "^Scheduled( Claimed( Scheduled| Retrying)?)+ Delivered$", string.Join(' ', states)));
+                "^Scheduled( Running( Scheduled| Retrying)?)+ Succeeded$", string.Join(' ', states)));
     }
 
     [Fact, Extended]
@@ -116,7 +116,7 @@ public sealed class ClusterTests
 
         for (var number = 0; number < 200; number++)
         {
-            await UntilAsync(jobs, $"{number}", JobStatus.Delivered);
+            await UntilAsync(jobs, $"{number}", JobStatus.Succeeded);
         }
 
         Assert.Equal(200, recipient.Requests.Select(BodyOf).Distinct().Count());
@@ -290,7 +290,7 @@ public sealed class ClusterTests
         var selector = new JobSelector();
         var events = new List<JobEvent>();
         var poll = new Poll();
-        while (events.Count(change => change.State == JobStatus.Delivered) < deliveredCount)
+        while (events.Count(change => change.State == JobStatus.Succeeded) < deliveredCount)
         {
             var page = await cluster.Client.Activity("shop").ReadAsync(selector, cursor);
             Assert.False(page.IsGap);

@@ -29,7 +29,11 @@ public sealed class ContractTests
     [Fact]
     public void States_modes_and_results_have_the_numbers_of_the_core()
     {
-        Assert.Equal(NumbersOf<JobState>(), NumbersOf<JobStatus>().Where(pair => pair.Value != 0));
+        var words = new Dictionary<string, string> { ["Claimed"] = "Running", ["Delivered"] = "Succeeded" };
+
+        Assert.Equal(
+            NumbersOf<JobState>().Select(pair => (words.GetValueOrDefault(pair.Key, pair.Key), pair.Value)),
+            NumbersOf<JobStatus>().Where(pair => pair.Value != 0).Select(pair => (pair.Key, pair.Value)));
         Assert.Equal(NumbersOf<DeliveryMode>(), NumbersOf<TimeMachine.Grains.Interfaces.Delivery>());
         Assert.Equal(NumbersOf<CancelResult>(), NumbersOf<DeleteOutcome>());
     }

@@ -86,7 +86,7 @@ internal sealed class WorkRules(Shop shop)
         var isCutShort = promise.Work.IsAtMostOnce && last is { Outcome: not WorkOutcome.Done };
         var hasCause = state switch
         {
-            JobStatus.Delivered => promise.Attempts.Exists(static attempt => attempt.Outcome == WorkOutcome.Done),
+            JobStatus.Succeeded => promise.Attempts.Exists(static attempt => attempt.Outcome == WorkOutcome.Done),
             JobStatus.Dead => promise.IsGivenUp || last?.Outcome == WorkOutcome.Dead || isCutShort,
             JobStatus.Unknown => isCutShort,
             JobStatus.Cancelled => promise.IsCancelled,

@@ -45,7 +45,7 @@ internal sealed class ChangeSteps(Shop shop)
 
     public async Task ReplayAsync()
     {
-        if (await shop.PickAsync(static job => job.State == JobStatus.Delivered) is { } job
+        if (await shop.PickAsync(static job => job.State == JobStatus.Succeeded) is { } job
             && await shop.AskAsync(JobOperation.Replay, (jobs, once) => jobs.ReplayAsync(job.Id, once))
                 is var (reply, request))
         {

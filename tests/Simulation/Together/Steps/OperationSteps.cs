@@ -22,7 +22,7 @@ internal sealed class OperationSteps(Shop shop)
     public Task RedriveAsync() => ReviveAsync(BulkKind.Redrive, ChangeSteps.IsGivenUp);
 
     public Task ReplayAsync() =>
-        ReviveAsync(BulkKind.Replay, static job => job is { State: JobStatus.Delivered, Meta.IsEmpty: false });
+        ReviveAsync(BulkKind.Replay, static job => job is { State: JobStatus.Succeeded, Meta.IsEmpty: false });
 
     public async Task CancelAsync()
     {

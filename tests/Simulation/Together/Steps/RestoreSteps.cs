@@ -57,7 +57,7 @@ internal sealed class RestoreSteps(Shop shop, ControlSteps controls)
         for (var count = 0; count < WaitsMax; count++)
         {
             await shop.ReadAllAsync();
-            if (!shop.Listed.Exists(static job => job.State == JobStatus.Claimed || job.Successor is not null))
+            if (!shop.Listed.Exists(static job => job.State == JobStatus.Running || job.Successor is not null))
             {
                 return true;
             }

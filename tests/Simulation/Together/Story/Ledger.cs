@@ -21,7 +21,7 @@ internal sealed class Ledger(Tenant tenant, Timeline timeline)
     public IReadOnlyDictionary<string, Promise> Current => _current;
 
     public static bool IsFinished(Job job) =>
-        job.State is not (JobStatus.Scheduled or JobStatus.Claimed or JobStatus.Retrying);
+        job.State is not (JobStatus.Scheduled or JobStatus.Running or JobStatus.Retrying);
 
     public static long NewestVersion(Job job) => job.Successor?.Version ?? job.Version;
 
