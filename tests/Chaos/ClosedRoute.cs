@@ -86,7 +86,7 @@ internal sealed class ClosedRoute : IDisposable
         var answered = requests.Count(static seen => seen.Manner == Manner.Answer);
         return (answered, requests.Count) switch
         {
-            (1, >= 1) when requests[^1].Manner == Manner.Answer => "delivered",
+            (1, >= 1) when requests[^1].Manner == Manner.Answer => "succeeded",
             (0, 1) when IsOnce => "unknown",
             (0, >= AttemptsMax) when !IsOnce => "dead",
             _ => "no end that may be",

@@ -27,7 +27,4 @@ internal abstract record Fault
 
     /// <summary>The request loses its key, so the node refuses it.</summary>
     public sealed record NoKey : Fault;
-
-    /// <summary>The response loses a field.</summary>
-    public sealed record Without(string Field) : Fault;
 }

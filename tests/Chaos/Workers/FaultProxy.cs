@@ -113,11 +113,6 @@ internal sealed class FaultProxy : IAsyncDisposable
 
         using var response = await _http.SendAsync(message, token);
         var text = await response.Content.ReadAsStringAsync(token);
-        if (fault is Fault.Without without && JsonNode.Parse(text) is JsonObject fields && fields.Remove(without.Field))
-        {
-            text = fields.ToJsonString();
-        }
-
         return new Fault.Page((int)response.StatusCode, $"{response.Content.Headers.ContentType}", text);
     }
 

@@ -180,6 +180,6 @@ internal static class ClientCalls
         var none = CancellationToken.None;
         await worker.PullAsync(new(Max: 1, Hour, "w"), offersReceipts: true, none, none);
         await worker.SendReceiptAsync(new(["a"], Hour, "w"), tryIndex: 0, Hour, none);
-        await worker.SettleAsync(new([new Settlement("a", Settlement.Done)]), none);
+        await worker.SettleAsync(new([new Settlement("a", Settlement.Done)], "w"), none);
     }
 }

@@ -93,7 +93,7 @@ class LeaseGuard:
     def _release(self, leases: list[str]) -> None:
         reports: list[Settlement] = [{"lease": lease, "outcome": "release"} for lease in leases]
         try:
-            results = self._calls.settle(None, reports)
+            results = self._calls.settle(reports)
         except TimeMachineError:
             results = [{"status": "unavailable"} for _ in leases]  # The worker logs the failures of its own requests.
         with self._changed:
