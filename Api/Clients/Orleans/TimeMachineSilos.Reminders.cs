@@ -30,7 +30,8 @@ public static partial class TimeMachineSilos
         AddReminderRegistry(silo.Services);
         silo.AddGrainExtension<IReminderExtension, ReminderExtension>();
         silo.Services.AddSingleton(settings).AddSingleton<ReminderStore>().AddSingleton<ReminderTicks>()
-            .AddSingleton<OrleansReminders>().AddSingleton(static services => new ReminderTransfer(services));
+            .AddSingleton<OlderReminders>().AddSingleton<OrleansReminders>()
+            .AddSingleton(static services => new ReminderTransfer(services));
         var builder = silo.Services.AddTimeMachine(static _ => { });
         foreach (var route in new[] { settings.Route, settings.FormerRoute }.OfType<string>().Distinct())
         {

@@ -27,7 +27,9 @@ internal sealed class OlderReminders(TimeMachineTestServer server)
     public async Task<Meta?> FindAsync(string key, string name) =>
         await SchedulesOf(key).GetAsync(HashOf(name)) is { } schedule ? Parse(schedule.Meta) : null;
 
-    public static Meta Parse(string json) => JsonSerializer.Deserialize<Meta>(json, JsonSerializerOptions.Web)!;
+    public Task PauseAsync(string key, string name) => SchedulesOf(key).PauseAsync(HashOf(name));
+
+    private static Meta Parse(string json) => JsonSerializer.Deserialize<Meta>(json, JsonSerializerOptions.Web)!;
 
     private static string HashOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 16);

@@ -111,30 +111,14 @@ public sealed class ReminderContractTests
         Assert.Equal(
             new Dictionary<string, string> { ["grain"] = "bell/a/b", ["reminder"] = "x_y~968e772cf168b7f17f3fbd00" },
             all[0].Tags);
-
-        // A silo of 0.2.0 must fail on such a tick, because it would otherwise drop it.
-        Assert.Null(OlderReminders.Parse(all[0].Meta).Grain);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Similar_and_unusual_names_stay_apart_also_if_the_node_cannot_filter(bool isOlderNode)
+    [Fact]
+    public async Task Similar_and_unusual_names_stay_apart()
     {
         string[] texts = ["a", "a:", "a:a", "a_a", "{a}", "..", "é😀\n", new('x', 300), new('x', 301)];
-        using var requests = new Requests();
         await using var server = await TimeMachineTestServer.StartAsync();
-        await using var shop = await BellService.StartAsync(
-            server, "shop", silo => requests.AddTo(silo.UseTimeMachineReminders()));
-        requests.Before = request =>
-        {
-            // A node refuses each parameter that it does not know.
-            var address = request.RequestUri!.OriginalString;
-            request.RequestUri = isOlderNode && address.Contains("id_prefix", StringComparison.Ordinal)
-                ? new Uri(address + "&unknown=1")
-                : request.RequestUri;
-            return Task.CompletedTask;
-        };
+        await using var shop = await BellService.StartAsync(server);
 
         await Task.WhenAll(texts.SelectMany(key => texts.Select(name => shop.Bell(key).SetAsync(name, Hour, Hour))));
 

@@ -149,8 +149,12 @@ public sealed class ReminderTransferTests : IAsyncLifetime
     [InlineData(true)]
     public async Task An_export_keeps_what_a_grain_does_meanwhile(bool isUpdate)
     {
+        await using (var before = await BellService.StartAsync(_server))
+        {
+            await before.Bell("a").SetAsync("x", Hour, Hour);
+        }
+
         await StartAsync(prefersOrleansTable: true);
-        await new OlderReminders(_server).RegisterAsync("a", "x", Hour);
         var bell = _shop.Bell("a");
         _requests.BeforeChange(1, async () =>
             await (isUpdate ? bell.SetAsync("x", Hour, 9 * Hour) : bell.ClearAsync((await bell.GetAsync("x"))!)));

@@ -3,7 +3,7 @@ using Orleans.Metadata;
 namespace TimeMachine.Orleans;
 
 /// <summary>Finds out whether the other silos run this provider. During a rolling deployment, some may still run
-/// release 0.2.0 or Orleans' own provider.</summary>
+/// Orleans' own provider.</summary>
 internal sealed class ReminderHosts(IClusterManifestProvider cluster)
 {
     private const string Property = "timemachine-reminders";

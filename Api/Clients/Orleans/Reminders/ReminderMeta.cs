@@ -10,7 +10,7 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Service { get; init; }
 
-    /// <summary>Whether an import has only reserved the id. Such a schedule is no reminder yet.</summary>
+    /// <summary>Whether a move has only reserved the id. Such a schedule is no reminder yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReserved { get; init; }
 
@@ -26,7 +26,7 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
     public static ReminderMeta Of(ReminderEntry row) => new(
         GrainIdText.Of(row.GrainId), row.ReminderName, DateTime.SpecifyKind(row.StartAt, DateTimeKind.Utc), row.Period);
 
-    /// <summary>Reads both forms of <see cref="ToJson"/>.</summary>
+    /// <summary>Reads the form of <see cref="ToJson"/>, and the flat one of release 0.2.0.</summary>
     public static ReminderMeta Parse(string json)
     {
         using var document = JsonDocument.Parse(json);
@@ -36,13 +36,7 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
             ?? throw new JsonException("The meta is null, and not a reminder.");
     }
 
-    /// <summary>A silo of 0.2.0 would drop the tick of a reminder that it cannot find. It fails on the nested form
-    /// instead, so the tick is repeated.</summary>
-    public string ToJson(bool isNested)
-    {
-        var json = JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
-        return isNested ? $$"""{"reminder":{{json}}}""" : json;
-    }
+    public string ToJson() => $$"""{"reminder":{{JsonSerializer.Serialize(this, JsonSerializerOptions.Web)}}}""";
 
     /// <summary>Returns the first tick at or after a time; the last possible time if there is none.</summary>
     public DateTimeOffset NextTick(DateTimeOffset now)

@@ -1,12 +1,16 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace TimeMachine.Orleans;
 
 /// <summary>Turns the names of services, grains and reminders into those of the cluster, which are limited. Stored
 /// reminders depend on these rules.</summary>
-internal static class ReminderNames
+internal static partial class ReminderNames
 {
+    /// <summary>The console and <c>tm</c> recognize reminders by this beginning of their collection.</summary>
+    public const string CollectionPrefix = "orleans-reminders:";
+
     /// <summary>Three parts and two colons make an id of at most 200 characters.</summary>
     private const int TypeCharsMax = 50;
     private const int PartCharsMax = 74;
@@ -14,8 +18,7 @@ internal static class ReminderNames
     private const int OlderHashChars = 32;
     private const int TagCharsMax = 128;
 
-    /// <summary>The console and <c>tm</c> recognize reminders by the beginning of this name.</summary>
-    public static string CollectionOf(string service) => $"orleans-reminders:{PartOf(service, PartCharsMax)}";
+    public static string CollectionOf(string service) => CollectionPrefix + PartOf(service, PartCharsMax);
 
     /// <summary>Returns the beginning of the ids of a grain's reminders, such as <c>order:42:</c>.</summary>
     public static string PrefixOf(GrainId grain) =>
@@ -23,8 +26,10 @@ internal static class ReminderNames
 
     public static string IdOf(GrainId grain, string name) => PrefixOf(grain) + PartOf(name, PartCharsMax);
 
-    /// <summary>Returns the collection in which release 0.2.0 stores a grain's reminders.</summary>
+    /// <summary>Returns the collection in which release 0.2.0 stored a grain's reminders.</summary>
     public static string OlderCollectionOf(GrainId grain) => $"reminders-{HashOf($"{grain}")[..OlderHashChars]}";
+
+    public static bool IsOlder(string? collection) => collection is not null && OlderCollection().IsMatch(collection);
 
     public static string OlderIdOf(string name) => HashOf(name)[..OlderHashChars];
 
@@ -33,6 +38,9 @@ internal static class ReminderNames
         ["grain"] = TagOf($"{meta.GrainId}"),
         ["reminder"] = TagOf(meta.Name),
     };
+
+    [GeneratedRegex("^reminders-[0-9a-f]{32}$")]
+    private static partial Regex OlderCollection();
 
     /// <summary>Keeps a short and plain text. Any other gets a hash, so that different texts stay different.</summary>
     private static string PartOf(string text, int charsMax)

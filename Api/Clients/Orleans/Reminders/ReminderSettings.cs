@@ -11,10 +11,6 @@ public sealed class ReminderSettings
     /// until its grain registers it again. Default: none.</summary>
     public string? FormerRoute { get; set; }
 
-    /// <summary>Whether the reminders that release 0.2.0 stored without a <c>ServiceId</c> belong to this service.
-    /// Default: true.</summary>
-    public bool OwnsOlderReminders { get; set; } = true;
-
     /// <summary>Whether new reminders go to Orleans' reminder table, as an export requires. Default: false.</summary>
     public bool PrefersOrleansTable { get; set; }
 

@@ -5,8 +5,7 @@ using Orleans.Reminders;
 
 namespace TimeMachine.Orleans;
 
-/// <summary>Stores the reminders of one service as schedules in one collection. Those that release 0.2.0 stored stay
-/// in the collections of their grains, where its silos find them.</summary>
+/// <summary>Stores the reminders of one service as schedules in one collection.</summary>
 internal sealed class ReminderStore(
     TimeMachineClient client, ReminderSettings settings, IOptions<ClusterOptions> cluster, IServiceProvider services)
 {
@@ -27,81 +26,79 @@ internal sealed class ReminderStore(
 
     public string Service => cluster.Value.ServiceId;
 
+    private SchedulesClient Schedules => client.Schedules(_collection);
+
     public static DateTimeOffset RoundUp(DateTimeOffset time) => DateTimeOffset.FromUnixTimeMilliseconds(
         time.AddTicks(TimeSpan.TicksPerMillisecond - 1).ToUnixTimeMilliseconds());
 
-    public bool Owns(ReminderMeta meta) => meta.Service is null ? settings.OwnsOlderReminders : meta.Service == Service;
-
-    /// <summary>Returns the valid registration of a reminder; null if it has none.</summary>
+    /// <summary>Returns the registration of a reminder; null if it has none.</summary>
     public async Task<StoredReminder?> FindAsync(GrainId grain, string name, CancellationToken token) =>
-        (await ReadAsync(grain, name, token).ConfigureAwait(false)).Find(static one => !one.Meta.IsReserved);
+        await ReadAsync(grain, name, token).ConfigureAwait(false) is { Meta.IsReserved: false } stored ? stored : null;
 
-    /// <summary>Returns all schedules of a reminder, the valid one first. There are two only if a silo of 0.2.0 has
-    /// registered it again without finding it.</summary>
-    public async Task<List<StoredReminder>> ReadAsync(GrainId grain, string name, CancellationToken token)
-    {
-        bool[] places = settings.OwnsOlderReminders ? [true, false] : [false];
-        var found = await Task.WhenAll(places.Select(isOlder => ReadAtAsync(grain, name, isOlder, token)))
-            .ConfigureAwait(false);
-        return [.. found.OfType<StoredReminder>().Where(one => Owns(one.Meta))];
-    }
+    /// <summary>Returns the registration of a reminder, or its reservation; null if it has neither.</summary>
+    public async Task<StoredReminder?> ReadAsync(GrainId grain, string name, CancellationToken token) =>
+        await Schedules.GetAsync(ReminderNames.IdOf(grain, name), token).ConfigureAwait(false) is { } schedule
+            ? new StoredReminder(ReminderMeta.Parse(schedule.Meta), schedule.Version)
+            : null;
 
-    /// <summary>Returns whether this service may create a reminder where silos of 0.2.0 look for it.</summary>
-    public async Task<bool> IsOlderPlaceFreeAsync(GrainId grain, string name, CancellationToken token) =>
-        settings.OwnsOlderReminders
-        && await ReadAtAsync(grain, name, isOlder: true, token).ConfigureAwait(false) is null;
+    /// <summary>Like <see cref="ReadAsync"/>, but reserves the id if it is free.</summary>
+    /// <returns>Null if another process has taken the id meanwhile.</returns>
+    public async Task<StoredReminder?> ReadOrReserveAsync(ReminderMeta meta, CancellationToken token) =>
+        await ReadAsync(meta.GrainId, meta.Name, token).ConfigureAwait(false)
+        ?? await TryPutAsync(meta with { IsReserved = true }, new() { IfAbsent = true }, token).ConfigureAwait(false);
 
     /// <summary>Lists the reminders of a grain, or of the whole service.</summary>
-    public async Task<List<ReminderMeta>> ListAsync(GrainId? grain, CancellationToken token)
-    {
-        var prefix = grain is { } one ? ReminderNames.PrefixOf(one) : null;
-        var current = _lists.ReadAsync(_collection, prefix, token);
-        var older = settings.OwnsOlderReminders
-            ? _lists.ReadOlderAsync(grain, token)
-            : Task.FromResult(new List<ReminderMeta>());
-        var both = await Task.WhenAll(older, current).ConfigureAwait(false);
-        var valid = both.SelectMany(static list => list).Where(meta => Owns(meta) && !meta.IsReserved);
-        return [.. valid.DistinctBy(static meta => (meta.Grain, meta.Name))];
-    }
+    public ValueTask<List<ReminderMeta>> ListAsync(GrainId? grain, CancellationToken token) =>
+        _lists.ReadAsync(_collection, grain is { } one ? ReminderNames.PrefixOf(one) : null, token)
+            .Select(static schedule => ReminderMeta.Parse(schedule.Meta))
+            .Where(static meta => !meta.IsReserved)
+            .ToListAsync(token);
 
     /// <summary>Stores a grain's registration. Its first tick comes even if its time has just passed.</summary>
-    public async Task RegisterAsync(ReminderMeta meta, bool isOlder, CancellationToken token)
+    public async Task RegisterAsync(ReminderMeta meta, CancellationToken token)
     {
-        var (collection, id) = PlaceOf(meta.GrainId, meta.Name, isOlder);
-        var schedules = client.Schedules(collection);
-        var stored = await schedules.PutAsync(SpecOf(meta, isOlder, meta.First), null, token).ConfigureAwait(false);
-        if (stored.Next is not [{ At: var next }, ..] || next > meta.First)
-        {
-            // The first time may have passed while the request was on its way. A time gets only one job.
-            await BackfillAsync(schedules, id, meta.First, token).ConfigureAwait(false);
-        }
-
-        await CancelOldTicksAsync(collection, stored, token).ConfigureAwait(false);
+        var stored = await Schedules.PutAsync(SpecOf(meta, meta.First), null, token).ConfigureAwait(false);
+        await CatchUpAsync(stored, meta.First, token).ConfigureAwait(false);
+        await CancelOldTicksAsync(stored, token).ConfigureAwait(false);
     }
 
     /// <summary>Stores a reminder from its next tick on. A reservation never ticks.</summary>
     /// <returns>Null if the condition does not hold.</returns>
     public async Task<StoredReminder?> TryPutAsync(ReminderMeta meta, ChangeOptions condition, CancellationToken token)
     {
-        var spec = SpecOf(meta, isOlder: false, meta.IsReserved ? StartMax : meta.NextTick(Time.GetUtcNow()));
-        try
-        {
-            var stored = await client.Schedules(_collection).PutAsync(spec, condition, token).ConfigureAwait(false);
-            return new StoredReminder(meta, stored.Version, IsOlder: false);
-        }
-        catch (TimeMachineException refusal) when (refusal.Code == VersionMismatch)
-        {
-            return null;
-        }
+        var spec = SpecOf(meta, meta.IsReserved ? StartMax : meta.NextTick(Time.GetUtcNow()));
+        var stored = await TryPutAsync(spec, condition, token).ConfigureAwait(false);
+        return stored is null ? null : new StoredReminder(meta, stored.Version);
     }
 
-    /// <summary>Deletes one version of a schedule; false if it was changed or deleted before.</summary>
-    public async Task<bool> TryDeleteAsync(StoredReminder stored, CancellationToken token)
+    /// <summary>Continues a reminder's schedule from another collection, with its next time or its pause.</summary>
+    /// <returns>False if the condition does not hold.</returns>
+    public async Task<bool> TryContinueAsync(Schedule other, ChangeOptions condition, CancellationToken token)
     {
-        var (collection, id) = PlaceOf(stored.Meta.GrainId, stored.Meta.Name, stored.IsOlder);
+        var meta = ReminderMeta.Parse(other.Meta);
+        var start = other.Next is [var next, ..] ? next.At : meta.NextTick(Time.GetUtcNow());
+        if (await TryPutAsync(SpecOf(meta, start), condition, token).ConfigureAwait(false) is not { } stored)
+        {
+            return false;
+        }
+
+        await (other.State == ScheduleState.Paused
+            ? Schedules.PauseAsync(stored.Id!, cancellationToken: token)
+            : CatchUpAsync(stored, start, token)).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Deletes one version of a reminder; false if it was changed or deleted before.</summary>
+    public Task<bool> TryDeleteAsync(StoredReminder stored, CancellationToken token) =>
+        TryDeleteAsync(_collection, ReminderNames.IdOf(stored.Meta.GrainId, stored.Meta.Name), stored.Version, token);
+
+    /// <summary>Deletes one version of a schedule; false if it was changed or deleted before.</summary>
+    public async Task<bool> TryDeleteAsync(string collection, string id, long version, CancellationToken token)
+    {
         try
         {
-            return await client.Schedules(collection).DeleteAsync(id, stored.IfUnchanged, token).ConfigureAwait(false);
+            return await client.Schedules(collection).DeleteAsync(id, new() { IfVersion = version }, token)
+                .ConfigureAwait(false);
         }
         catch (TimeMachineException refusal) when (refusal.Code == VersionMismatch)
         {
@@ -109,26 +106,26 @@ internal sealed class ReminderStore(
         }
     }
 
-    private (string Collection, string Id) PlaceOf(GrainId grain, string name, bool isOlder) => isOlder
-        ? (ReminderNames.OlderCollectionOf(grain), ReminderNames.OlderIdOf(name))
-        : (_collection, ReminderNames.IdOf(grain, name));
-
-    private async Task<StoredReminder?> ReadAtAsync(GrainId grain, string name, bool isOlder, CancellationToken token)
+    private async Task<Schedule?> TryPutAsync(ScheduleSpec spec, ChangeOptions condition, CancellationToken token)
     {
-        var (collection, id) = PlaceOf(grain, name, isOlder);
-        return await client.Schedules(collection).GetAsync(id, token).ConfigureAwait(false) is { } schedule
-            ? new StoredReminder(ReminderMeta.Parse(schedule.Meta), schedule.Version, isOlder)
-            : null;
+        try
+        {
+            return await Schedules.PutAsync(spec, condition, token).ConfigureAwait(false);
+        }
+        catch (TimeMachineException refusal) when (refusal.Code == VersionMismatch)
+        {
+            return null;
+        }
     }
 
-    private ScheduleSpec SpecOf(ReminderMeta meta, bool isOlder, DateTimeOffset start)
+    private ScheduleSpec SpecOf(ReminderMeta meta, DateTimeOffset start)
     {
         var period = meta.Period < PeriodMax ? meta.Period : PeriodMax;
         return new ScheduleSpec
         {
-            Id = PlaceOf(meta.GrainId, meta.Name, isOlder).Id,
+            Id = ReminderNames.IdOf(meta.GrainId, meta.Name),
             Route = settings.Route,
-            Meta = (meta with { Service = Service }).ToJson(isNested: !isOlder),
+            Meta = (meta with { Service = Service }).ToJson(),
             Tags = ReminderNames.TagsOf(meta),
             Every = period,
             StartAt = start < StartMax ? RoundUp(start) : StartMax,
@@ -140,14 +137,20 @@ internal sealed class ReminderStore(
         };
     }
 
+    /// <summary>The first time may have passed while the request was on its way. A time gets only one job.</summary>
+    private Task CatchUpAsync(Schedule stored, DateTimeOffset first, CancellationToken token) =>
+        stored.Next is [var next, ..] && next.At <= first
+            ? Task.CompletedTask
+            : BackfillAsync(stored.Id!, first, token);
+
     /// <summary>A node whose clock is behind the leader's refuses the time until it has reached it too.</summary>
-    private async Task BackfillAsync(SchedulesClient schedules, string id, DateTimeOffset at, CancellationToken token)
+    private async Task BackfillAsync(string id, DateTimeOffset at, CancellationToken token)
     {
         for (var tries = 1; ; tries++)
         {
             try
             {
-                await schedules.BackfillAsync(id, at, at, token).ConfigureAwait(false);
+                await Schedules.BackfillAsync(id, at, at, token).ConfigureAwait(false);
                 return;
             }
             catch (TimeMachineException error) when (error.Error.Details?.Field == "to" && tries < BackfillTriesMax)
@@ -158,9 +161,9 @@ internal sealed class ReminderStore(
     }
 
     /// <summary>The new ticks would otherwise wait for the backoff of a failed tick from before the update.</summary>
-    private async Task CancelOldTicksAsync(string collection, Schedule schedule, CancellationToken token)
+    private async Task CancelOldTicksAsync(Schedule schedule, CancellationToken token)
     {
-        var jobs = client.Jobs(collection);
+        var jobs = client.Jobs(_collection);
         foreach (var id in schedule.OpenJobs)
         {
             if (await jobs.GetAsync(id, token).ConfigureAwait(false) is { State: JobState.Retrying, Meta: { } meta }

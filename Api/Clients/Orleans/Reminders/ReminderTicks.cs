@@ -2,7 +2,7 @@ namespace TimeMachine.Orleans;
 
 /// <summary>Passes the jobs of reminders to their grains.</summary>
 internal sealed class ReminderTicks(
-    ReminderStore store, ReminderHosts hosts, IGrainFactory grains, OrleansReminders orleans)
+    ReminderStore store, OlderReminders older, ReminderHosts hosts, IGrainFactory grains, OrleansReminders orleans)
 {
     /// <summary>Calls the grain of a due tick, unless its reminder was changed or removed.</summary>
     public async Task<JobOutcome> TickAsync(PulledJob job, CancellationToken token)
@@ -14,7 +14,7 @@ internal sealed class ReminderTicks(
 
         var meta = ReminderMeta.Parse(job.Meta);
         var grain = meta.GrainId;
-        if (!store.Owns(meta))
+        if (meta.Service is { } service && service != store.Service)
         {
             return JobOutcome.Decline.Because(
                 $"The tick is not for the service '{store.Service}'. Give each service its own route.");
@@ -23,6 +23,12 @@ internal sealed class ReminderTicks(
         if (!hosts.IsKnown(grain))
         {
             return JobOutcome.Decline.Because($"No silo of the service '{store.Service}' has the grain {grain}.");
+        }
+
+        // A restore, or a silo of 0.5.0, may have written the older place after the search.
+        if (ReminderNames.IsOlder(job.Collection))
+        {
+            await older.MoveAsync(grain, meta.Name, token).ConfigureAwait(false);
         }
 
         var stored = await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false);

@@ -9,6 +9,7 @@ public sealed class ReminderTransfer
     private const int ParallelMax = 32;
 
     private readonly ReminderStore _store;
+    private readonly OlderReminders _older;
     private readonly OrleansReminders _orleans;
     private readonly ReminderHosts _hosts;
     private readonly ReminderSettings _settings;
@@ -16,6 +17,7 @@ public sealed class ReminderTransfer
     internal ReminderTransfer(IServiceProvider services)
     {
         _store = services.GetRequiredService<ReminderStore>();
+        _older = services.GetRequiredService<OlderReminders>();
         _orleans = services.GetRequiredService<OrleansReminders>();
         _hosts = services.GetRequiredService<ReminderHosts>();
         _settings = services.GetRequiredService<ReminderSettings>();
@@ -29,6 +31,7 @@ public sealed class ReminderTransfer
     public async Task<int> ImportAsync(CancellationToken cancellationToken = default)
     {
         CheckSettings(prefersOrleansTable: false);
+        await _older.MoveAllAsync(cancellationToken).ConfigureAwait(false);
         var rows = await _orleans.ReadAllAsync(cancellationToken).ConfigureAwait(false);
         if (rows.Find(static row => row.Period < ReminderStore.PeriodMin) is { } quick)
         {
@@ -48,10 +51,8 @@ public sealed class ReminderTransfer
     public async Task<int> ExportAsync(CancellationToken cancellationToken = default)
     {
         CheckSettings(prefersOrleansTable: true);
+        await _older.MoveAllAsync(cancellationToken).ConfigureAwait(false);
         var all = await _store.ListAsync(grain: null, cancellationToken).ConfigureAwait(false);
-
-        // A reminder of 0.2.0 with an unknown class belongs to another service.
-        all.RemoveAll(meta => meta.Service is null && !_hosts.IsKnown(meta.GrainId));
         return await MoveAsync(all, ExportOneAsync, cancellationToken).ConfigureAwait(false);
     }
 
@@ -77,7 +78,7 @@ public sealed class ReminderTransfer
         {
             throw new InvalidOperationException(
                 $"A silo with the class of {early.Grain} has another provider of reminders. All silos must call "
-                + "UseTimeMachineReminders of this release, after they have registered Orleans' provider.");
+                + "UseTimeMachineReminders, after they have registered Orleans' provider.");
         }
 
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = token };
@@ -100,9 +101,7 @@ public sealed class ReminderTransfer
     private async Task<bool> TryImportAsync(ReminderMeta listed, CancellationToken token)
     {
         var grain = listed.GrainId;
-        var stored = (await _store.ReadAsync(grain, listed.Name, token).ConfigureAwait(false)).FirstOrDefault();
-        stored ??= await _store.TryPutAsync(listed with { IsReserved = true }, new() { IfAbsent = true }, token)
-            .ConfigureAwait(false);
+        var stored = await _store.ReadOrReserveAsync(listed, token).ConfigureAwait(false);
         if (stored is { Meta.IsReserved: true })
         {
             if (await _orleans.FindAsync(grain, listed.Name, token).ConfigureAwait(false) is not { } row)
@@ -128,17 +127,17 @@ public sealed class ReminderTransfer
     {
         var grain = listed.GrainId;
         ReminderMeta? written = null;
-        while (await _store.ReadAsync(grain, listed.Name, token).ConfigureAwait(false) is [.., var last] all)
+        while (await _store.ReadAsync(grain, listed.Name, token).ConfigureAwait(false) is { } stored)
         {
-            if (all.Count > 1 || last.Meta.IsReserved)
+            if (stored.Meta.IsReserved)
             {
-                await _store.TryDeleteAsync(last, token).ConfigureAwait(false);
+                await _store.TryDeleteAsync(stored, token).ConfigureAwait(false);
                 continue;
             }
 
-            written = last.Meta;
+            written = stored.Meta;
             await _orleans.RestoreAsync(written, _store.Time.GetUtcNow(), token).ConfigureAwait(false);
-            if (await _store.TryDeleteAsync(last, token).ConfigureAwait(false))
+            if (await _store.TryDeleteAsync(stored, token).ConfigureAwait(false))
             {
                 return;
             }

@@ -7,7 +7,8 @@ namespace TimeMachine.Orleans;
 /// <remarks>A reminder that moves is written to its new place before it leaves the old one. So each method looks at the
 /// old place first.</remarks>
 internal sealed class ScheduledReminders(
-    ReminderStore store, OrleansReminders orleans, ReminderHosts hosts, ReminderSettings settings) : IReminderRegistry
+    ReminderStore store, OlderReminders older, OrleansReminders orleans, ReminderHosts hosts, ReminderSettings settings)
+    : IReminderRegistry
 {
     public Task<IGrainReminder> RegisterOrUpdateReminder(
         GrainId callingGrainId, string reminderName, TimeSpan dueTime, TimeSpan period) =>
@@ -38,12 +39,13 @@ internal sealed class ScheduledReminders(
     {
         ArgumentNullException.ThrowIfNull(reminder);
         var grain = reminder is Reminder { Grain: { } owner } ? GrainIdText.Parse(owner) : callingGrainId;
+        await older.PrepareAsync(grain, reminder.ReminderName, cancellationToken).ConfigureAwait(false);
         if (orleans.HasTable)
         {
             await RemoveRowAsync(grain, reminder, cancellationToken).ConfigureAwait(false);
         }
 
-        await DeleteSchedulesAsync(grain, reminder, cancellationToken).ConfigureAwait(false);
+        await DeleteScheduleAsync(grain, reminder, cancellationToken).ConfigureAwait(false);
         if (settings.PrefersOrleansTable)
         {
             await orleans.RemoveAsync(grain, reminder.ReminderName, cancellationToken).ConfigureAwait(false);
@@ -57,6 +59,7 @@ internal sealed class ScheduledReminders(
         GrainId callingGrainId, string reminderName, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(reminderName);
+        await older.PrepareAsync(callingGrainId, reminderName, cancellationToken).ConfigureAwait(false);
         var row = await orleans.GetAsync(callingGrainId, reminderName, cancellationToken).ConfigureAwait(false);
         if (await store.FindAsync(callingGrainId, reminderName, cancellationToken).ConfigureAwait(false) is { } stored)
         {
@@ -73,6 +76,7 @@ internal sealed class ScheduledReminders(
 
     public async Task<List<IGrainReminder>> GetReminders(GrainId callingGrainId, CancellationToken cancellationToken)
     {
+        await older.PrepareAsync(callingGrainId, name: null, cancellationToken).ConfigureAwait(false);
         var rows = await orleans.ListAsync(callingGrainId, cancellationToken).ConfigureAwait(false);
         var stored = await store.ListAsync(callingGrainId, cancellationToken).ConfigureAwait(false);
         if (settings.PrefersOrleansTable)
@@ -84,7 +88,7 @@ internal sealed class ScheduledReminders(
         return [.. all.DistinctBy(static handle => handle.ReminderName)];
     }
 
-    /// <summary>Only a handle of this release says which registration it belongs to.</summary>
+    /// <summary>A handle that release 0.2.0 stored does not say which registration it belongs to.</summary>
     private static void CheckHandle(IGrainReminder handle, ReminderMeta? current)
     {
         if (handle is Reminder { Timing: { } timing } && current is { IsReserved: false } && current.Timing != timing)
@@ -99,16 +103,14 @@ internal sealed class ScheduledReminders(
     private async Task<IGrainReminder> RegisterAsync(ReminderMeta meta, TimeSpan dueTime, CancellationToken token)
     {
         var grain = meta.GrainId;
-        var isMixed = !hosts.AreCurrent(grain);
-        var stored = await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false);
-        if (stored is null && orleans.HasTable && (isMixed || settings.PrefersOrleansTable))
+        await older.PrepareAsync(grain, meta.Name, token).ConfigureAwait(false);
+        if (orleans.HasTable && (!hosts.AreCurrent(grain) || settings.PrefersOrleansTable)
+            && await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false) is null)
         {
             return await orleans.RegisterAsync(meta, dueTime, token).ConfigureAwait(false);
         }
 
-        var isOlder = stored?.IsOlder
-            ?? (isMixed && await store.IsOlderPlaceFreeAsync(grain, meta.Name, token).ConfigureAwait(false));
-        await store.RegisterAsync(meta, isOlder, token).ConfigureAwait(false);
+        await store.RegisterAsync(meta, token).ConfigureAwait(false);
         if (!settings.PrefersOrleansTable)
         {
             await orleans.RemoveAsync(grain, meta.Name, token).ConfigureAwait(false);
@@ -131,13 +133,12 @@ internal sealed class ScheduledReminders(
         await orleans.RemoveAsync(grain, name, token).ConfigureAwait(false);
     }
 
-    /// <summary>Deletes the valid schedule last, so that a failure cannot make an earlier one valid again.</summary>
-    private async Task DeleteSchedulesAsync(GrainId grain, IGrainReminder handle, CancellationToken token)
+    private async Task DeleteScheduleAsync(GrainId grain, IGrainReminder handle, CancellationToken token)
     {
-        while (await store.ReadAsync(grain, handle.ReminderName, token).ConfigureAwait(false) is [.., var last] all)
+        while (await store.ReadAsync(grain, handle.ReminderName, token).ConfigureAwait(false) is { } stored)
         {
-            CheckHandle(handle, all[0].Meta);
-            if (await store.TryDeleteAsync(last, token).ConfigureAwait(false) && all.Count == 1)
+            CheckHandle(handle, stored.Meta);
+            if (await store.TryDeleteAsync(stored, token).ConfigureAwait(false))
             {
                 return;
             }
