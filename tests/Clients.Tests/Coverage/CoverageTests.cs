@@ -45,6 +45,7 @@ public sealed class CoverageTests
         ("A cancel returns an enum. The cancelled job has both.", ["JobDeletion.version", "JobDeletion.attempts"]),
         ("A worker has nothing left to do for a settled job.", ["LeaseResult.state"]),
         ("It reports a malformed header, which this client never sends.", ["PulledJobs.warning"]),
+        ("Each node sends the same value.", ["PulledJobs.protocol", "PulledJobs.accepts_trace_ids"]),
     ];
 
     private static readonly (string Reason, string[] Names)[] ParametersLeftOut =

@@ -34,6 +34,9 @@ internal sealed class HandlerMethod
         }
     }
 
+    /// <summary>Null for a lambda.</summary>
+    private Type? Class { get; init; }
+
     /// <exception cref="ArgumentException">The end of the handler's work cannot be seen.</exception>
     [RequiresUnreferencedCode(UsesReflection)]
     public static HandlerMethod Of(Type job, Delegate handler)
@@ -55,7 +58,10 @@ internal sealed class HandlerMethod
             ? typeof(JobHandler<TJob>).GetMethod(nameof(JobHandler<>.HandleAsync))!
             : FindMethod(typeof(TJob), handler);
         RequireResult(typeof(TJob), method);
-        return new(typeof(TJob), method, method.GetParameters(), services => services.GetRequiredService(handler));
+        return new(typeof(TJob), method, method.GetParameters(), services => services.GetRequiredService(handler))
+        {
+            Class = handler,
+        };
     }
 
     /// <summary>The delegate of an extension method has already bound that method's first parameter.</summary>
@@ -67,8 +73,15 @@ internal sealed class HandlerMethod
     public IEnumerable<string> FindProblems(IServiceProvider services) =>
         _services.Select(parameter => parameter.FindProblem(services)).OfType<string>();
 
-    /// <summary>Returns a handler that takes its services from the scope of one attempt.</summary>
-    public JobHandler<T> In<T>(IServiceProvider scope) => new ScopedHandler<T>(this, scope);
+    /// <summary>Registers a handler that takes its services from the scope of one attempt.</summary>
+    public void AddTo<T>(IServiceCollection services)
+    {
+        // If the class is that service itself, the application registers it. A wrapper would call itself.
+        if (Class != typeof(JobHandler<T>))
+        {
+            services.AddScoped<JobHandler<T>>(scope => new ScopedHandler<T>(this, scope));
+        }
+    }
 
     [RequiresUnreferencedCode(UsesReflection)]
     private static MethodInfo InvokeOf(Delegate handler) => handler.GetType().GetMethod(nameof(Action.Invoke))!;

@@ -88,7 +88,7 @@ public sealed partial class TimeMachineBuilder
         }
 
         DeclareRoute(name, route, keepsDelivered: true);
-        Services.AddScoped(scope => handler.In<TJob>(scope));
+        handler.AddTo<TJob>(Services);
         Services.AddSingleton(new HandlerCheck(typeof(TJob), handler.FindProblems));
         NoteHandler<TJob>();
         var worker = options.Worker ?? new();
