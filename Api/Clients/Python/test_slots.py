@@ -29,8 +29,7 @@ class BusyTests(NodeTests):
 class SuspectTests(NodeTests):
     def test_a_second_suspect_job_is_declined_without_a_receipt_and_each_lapse_is_logged(self) -> None:
         self.patch("receipts.FIRST_TRY_MAX", PATIENCE)
-        pulls = [{"jobs": [job_of(name, suspect=True, lapses=2) for name in "ab"],
-                  "awaits_receipts": True}]
+        pulls = [{"jobs": [job_of(name, suspect=True, lapses=2) for name in "ab"], "awaits_receipts": True}]
         self.node.responses["pull"] = lambda body: (200, pulls.pop()) if pulls else self.node.pull(body)
         with self.assertLogs("time_machine_client") as logs:
             self.work(lambda *_: None)

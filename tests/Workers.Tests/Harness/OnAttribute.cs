@@ -14,6 +14,8 @@ public sealed class OnAttribute(WorkerKind workers) : DataAttribute
 
     public WorkerKind Workers => workers;
 
+    public override bool SupportsDiscoveryEnumeration() => true;
+
     public override ValueTask<IReadOnlyCollection<ITheoryDataRow>> GetData(
         MethodInfo testMethod, DisposalTracker disposalTracker) =>
         new([.. Enum.GetValues<WorkerKind>().Where(IsChosen).Select(RowOf)]);
