@@ -26,7 +26,7 @@ public sealed class OlderReminderTests
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         do
         {
-            await Task.Delay(10, patience.Token);
+            patience.Token.ThrowIfCancellationRequested();
             paths.Clear();
             await shop.Bell("b").GetAsync("x");
         }
