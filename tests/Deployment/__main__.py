@@ -29,7 +29,7 @@ NEEDS = {
 parser = argparse.ArgumentParser(prog="python3 tests/Deployment", description=__doc__)
 parser.add_argument("cases", nargs="*", help=f"{', '.join(NEEDS)}; by default all")
 parser.add_argument("--programs", type=Path, help="a self-contained node and tm, instead of a new build")
-parser.add_argument("--older-programs", type=Path, help="the same of version 0.1.0")
+parser.add_argument("--older-programs", type=Path, help="the same of version 0.5.0")
 parser.add_argument("--hold", action="store_true", help="keep the engines of a failed case for 30 minutes")
 parser.add_argument("--fail-skips", action="store_true", help="fail if a case is skipped")
 arguments = parser.parse_args()

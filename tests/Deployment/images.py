@@ -7,7 +7,7 @@ from pathlib import Path
 from commands import ROOT, run
 
 VERSION = re.search("<Version>(.*)</Version>", (ROOT / "Directory.Build.props").read_text())[1]
-OLDER_VERSION, OLDER_COMMIT = "0.1.0", "27c42cc3"
+OLDER_VERSION, OLDER_COMMIT = "0.5.0", "75a6e5d0"
 POSTGRES = max(Path("/usr/lib/postgresql").glob("*"), default=Path("/usr/lib/postgresql/VERSION"))
 START_POSTGRES = f"""#!/bin/sh
 set -e

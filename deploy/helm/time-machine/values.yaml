@@ -7,7 +7,7 @@ fullnameOverride: ""
 image:
   # Required: where you have pushed the image, such as registry.example/time-machine.
   repository: ""
-  # By default, the chart's appVersion. With the tag 0.1.0, the chart leaves out what that version does not know.
+  # By default, the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   # The names of secrets.

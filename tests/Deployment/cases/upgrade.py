@@ -1,7 +1,4 @@
-"""The chart installs version 0.1.0, and upgrades it under load."""
-
-import hashlib
-import json
+"""The chart installs version 0.5.0, and upgrades it under load."""
 
 import chart
 from commands import built, run, step, wait_for
@@ -16,14 +13,12 @@ kubernetes.add_image(older)
 with step(f"install {OLDER_VERSION}"):
     chart.follow_manual("Secrets and PostgreSQL")
     jobs = chart.new_user()
-    scopes = ["read:*", "write:*", "admin:*", "cluster:read", "cluster:admin"]
-    keys = [{"Name": "admin", "Sha256": hashlib.sha256(jobs.key.encode()).hexdigest(), "Scopes": scopes}]
-    run(f"helm install tm {chart.CHART} --wait --timeout 15m --set-json", f"settings.Api.Keys={json.dumps(keys)}",
+    run(f"helm install tm {chart.CHART} --wait --timeout 15m",
         "--set", f"image.repository={kubernetes.REPOSITORY},image.tag={OLDER_VERSION},{chart.FOR_TESTS}")
     run("helm test tm")
     jobs.add_route()
-    wait_for("the old feature level", lambda: jobs.read("/cluster")["feature_level"] == 2)
+    wait_for("the old feature level", lambda: jobs.read("/cluster")["feature_level"] == 6)
 
 with jobs.load(f"upgrade to {VERSION}"):
     chart.upgrade(f"image.tag={VERSION}")
-    wait_for("a new feature level", lambda: jobs.read("/cluster")["feature_level"] > 2)
+    wait_for("a new feature level", lambda: jobs.read("/cluster")["feature_level"] > 6)

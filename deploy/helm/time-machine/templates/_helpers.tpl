@@ -16,17 +16,12 @@ app.kubernetes.io/instance: {{ quote .Release.Name }}
 app.kubernetes.io/component: node
 {{- end }}
 
-{{/* Not empty for version 0.1.0, which refuses later settings and lacks some commands. */}}
-{{- define "time-machine.isFirstVersion" -}}
-{{ if regexMatch "^v?0\\.1\\.0($|[-@])" .Values.image.tag }}true{{ end }}
-{{- end }}
-
 {{- define "time-machine.replicas" -}}
 {{ ternary 1 .Values.replicas (.Values.singleNode | default false) }}
 {{- end }}
 
 {{- define "time-machine.hasScaleHook" -}}
-{{ if and .Values.scaleHook (not .Values.singleNode) (not (include "time-machine.isFirstVersion" .)) }}true{{ end }}
+{{ if and .Values.scaleHook (not .Values.singleNode) }}true{{ end }}
 {{- end }}
 
 {{- define "time-machine.scheme" -}}

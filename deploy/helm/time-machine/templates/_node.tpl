@@ -10,13 +10,11 @@
 {{ include "time-machine.tmVariables" . }}
 - name: TIME_MACHINE_KEY
   {{- include "time-machine.secretRef" .Values.apiKey | nindent 2 }}
-{{- if not (include "time-machine.isFirstVersion" .) }}
 - name: TIMEMACHINE_API__ADMINKEY
   {{- include "time-machine.secretRef" .Values.apiKey | nindent 2 }}
 {{- if .Values.spread.replicasByZone }}
 - name: TIMEMACHINE_NODE__ZONE
   valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
-{{- end }}
 {{- end }}
 {{- with .Values.env }}{{ toYaml . | nindent 0 }}{{ end }}
 {{- end }}

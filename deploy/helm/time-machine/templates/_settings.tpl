@@ -19,16 +19,11 @@
 {{- if .Values.encryptionKey.secret }}
   {{- $_ := set $settings "Encryption" (dict "KeyFile" "/etc/time-machine/encryption/key") }}
 {{- end }}
-{{- if include "time-machine.isFirstVersion" . }}
-  {{- if not (dig "Api" "Keys" list .Values.settings) }}
-    {{- fail "Version 0.1.0 cannot read its API key from a secret. Add the key's hash to settings.Api.Keys." }}
-  {{- end }}
-{{- else if not .Values.singleNode }}
+{{- if not .Values.singleNode }}
   {{- $_ := set $settings "Node" (dict "ExpectedNodes" (min .Values.replicas 3)) }}
 {{- end }}
-{{- /* "::" is IPv4 and IPv6. Versions before 0.3 cannot start with it on a kernel without IPv6. */}}
-{{- $isOlder := regexMatch "^v?0\\.[12]\\." .Values.image.tag }}
-{{- $_ := set $settings "Listen" (dict "Address" (ternary "0.0.0.0" "::" $isOlder)) }}
+{{- /* "::" is IPv4 and IPv6. */}}
+{{- $_ := set $settings "Listen" (dict "Address" "::") }}
 {{- dict "TimeMachine" (mustMergeOverwrite $settings (deepCopy .Values.settings)) | toPrettyJson }}
 {{- end }}
 

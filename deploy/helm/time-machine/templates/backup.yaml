@@ -1,5 +1,4 @@
 {{- if and .Values.backup.claim .Values.backup.schedule (not .Values.singleNode) }}
-{{- if include "time-machine.isFirstVersion" . }}{{ fail "Scheduled backups need a later version than 0.1.0." }}{{ end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -3,7 +3,7 @@
   {{- /* 'helm template' finds nothing here. Then only the policy in scale-guard.yaml refuses. */}}
   {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 }}
   {{- if and (not .Values.singleNode) (lt (int .Values.replicas) (int $running)) }}
-    {{- fail "To remove nodes, run 'helm upgrade' with --set scaleHook=true, and a later version than 0.1.0." }}
+    {{- fail "To remove nodes, run 'helm upgrade' with --set scaleHook=true." }}
   {{- end }}
 {{- else }}
 # Argo CD also runs the hook before the first install. This stands in for size.yaml, which does not exist then.

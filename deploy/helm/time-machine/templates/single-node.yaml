@@ -6,9 +6,6 @@
   {{- if not (has .Values.backup.schedule (list "" "17 2 * * *")) }}
     {{- fail "A single node does not follow backup.schedule. Set settings.Backup.IntervalMinutes instead." }}
   {{- end }}
-  {{- if regexMatch "^v?0\\.([123]\\.|4\\.0($|[-@]))" .Values.image.tag }}
-    {{- fail "singleNode needs a later version than 0.4.0." }}
-  {{- end }}
 {{- end }}
 {{- /* 'helm template' finds nothing here. Then Kubernetes refuses the change, because it alters serviceName. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "time-machine.name" .) }}
