@@ -27,7 +27,7 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api;
 
 /// <summary>The REST interface, for a web application that has an <see cref="IGrainFactory"/>.</summary>
-public static partial class TimeMachineApi
+public static class TimeMachineApi
 {
     /// <summary>Room for three percent-encoded names of 256 code points, and a query.</summary>
     private const int RequestLineBytesMax = 32 * 1024;
@@ -180,7 +180,7 @@ public static partial class TimeMachineApi
     {
         services.TryAddSingleton(options);
         services.TryAddSingleton<WrongKeys>();
-        services.TryAddSingleton<ClientAddresses>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ProxyTrust>());
         services.TryAddSingleton<RefusalLog>();
         services.TryAddSingleton<ApiMeter>();
         services.TryAddSingleton<AccessCheck>();

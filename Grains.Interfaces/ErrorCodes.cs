@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The stable codes of refusals; docs/errors has a page for each.</summary>
-public static partial class ErrorCodes
+public static class ErrorCodes
 {
     /// <summary>The request is malformed or a field is out of its range.</summary>
     public const string InvalidRequest = "E001";

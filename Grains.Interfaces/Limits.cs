@@ -1,7 +1,7 @@
 namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The limits of requests.</summary>
-public static partial class Limits
+public static class Limits
 {
     /// <summary>The maximum length of the name of a database, collection, job or route, in code points.</summary>
     public const int NameCodePointsMax = 256;

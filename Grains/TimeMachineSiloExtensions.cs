@@ -119,7 +119,6 @@ public static class TimeMachineSiloExtensions
         HealthServices.AddTo(services);
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
-        DeprecatedNode.AddTo(services);
         if (!options.HostRunsSteps)
         {
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedNode>();

@@ -6,16 +6,10 @@ using TimeMachine.Silo.Hosting;
 if (args is ["--help" or "-h" or "help"])
 {
     Console.WriteLine("Runs a node. The command tm creates keys, and reads a node's files.\n\n" + CommandLine.Usage);
-    Console.WriteLine("\n" + DeprecatedCommands.Usage);
     return SiloProcess.Stopped;
 }
 
 var parent = ParentProcess.Watch(ref args);
-if (await DeprecatedCommands.RunAsync(args, Console.Out, Console.Error) is { } status)
-{
-    return status;
-}
-
 StartWarmUp.Begin();
 try
 {
@@ -23,7 +17,7 @@ try
     settings.Use = parent?.Use ?? default;
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
-    DeprecatedSettings.LogWarnings(settings, logger);
+    SettingsLog.WriteWarnings(settings, logger);
     return await new SiloProcess(settings, logger, new ProcessClock()).RunAsync(parent);
 }
 catch (BadSettingsException found)

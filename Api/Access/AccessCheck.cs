@@ -4,8 +4,7 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api.Access;
 
 /// <summary>Checks a key or token against the scope of an operation. Counts refusals, and logs some.</summary>
-internal sealed class AccessCheck(
-    Credentials credentials, WrongKeys wrongKeys, ClientAddresses addresses, ApiMeter meter, RefusalLog log)
+internal sealed class AccessCheck(Credentials credentials, WrongKeys wrongKeys, ApiMeter meter, RefusalLog log)
 {
     /// <summary>Returns the caller, or the refusal. <paramref name="database"/> is null if the path has none.</summary>
     public async ValueTask<(Caller? Caller, ErrorReply? Refusal)> JudgeAsync(
@@ -22,7 +21,7 @@ internal sealed class AccessCheck(
             return (match.Caller, null);
         }
 
-        var address = addresses.Of(http);
+        var address = ProxyTrust.ClientOf(http);
         var outcome = Judge(match, address);
         var missing = outcome == AccessOutcome.Granted ? FindMissing(match.Caller!, required, database) : null;
         if (outcome == AccessOutcome.Granted && missing is null)

@@ -3,7 +3,7 @@ using System.Net;
 namespace TimeMachine.Api.Access;
 
 /// <summary>Logs each accepted request to change a route, a database, a key, the cluster or jobs in bulk.</summary>
-internal sealed partial class AuditLog(ClientAddresses addresses, ILoggerFactory loggers)
+internal sealed partial class AuditLog(ILoggerFactory loggers)
 {
     private const string None = "-";
     private readonly ILogger _log = loggers.CreateLogger(ApiOptions.AuditCategory);
@@ -11,7 +11,7 @@ internal sealed partial class AuditLog(ClientAddresses addresses, ILoggerFactory
     /// <summary>Logs a request. Without <paramref name="auditedId"/>, the line has the id of the path.</summary>
     public void Write(HttpContext http, string operationId, Caller caller, string? auditedId)
     {
-        var address = addresses.Of(http);
+        var address = ProxyTrust.ClientOf(http);
         var names = http.Request.RouteValues;
         var database = (string?)names["db"] ?? None;
         var id = auditedId ?? (string?)names["id"] ?? None;

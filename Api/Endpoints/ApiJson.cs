@@ -65,7 +65,6 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(LeaseResultsResponse))]
 [JsonSerializable(typeof(LinksResponse))]
 [JsonSerializable(typeof(NodesResponse))]
-[JsonSerializable(typeof(ServersResponse))]
 [JsonSerializable(typeof(OperationResponse))]
 [JsonSerializable(typeof(OperationSpecRequest))]
 [JsonSerializable(typeof(OperationsResponse))]

@@ -90,8 +90,8 @@ public sealed class PutBody
             return refusal;
         }
 
-        // A request accepts a response, and drops its read-only fields. The older form skips the forecast of retries.
-        var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec), isForOlderTool: true);
+        // A request accepts a response, and drops its read-only fields. So the costly forecast is skipped.
+        var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec), hasForecast: false);
         var json = JsonSerializer.SerializeToUtf8Bytes(shown, ApiJson.Strict);
         var predicted = JsonSerializer.Deserialize<RoutePatchRequest>(json, ApiJson.Strict)!;
 

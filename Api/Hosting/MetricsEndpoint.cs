@@ -14,7 +14,7 @@ public sealed partial class MetricsEndpoint : IDisposable
     public MetricsEndpoint(IMeterFactory meters, ILogger<MetricsEndpoint> log)
     {
         _log = log;
-        _metrics = new MetricsText(instrument =>
+        _metrics = new MetricsText(MetricNaming.OfNode, instrument =>
             instrument.Meter is { Name: "TimeMachine" or "Microsoft.Orleans" or "System.Runtime", Scope: var scope }
             && (scope is null || scope == meters));
     }

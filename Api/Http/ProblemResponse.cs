@@ -9,7 +9,6 @@ internal readonly partial struct ProblemResponse(ErrorReply error)
 {
     private static readonly FrozenDictionary<string, string> Titles = typeof(ErrorCodes)
         .GetFields(BindingFlags.Public | BindingFlags.Static)
-        .Where(code => !code.IsDefined(typeof(ObsoleteAttribute)))
         .ToFrozenDictionary(code => (string)code.GetRawConstantValue()!, code => InWords(code.Name));
 
     /// <summary>The error message.</summary>

@@ -12,7 +12,8 @@ internal sealed class MetricFamily
     private const int SeriesMax = 2_000;
 
     private const string OverflowLabel = "overflow=\"true\"";
-    private readonly MetricName[] _names;
+    private readonly MetricName _name;
+    private readonly MetricNaming _naming;
     private readonly double[] _bounds;
     private readonly bool _isObserved;
     private readonly bool _isSet;
@@ -22,9 +23,10 @@ internal sealed class MetricFamily
     private readonly ConcurrentDictionary<Tag[], MetricSeries>.AlternateLookup<ReadOnlySpan<Tag>> _byTags;
     private long _reading;
 
-    public MetricFamily(Instrument instrument, MetricName name)
+    public MetricFamily(Instrument instrument, MetricName name, MetricNaming naming)
     {
-        _names = DeprecatedMetrics.AliasOf(instrument, name) is { } alias ? [name, alias] : [name];
+        _name = name;
+        _naming = naming;
         _byTags = _series.GetAlternateLookup<ReadOnlySpan<Tag>>();
         _bounds = name.Type == MetricName.Histogram ? HistogramBounds.Of(instrument) : [];
         _isObserved = instrument.IsObservable;
@@ -63,14 +65,12 @@ internal sealed class MetricFamily
                 return;
             }
 
-            foreach (var (name, type, help) in _names)
+            var (name, type, help) = _name;
+            text.Append("# HELP ").Append(name).Append(' ').Append(help).Append('\n');
+            text.Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
+            foreach (var series in _byLabels.Values)
             {
-                text.Append("# HELP ").Append(name).Append(' ').Append(help).Append('\n');
-                text.Append("# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
-                foreach (var series in _byLabels.Values)
-                {
-                    series.Write(name, text);
-                }
+                series.Write(name, text);
             }
         }
     }
@@ -92,7 +92,7 @@ internal sealed class MetricFamily
         lock (_gate)
         {
             var isRoom = _isObserved || _byLabels.Count < SeriesMax;
-            var labels = isRoom ? MetricName.LabelsOf(tags) : OverflowLabel;
+            var labels = isRoom ? MetricName.LabelsOf(tags, _naming) : OverflowLabel;
             if (!_byLabels.TryGetValue(labels, out var series))
             {
                 series = new MetricSeries(labels, _bounds);

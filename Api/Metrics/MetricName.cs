@@ -6,8 +6,7 @@ using Tag = System.Collections.Generic.KeyValuePair<string, object?>;
 
 namespace TimeMachine.Api.Metrics;
 
-/// <summary>The Prometheus name, type and help text of an instrument. The name joins meter and instrument:
-/// <c>system_runtime_dotnet_gc_collections_total</c>.</summary>
+/// <summary>The Prometheus name, type and help text of an instrument.</summary>
 internal sealed partial record MetricName(string Name, string Type, string Help)
 {
     public const string Histogram = "histogram";
@@ -15,10 +14,7 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
     private const string Total = "_total";
     private const string Count = "_count";
 
-    /// <summary>Orleans' tags that name the process of a peer. Each restart of the peer would add series.</summary>
-    private static readonly string[] ProcessTags = ["silo", "Destination"];
-
-    public static MetricName Of(Instrument instrument)
+    public static MetricName Of(Instrument instrument, MetricNaming naming)
     {
         var kind = instrument.GetType().Name.Split('`')[0];
         var type = kind switch
@@ -27,22 +23,19 @@ internal sealed partial record MetricName(string Name, string Type, string Help)
             "Histogram" => Histogram,
             _ => "gauge",
         };
-        var name = Named(PlainNameOf(instrument), type);
+        var name = Named(NotInName().Replace(naming.NameOf(instrument).ToLowerInvariant(), "_"), type);
         var help = string.IsNullOrEmpty(instrument.Description) ? name.Replace('_', ' ') : instrument.Description;
         return new MetricName(name, type, Escape(help));
     }
 
-    public static string PlainNameOf(Instrument instrument) =>
-        NotInName().Replace($"{instrument.Meter.Name}_{instrument.Name}".ToLowerInvariant(), "_");
-
     /// <summary>Returns tags as labels, ordered by name.</summary>
-    public static string LabelsOf(ReadOnlySpan<Tag> tags)
+    public static string LabelsOf(ReadOnlySpan<Tag> tags, MetricNaming naming)
     {
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in tags)
         {
             var name = NotInName().Replace(WordStart().Replace(key, "_"), "_").ToLowerInvariant();
-            if (!ProcessTags.Contains(key))
+            if (!naming.HiddenTags.Contains(key))
             {
                 labels[name] = Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
             }

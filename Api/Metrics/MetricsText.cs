@@ -7,14 +7,17 @@ namespace TimeMachine.Api.Metrics;
 
 /// <summary>Collects measurements, and writes them in the text format of Prometheus.</summary>
 /// <remarks>https://prometheus.io/docs/instrumenting/exposition_formats</remarks>
-internal sealed class MetricsText : IDisposable
+public sealed class MetricsText : IDisposable
 {
     private readonly MeterListener _listener = new();
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
+    private readonly MetricNaming _naming;
 
-    public MetricsText(Func<Instrument, bool> isShown)
+    /// <summary>Starts collecting the instruments that <paramref name="isShown"/> accepts.</summary>
+    public MetricsText(MetricNaming naming, Func<Instrument, bool> isShown)
     {
+        _naming = naming;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (isShown(instrument))
@@ -64,6 +67,7 @@ internal sealed class MetricsText : IDisposable
         }
     }
 
+    /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
 
     private static void Record(object? family, double value, ReadOnlySpan<Tag> tags) =>
@@ -72,7 +76,7 @@ internal sealed class MetricsText : IDisposable
     /// <summary>Instruments of the same name share a metric: a process may have several meters of one name.</summary>
     private MetricFamily FamilyOf(Instrument instrument)
     {
-        var name = MetricName.Of(instrument);
-        return _families.GetOrAdd(name.Name, _ => new MetricFamily(instrument, name));
+        var name = MetricName.Of(instrument, _naming);
+        return _families.GetOrAdd(name.Name, _ => new MetricFamily(instrument, name, _naming));
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Api.Tls;
 
@@ -24,7 +23,6 @@ public sealed partial class CertificateWatch : BackgroundService
             var meter = meters.Create(ApiMeter.Name);
             meter.CreateObservableGauge(
                 "certificate_remaining_seconds", Measure, "s", "The time until a part of the chain expires.");
-            DeprecatedMetrics.AddCertificateDays(meter, Measure);
         }
     }
 

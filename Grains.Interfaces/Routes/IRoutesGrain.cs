@@ -2,7 +2,7 @@ namespace TimeMachine.Grains.Interfaces;
 
 /// <summary>The routes of one database; see <see cref="JobsExtensions.Routes"/>.</summary>
 [Alias("timemachine.routes")]
-public partial interface IRoutesGrain : IGrainWithStringKey
+public interface IRoutesGrain : IGrainWithStringKey
 {
     /// <summary>Creates a route. An identical create returns the existing route.</summary>
     [ResponseTimeout("00:00:15")]

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace TimeMachine.Grains.Interfaces.Validation;
 
 /// <summary>Validates jobs and queries for jobs. The current time is passed in ms since 1970.</summary>
-public static partial class JobRules
+public static class JobRules
 {
     private static readonly string Horizon =
         string.Create(CultureInfo.InvariantCulture, $"{Limits.HorizonMs} ms (100 years)");

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace TimeMachine.Grains.Interfaces.Validation;
 
 /// <summary>Validates routes. The nodes also check whether webhooks may reach the route's URL.</summary>
-public static partial class RouteRules
+public static class RouteRules
 {
     private static readonly string[] Methods = ["POST", "PUT", "PATCH"];
 

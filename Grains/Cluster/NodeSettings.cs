@@ -5,7 +5,7 @@ using TimeMachine.Grains.TimeZones;
 namespace TimeMachine.Grains.Cluster;
 
 /// <summary>A node's name, its directories, and how it forms or joins a cluster.</summary>
-public sealed partial class NodeSettings
+public sealed class NodeSettings
 {
     /// <summary>The node's stable name, 1 to 64 letters, digits, hyphens, dots and underscores. No two nodes of a
     /// cluster share one.</summary>

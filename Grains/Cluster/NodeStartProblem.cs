@@ -15,8 +15,4 @@ public enum NodeStartProblem
 
     /// <summary>The disk is too full to start. Nothing is lost; the node can start once there is room.</summary>
     StorageFull = 4,
-
-    /// <summary>The deprecated name of <see cref="InUse"/>.</summary>
-    [Obsolete("Use InUse.")]
-    DirectoryInUse = InUse,
 }

@@ -34,7 +34,6 @@ internal sealed class NodeMetrics
         _meter = meters.Create(MeterName);
         Routes = new RouteMetrics(_meter, node.RouteMetricsMax, time);
         DiskMetrics.Add(_meter, node);
-        DeprecatedMetrics.Add(_meter, () => _figures);
         _lateness = _meter.CreateHistogram(
             "lateness_seconds", "s", "Time from when an attempt was due to its start.", advice: Buckets);
         _duration = _meter.CreateHistogram("attempt_seconds", "s", "Duration of attempts.", advice: Buckets);

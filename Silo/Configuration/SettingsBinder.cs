@@ -6,7 +6,7 @@ namespace TimeMachine.Silo.Configuration;
 
 /// <summary>Binds values to settings. Unlike the framework's binder, it refuses unknown keys, reports all problems at
 /// once, and states the allowed range with each key.</summary>
-internal sealed class SettingsBinder(List<string> problems, List<string> warnings)
+internal sealed class SettingsBinder(List<string> problems)
 {
     /// <summary>Binds all sections. Absent keys keep their defaults.</summary>
     public void BindAll(IConfigurationSection root, IReadOnlyDictionary<string, object> sections)
@@ -40,41 +40,10 @@ internal sealed class SettingsBinder(List<string> problems, List<string> warning
             {
                 BindProperty(child, target, property);
             }
-            else if (DeprecatedSettings.Successors.TryGetValue($"{section.Key}:{child.Key}", out var successor))
-            {
-                BindDeprecated(section, child, target, successor);
-            }
             else
             {
                 problems.Add($"{child.Path} is not known. Known are {NamesOf(target.GetType())}.");
             }
-        }
-    }
-
-    private void BindDeprecated(
-        IConfigurationSection section, IConfigurationSection old, object target, string? successor)
-    {
-        if (successor is null)
-        {
-            warnings.Add($"{old.Path} is deprecated and has no effect. Remove it.");
-            return;
-        }
-
-        var current = section.GetSection(successor);
-        var property = PropertyOf(target.GetType(), successor)!;
-        warnings.Add($"{old.Path} is deprecated. Use {current.Path}.");
-        if (current.Value is not null && current.Value != old.Value)
-        {
-            problems.Add($"{old.Path} is the deprecated name of {current.Path}, and their values differ. Remove one.");
-        }
-        else if (TryConvert(old.Value, property.PropertyType, out var value) && SettingsChecks.Allows(property, value))
-        {
-            property.SetValue(target, value);
-        }
-        else
-        {
-            // The message must show the name that the operator wrote.
-            problems.Add(SettingsChecks.Refusal(old.Path, property, old.Value));
         }
     }
 

@@ -47,7 +47,7 @@ internal static class SettingsReader
 
         var settings = new SiloSettings();
         var sections = settings.Sections();
-        new SettingsBinder(problems, settings.Warnings).BindAll(SectionOf(merged), sections);
+        new SettingsBinder(problems).BindAll(SectionOf(merged), sections);
         TakeDefaults(settings, merged);
         if (environment.ContainsKey(ImageVariable) && !merged.ContainsKey(ListenSettings.Section + ":Address"))
         {
@@ -147,7 +147,7 @@ internal static class SettingsReader
 
         foreach (var part in parts)
         {
-            new SettingsBinder(problems, warnings: []).BindAll(part, new SiloSettings().Sections());
+            new SettingsBinder(problems).BindAll(part, new SiloSettings().Sections());
             if (part.GetSection("Node:Name").Value is { } inner && inner != part.Key)
             {
                 problems.Add($"{part.Path}:Node:Name '{inner}' is refused. Allowed: {part.Key}.");

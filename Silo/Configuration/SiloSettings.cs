@@ -43,7 +43,7 @@ public sealed class SiloSettings
     /// the same level as the other sections.</summary>
     public NodeServiceOptions NodeOptions { get; } = new() { Node = new NodeSettings() };
 
-    /// <summary>One sentence for each setting that is deprecated, or probably not meant.</summary>
+    /// <summary>One sentence for each setting that is probably not meant.</summary>
     internal List<string> Warnings { get; } = [];
 
     /// <summary>Only a parent process chooses this.</summary>

@@ -4,7 +4,6 @@ using System.CommandLine.Parsing;
 using TimeMachine.Cli.Access;
 using TimeMachine.Cli.Commands;
 using TimeMachine.Cli.Definitions;
-using TimeMachine.Cli.Deprecated;
 using TimeMachine.Cli.Imports;
 
 namespace TimeMachine.Cli;
@@ -45,11 +44,6 @@ internal static class Tm
             await terminal.Error.WriteLineAsync(
                 $"See '{NameOf(parsed.CommandResult)} --help'.", CancellationToken.None);
             return ExitStatus.Usage;
-        }
-
-        if (parsed.Action is HelpAction)
-        {
-            DeprecatedOptions.RemoveFrom(parsed.CommandResult.Command);
         }
 
         return await InvokeAsync(parsed, session, token);

@@ -2,7 +2,7 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 
 /// <summary>The operations on the cluster. A valid example would change the cluster, so these examples are refused.
 /// </summary>
-internal sealed partial class ClusterEndpoints(IGrainFactory grains)
+internal sealed class ClusterEndpoints(IGrainFactory grains)
 {
     public void Map(RouteGroupBuilder api)
     {
@@ -13,7 +13,6 @@ internal sealed partial class ClusterEndpoints(IGrainFactory grains)
         api.MapPost("/cluster/join", JoinAsync).WithName("joinCluster").RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/remove", RemoveAsync).WithName("removeFromCluster").RequireScope(ApiScope.ClusterAdmin);
         api.MapPost("/cluster/forget", ForgetAsync).WithName("forgetNode").RequireScope(ApiScope.ClusterAdmin);
-        MapDeprecated(api);
     }
 
     /// <summary>Show the cluster</summary>
@@ -37,10 +36,15 @@ internal sealed partial class ClusterEndpoints(IGrainFactory grains)
     /// example is refused.</remarks>
     [Body("""{"vnodes":1,"replicas":3}""")]
     [Errors(ErrorCodes.PlanConflict)]
-    private async Task<ApiResult<DoneResponse>> ConfigureAsync(ClusterConfigurationRequest body) =>
-        body.ReadVNodes(out var vnodes) ?? (body.Replicas is { } replicas
-            ? Done(await grains.Cluster().ConfigureAsync(vnodes, (int)replicas))
-            : InvalidField.Because("replicas", "is required"));
+    private async Task<ApiResult<DoneResponse>> ConfigureAsync(ClusterConfigurationRequest body)
+    {
+        if (body is not { Vnodes: { } vnodes, Replicas: { } replicas })
+        {
+            return InvalidField.Because(body.Vnodes is null ? "vnodes" : "replicas", "is required");
+        }
+
+        return Done(await grains.Cluster().ConfigureAsync((int)vnodes, (int)replicas));
+    }
 
     /// <summary>Add a node to the cluster</summary>
     /// <remarks>The node must be running. It gets its share of the replicas and leaders, without an interruption.

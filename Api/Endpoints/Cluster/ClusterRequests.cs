@@ -4,11 +4,11 @@ namespace TimeMachine.Api.Endpoints.Cluster;
 
 /// <summary>The configuration of the cluster.</summary>
 [DisplayName("a configuration")]
-internal sealed partial record ClusterConfigurationRequest : IJsonBody<ClusterConfigurationRequest>
+internal sealed record ClusterConfigurationRequest : IJsonBody<ClusterConfigurationRequest>
 {
-    /// <summary>The number of vnodes. It never changes. Required, unless its deprecated name is used.</summary>
+    /// <summary>The number of vnodes. It never changes.</summary>
     /// <example>64</example>
-    [Range(1, Limits.VNodesMax)]
+    [Required, Range(1, Limits.VNodesMax)]
     public long? Vnodes { get; set; }
 
     /// <summary>The number of replicas of each vnode.</summary>

@@ -65,7 +65,6 @@ internal sealed class JobEndpoints(
     /// <remarks>Returns the jobs of a collection page by page, in a stable order. A page can be shorter than
     /// <c>limit</c>, or empty. Only the last page has no <c>cursor</c>.</remarks>
     private async Task<ApiResult<JobPageResponse>> ListAsync(
-        HttpRequest request,
         string db,
         string collection,
         [FromQuery, JobStates, Description("Only jobs in this state.")] string? state,
@@ -91,9 +90,7 @@ internal sealed class JobEndpoints(
         }
 
         var page = await grains.Jobs(db, collection).ListAsync(query);
-        var isForOlderTool = OlderTools.HasSent(request);
-        var isForTm = OlderTools.IsTm(request);
-        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool, isForTm));
+        var jobs = page.Jobs.Select(static job => new JobResponse(job));
         return new(new JobPageResponse(jobs, page.Cursor), page.Error);
     }
 
@@ -170,10 +167,10 @@ internal sealed class JobEndpoints(
     /// <remarks>Shows the job with every change that was acknowledged before. <c>meta</c> is returned byte for byte. It
     /// is deleted when the job is delivered, cancelled or expired.</remarks>
     [Errors(ErrorCodes.JobNotFound)]
-    private async Task<ApiResult<JobResponse>> GetAsync(string db, string collection, string id, HttpRequest request)
+    private async Task<ApiResult<JobResponse>> GetAsync(string db, string collection, string id)
     {
         var reply = await calls.GetAsync(new(db, collection), id);
-        return new(new JobResponse(reply.Job!, OlderTools.HasSent(request), OlderTools.IsTm(request)), reply.Error);
+        return new(new JobResponse(reply.Job!), reply.Error);
     }
 
     /// <summary>Create or replace a job</summary>

@@ -4,7 +4,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>A job.</summary>
-internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm) : IVersioned
+internal readonly struct JobResponse(Job job) : IVersioned
 {
     /// <summary>The id of the job.</summary>
     /// <example>swagger-1</example>
@@ -58,7 +58,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
     public long CreatedAt => job.CreatedAtMs;
 
     /// <summary>When the attempt under way began, in milliseconds since 1970. Absent if there is none.</summary>
-    public long? StartedAt => isForOlderTool || isForTm ? null : job.StartedAtMs;
+    public long? StartedAt => job.StartedAtMs;
 
     /// <summary>When the job finished, in milliseconds since 1970. Absent if it is unfinished.</summary>
     public long? FinishedAt => job.FinishedAtMs;
@@ -73,7 +73,7 @@ internal readonly struct JobResponse(Job job, bool isForOlderTool, bool isForTm)
 
     /// <summary>The last attempt of a finished job, without the texts of its error. Absent if there was none. A job
     /// keeps it even without <c>attempts</c>.</summary>
-    public AttemptResponse? LastAttempt => !isForOlderTool && job.LastAttempt is { } last ? Describe(last) : null;
+    public AttemptResponse? LastAttempt => job.LastAttempt is { } last ? Describe(last) : null;
 
     /// <summary>The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it.
     /// </summary>

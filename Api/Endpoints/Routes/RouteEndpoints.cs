@@ -47,7 +47,6 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     /// Credentials are never shown.</remarks>
     private async Task<ApiResult<RoutePageResponse>> ListAsync(
         string db,
-        HttpRequest request,
         [FromQuery, Range(1, Limits.PageItemsMax), Description("The number of routes per page.")] int? limit,
         [FromQuery, Description(Paging.Cursor)] string? cursor)
     {
@@ -59,9 +58,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
 
         var grain = grains.Routes(db);
         var page = await (limit is null && cursor is null ? grain.ListAllAsync() : grain.ListAsync(query));
-        var isForOlderTool = OlderTools.HasSent(request);
-        var isForTm = OlderTools.IsTm(request);
-        var routes = page.Routes.Select(route => new RouteResponse(route, isForOlderTool, isForTm));
+        var routes = page.Routes.Select(static route => new RouteResponse(route));
         return new(new RoutePageResponse(routes, page.Cursor), page.Error);
     }
 
@@ -69,10 +66,10 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     /// <remarks>Credentials are never shown. You can edit the response and send it back by PUT: the route keeps its
     /// credentials.</remarks>
     [Errors(ErrorCodes.RouteNotFound)]
-    private async Task<ApiResult<RouteResponse>> GetAsync(string db, string id, HttpRequest request)
+    private async Task<ApiResult<RouteResponse>> GetAsync(string db, string id)
     {
         var reply = await grains.Routes(db).GetAsync(id);
-        return new(new RouteResponse(reply.Route!, OlderTools.HasSent(request)), reply.Error);
+        return new(new RouteResponse(reply.Route!), reply.Error);
     }
 
     /// <summary>Create or replace a route</summary>

@@ -3,8 +3,7 @@ using TimeMachine.Api.Json;
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>A route.</summary>
-internal readonly struct RouteResponse(
-    Grains.Interfaces.Route route, bool isForOlderTool = false, bool isListedForTm = false) : IVersioned
+internal readonly struct RouteResponse(Grains.Interfaces.Route route, bool hasForecast = true) : IVersioned
 {
     /// <summary>The id of the route.</summary>
     /// <example>hook</example>
@@ -45,7 +44,7 @@ internal readonly struct RouteResponse(
     public int BackoffMaxMs => route.BackoffMaxMs;
 
     /// <summary>When a job that always fails becomes dead. It is computed from the other fields.</summary>
-    public GivingUpResponse? GivesUp => isForOlderTool ? null : GivingUpResponse.Of(route);
+    public GivingUpResponse? GivesUp => hasForecast ? GivingUpResponse.Of(route) : null;
 
     /// <summary>The highest number of open requests or running jobs. Absent if there is no limit.</summary>
     public int? Concurrency => route.Concurrency;
@@ -58,7 +57,7 @@ internal readonly struct RouteResponse(
 
     /// <summary>True if a restore, a fill or a repair has paused the route, and nobody has paused or resumed it since.
     /// Otherwise absent.</summary>
-    public bool? PausedByRestore => route.IsPausedByRestore && !isForOlderTool && !isListedForTm ? true : null;
+    public bool? PausedByRestore => route.IsPausedByRestore ? true : null;
 
     /// <summary>The opening hours. Absent if the route has none.</summary>
     public HoursResponse? Hours => route.Hours is { } hours ? HoursResponse.Of(hours) : null;

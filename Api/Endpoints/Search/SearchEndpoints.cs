@@ -32,7 +32,6 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
     /// </remarks>
     [Errors(ErrorCodes.IndexBuilding)]
     private async Task<ApiResult<JobPageResponse>> FindAsync(
-        HttpRequest request,
         string db,
         [AsParameters] FilterQuery filter,
         [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
@@ -45,9 +44,7 @@ internal sealed class SearchEndpoints(IGrainFactory grains)
         }
 
         var page = await grains.Search(db).FindAsync(selector, query);
-        var isForOlderTool = OlderTools.HasSent(request);
-        var isForTm = OlderTools.IsTm(request);
-        var jobs = page.Jobs.Select(job => new JobResponse(job, isForOlderTool, isForTm));
+        var jobs = page.Jobs.Select(static job => new JobResponse(job));
         return new(new JobPageResponse(jobs, page.Cursor), page.Error);
     }
 

@@ -68,23 +68,13 @@ internal sealed class LoginCommand(Session session)
         return new SavedSignIn(signIn, identity);
     }
 
-    private async Task<SignInOffer> ReadOfferAsync()
+    private async Task<SignInOffer> ReadOfferAsync() => await SignInOffer.ReadAsync(session) switch
     {
-        try
-        {
-            return await SignInOffer.ReadAsync(session) switch
-            {
-                { Enabled: false } => throw new SignInException($"The cluster's settings name no issuer. {UseKey}"),
-                { ClientId: null } => throw new SignInException(
-                    "The cluster's settings name no client id, so people cannot sign in. Use --token-file or --key."),
-                var offer => offer,
-            };
-        }
-        catch (TimeMachineException failure) when (failure.Error is { Status: 404 } or { Code: "E024" })
-        {
-            throw new SignInException($"This address offers no sign-in: its node may be too old. {UseKey}");
-        }
-    }
+        { Enabled: false } => throw new SignInException($"The cluster's settings name no issuer. {UseKey}"),
+        { ClientId: null } => throw new SignInException(
+            "The cluster's settings name no client id, so people cannot sign in. Use --token-file or --key."),
+        var offer => offer,
+    };
 
     private async Task<SavedSignIn> AuthorizeAsync(
         SignInOffer offer, DiscoveryDocumentResponse discovery, IssuerEndpoints endpoints)

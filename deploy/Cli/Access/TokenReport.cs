@@ -63,8 +63,7 @@ internal static class TokenReport
 
     public static string Describe(SignInOffer offer)
     {
-        // A node of version 0.3 has one issuer, and sends no list.
-        var lines = (offer.Accepted ?? [new(offer.Issuer, offer.Audience, "aud")])
+        var lines = (offer.Accepted ?? [])
             .Select(static entry => $"\n  iss: \"{entry.Issuer}\" with {entry.AudienceClaim}: \"{entry.Audience}\"");
         return offer.Enabled ? "The node accepts:" + string.Concat(lines) : "The node accepts only API keys.";
     }

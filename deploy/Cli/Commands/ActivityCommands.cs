@@ -76,7 +76,7 @@ internal sealed class ActivityCommands(Session session)
             var at = Cells.TextOfTime(change.GetProperty("at").GetInt64());
             var job = $"{change.GetProperty("collection")}/{change.GetProperty("id")}";
             var route = change.GetProperty("route");
-            var word = session.Output.WordOf("state", state);
+            var word = Words.OfState(state);
             session.Output.WriteResult($"{at,-24}  {word,-9}  {route}  {job}", change);
         }
     }

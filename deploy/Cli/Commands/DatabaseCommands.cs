@@ -81,7 +81,7 @@ internal sealed class DatabaseCommands(Session session)
         }
 
         var current = await session.SendAsync(new(HttpMethod.Get, Path));
-        foreach (var limit in _limits.Where(limit => !limit.SettingNames.Any(reset.Contains)))
+        foreach (var limit in _limits.Where(limit => !reset.Contains(limit.SettingName)))
         {
             if (current.TryGetProperty(limit.JsonName, out var value))
             {

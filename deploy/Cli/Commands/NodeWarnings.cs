@@ -19,12 +19,11 @@ internal sealed class NodeWarnings(Session session)
         return ExitStatus.Done;
     }
 
-    /// <summary>Prints a response and its warning. The warning is a field too, except in a table on a screen.
-    /// </summary>
+    /// <summary>Prints a response and its warning. The warning is a field too, except in a table.</summary>
     public void Show(JsonElement response)
     {
         var fields = JsonObject.Create(response)!;
-        var isChanged = session.Output.IsTable && session.Terminal.Width is not null && fields.Remove(FieldName);
+        var isChanged = session.Output.IsTable && fields.Remove(FieldName);
         session.Output.WriteObject(isChanged ? Output.ElementOf(fields) : response);
         Note(response);
     }

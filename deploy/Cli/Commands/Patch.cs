@@ -23,7 +23,7 @@ internal sealed class Patch(Session session, Field[] fields, Field[] optional)
         AddDerived?.Invoke(body);
         var added = Field.Read(session, Additions);
         var resets = session.Get(Reset)!;
-        foreach (var one in optional.Where(one => one.SettingNames.Any(resets.Contains)))
+        foreach (var one in optional.Where(one => resets.Contains(one.SettingName)))
         {
             body.TryAdd(one.JsonName, one.JsonName == "meta" ? "{}" : "null");
         }

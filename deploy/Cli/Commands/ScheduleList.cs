@@ -6,7 +6,6 @@ namespace TimeMachine.Cli.Commands;
 /// schedules, because there may be millions of reminders.</summary>
 internal sealed partial class ScheduleList(Session session)
 {
-    private const string InvalidRequest = "E001";
     private const string ReminderCollections = "orleans-reminders:";
 
     private const string Description = """
@@ -107,7 +106,9 @@ internal sealed partial class ScheduleList(Session session)
             return await _shared.ListAsync(ReadAsync(path), ["collection", .. Columns]);
         }
 
-        var status = await _shared.ListAsync(await ReadOthersAsync(path), ["collection", .. Columns]);
+        var others = session.ListAsync(path, "schedules", ("skip_collection_prefix", ReminderCollections))
+            .Where(static schedule => !IsReminder(schedule));
+        var status = await _shared.ListAsync(others, ["collection", .. Columns]);
         var first = await session.SendAsync(new(HttpMethod.Get, path));
         if (first.GetProperty("schedules").EnumerateArray().Any(IsReminder))
         {
@@ -128,22 +129,5 @@ internal sealed partial class ScheduleList(Session session)
         return session.ListAsync(path, "schedules", ("id_prefix", session.Get(_idPrefix)), ("overdue", overdue))
             .Where(schedule => !session.Get(_reminders) || IsReminder(schedule))
             .Where(schedule => NamesOf(schedule).Any(name => name.Contains(text, StringComparison.OrdinalIgnoreCase)));
-    }
-
-    /// <summary>A node of 0.2.0 refuses the filter, so all its schedules are read.</summary>
-    private async Task<IAsyncEnumerable<JsonElement>> ReadOthersAsync(string path)
-    {
-        (string Name, string? Value) filter = ("skip_collection_prefix", ReminderCollections);
-        try
-        {
-            var probe = new RestRequest(HttpMethod.Get, path + RestPath.QueryOf(filter, ("limit", "1")));
-            await session.Client.SendAsync(probe, session.Token);
-        }
-        catch (TimeMachineException refusal) when (refusal.Code == InvalidRequest)
-        {
-            filter.Value = null;
-        }
-
-        return session.ListAsync(path, "schedules", filter).Where(static schedule => !IsReminder(schedule));
     }
 }

@@ -2,34 +2,35 @@ using System.Text;
 
 namespace TimeMachine.Cli.Files;
 
-/// <summary>Decodes a text, and names the line of an invalid byte. A <see cref="StreamReader"/> would replace such a
-/// byte after a byte order mark.</summary>
-/// <param name="stream">The bytes. It stays open.</param>
-/// <param name="fallback">The encoding of a text without a byte order mark. It must throw for invalid bytes.</param>
-/// <param name="advice">What the user can do about an invalid byte.</param>
-internal sealed class StrictReader(Stream stream, Encoding fallback, string advice) : TextReader
+/// <summary>Reads a text. It refuses an invalid byte and a record that is too long, and names their line.</summary>
+internal sealed class StrictReader : TextReader
 {
-    private const int BlockBytes = 16 * 1024;
-    private static readonly Encoding Utf16 = new UnicodeEncoding(false, true, true);
-    private static readonly Encoding Utf16BigEndian = new UnicodeEncoding(true, true, true);
+    private const int BlockChars = 16 * 1024;
 
-    private static readonly Encoding[] Marked =
-    [
-        new UTF8Encoding(true, true), new UTF32Encoding(false, true, true), new UTF32Encoding(true, true, true),
-        Utf16, Utf16BigEndian,
-    ];
+    /// <summary>Replaces an invalid byte, so that its line is known. No format of <c>tm</c> allows it.</summary>
+    private const char Substitute = '\u001A';
 
-    private readonly byte[] _bytes = new byte[BlockBytes];
-    private readonly char[] _chars = new char[2 * BlockBytes];
-    private Encoding _encoding = fallback;
-    private Decoder? _decoder;
+    private readonly Encoding _encoding;
+    private readonly StreamReader _text;
+    private readonly string _advice;
+    private readonly char[] _chars = new char[BlockChars];
     private int _position;
     private int _length;
     private int _recordChars;
     private int _recordLine = 1;
     private int _decodedLine = 1;
     private char _lastDecoded;
-    private bool _hasEnded;
+
+    /// <param name="stream">The bytes. It stays open.</param>
+    /// <param name="encoding">The encoding of a text without a byte order mark.</param>
+    /// <param name="advice">What the user can do about an invalid byte.</param>
+    public StrictReader(Stream stream, Encoding encoding, string advice)
+    {
+        _encoding = (Encoding)encoding.Clone();
+        _encoding.DecoderFallback = new DecoderReplacementFallback($"{Substitute}");
+        _text = new StreamReader(stream, _encoding, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
+        _advice = advice;
+    }
 
     /// <summary>The longest record, in units of 2^20 characters. A longer one ends the reading.</summary>
     public int RecordMebiCharsMax { get; init; }
@@ -57,80 +58,46 @@ internal sealed class StrictReader(Stream stream, Encoding fallback, string advi
         }
     }
 
+    protected override void Dispose(bool disposing)
+    {
+        _text.Dispose();
+        base.Dispose(disposing);
+    }
+
     private bool Fill()
     {
-        if (_hasEnded)
-        {
-            return false;
-        }
-
-        if (_recordChars > RecordMebiCharsMax * FileLimits.Mebi)
+        (_position, _length) = (0, _text.ReadBlock(_chars));
+        if (_length > 0 && _recordChars > RecordMebiCharsMax * FileLimits.Mebi)
         {
             throw new InvalidDataException($"line {_recordLine}: The entry that begins here is longer than "
                 + $"{RecordMebiCharsMax} MiB. {LengthAdvice}");
         }
 
-        var block = _bytes.AsSpan(0, stream.ReadAtLeast(_bytes, BlockBytes, throwOnEndOfStream: false));
-        _hasEnded = block.Length < BlockBytes;
-        if (_decoder is null)
-        {
-            _encoding = EncodingOf(block) ?? _encoding;
-            _decoder = _encoding.GetDecoder();
-            if (block.StartsWith(_encoding.Preamble))
-            {
-                block = block[_encoding.Preamble.Length..];
-            }
-        }
-
-        (_position, _length) = (0, Decode(block));
         _recordChars += _length;
-        CountLines(_chars.AsSpan(0, _length));
+        Check(_chars.AsSpan(0, _length));
         return _length > 0;
     }
 
-    private int Decode(ReadOnlySpan<byte> block)
+    private void Check(ReadOnlySpan<char> block)
     {
-        try
+        if (_decodedLine == 1 && block.IndexOfAny('\0', '\r', '\n') is >= 0 and var end && block[end] == '\0')
         {
-            return _decoder!.GetChars(block, _chars, flush: _hasEnded);
+            throw new FormatException("The input is not text, or is UTF-16 without a byte order mark. "
+                + "Save a workbook as CSV, unpack an archive, and save a text as UTF-8.");
         }
-        catch (DecoderFallbackException error)
-        {
-            var tolerant = (Encoding)_encoding.Clone();
-            tolerant.DecoderFallback = DecoderFallback.ReplacementFallback;
-            CountLines(tolerant.GetString(block[..Math.Clamp(error.Index, 0, block.Length)]));
-            throw new FormatException(
-                $"line {_decodedLine}: The input is not {_encoding.WebName.ToUpperInvariant()}. {advice}", error);
-        }
-    }
 
-    private void CountLines(ReadOnlySpan<char> text)
-    {
-        foreach (var character in text)
+        // The encoding that a byte order mark selects has the default replacement.
+        var invalid = ReferenceEquals(_text.CurrentEncoding, _encoding) ? Substitute : '\uFFFD';
+        foreach (var character in block)
         {
+            if (character == invalid)
+            {
+                var name = _text.CurrentEncoding.WebName.ToUpperInvariant();
+                throw new FormatException($"line {_decodedLine}: The input is not {name}. {_advice}");
+            }
+
             _decodedLine += character == '\r' || (character == '\n' && _lastDecoded != '\r') ? 1 : 0;
             _lastDecoded = character;
         }
-    }
-
-    private static Encoding? EncodingOf(ReadOnlySpan<byte> start)
-    {
-        foreach (var encoding in Marked)
-        {
-            if (start.StartsWith(encoding.Preamble))
-            {
-                return encoding;
-            }
-        }
-
-        return start switch
-        {
-            [0x50, 0x4B, 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] =>
-                throw new FormatException("The input is a workbook or a ZIP archive. Save the sheet as CSV."),
-            [0x1F, 0x8B, ..] => throw new FormatException("The input is compressed with gzip. Unpack it first."),
-            [not 0, 0, not 0, 0, ..] => Utf16,
-            [0, not 0, 0, not 0, ..] => Utf16BigEndian,
-            _ => null,
-        };
     }
 }

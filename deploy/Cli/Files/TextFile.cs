@@ -21,7 +21,7 @@ internal sealed class TextFile : IDisposable
     public TextFile(Session session, string path, Option<Encoding?>? encoding = null)
     {
         Limits = new FileLimits(session.Terminal.MemoryBytes);
-        _encoding = (encoding is null ? null : session.Get(encoding)) ?? Input.Utf8;
+        _encoding = (encoding is null ? null : session.Get(encoding)) ?? Encoding.UTF8;
         _advice = "Save it as UTF-8." + (encoding is null
             ? ""
             : " If the whole file has another encoding, name it, such as --encoding windows-1252.");
@@ -96,11 +96,9 @@ internal sealed class TextFile : IDisposable
 
     private static Encoding EncodingOf(string name)
     {
-        var (writing, reading) = (EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
         try
         {
-            return CodePagesEncodingProvider.Instance.GetEncoding(name, writing, reading)
-                ?? Encoding.GetEncoding(name, writing, reading);
+            return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {

@@ -1,5 +1,3 @@
-using TimeMachine.Cli.Deprecated;
-
 namespace TimeMachine.Cli.Shell;
 
 /// <summary>An option that sets one field of a request.</summary>
@@ -12,18 +10,14 @@ internal sealed class Field : Option<string[]>
     {
         (JsonName, HelpName, Description, Arity, _toJson) = (json, helpName, help, ArgumentArity.ExactlyOne, toJson);
         CustomParser = static result => [.. result.Tokens.Select(static token => token.Value)];
-        if (DeprecatedOptions.FormerNameOf(name) is { } former)
-        {
-            Aliases.Add(former);
-        }
     }
 
     /// <summary>The field's name in the REST interface. A part of a nested object has a dot, as in <c>lane.key</c>.
     /// </summary>
     public string JsonName { get; }
 
-    /// <summary>The names by which <c>--reset</c> knows this field.</summary>
-    public IEnumerable<string> SettingNames => Aliases.Prepend(Name).Select(static name => name[2..]);
+    /// <summary>The name by which <c>--reset</c> knows this field.</summary>
+    public string SettingName => Name[2..];
 
     public static Field Text(string name, string json, string helpName, string help) =>
         new(name, json, helpName, help, static (texts, _) => Values.Quoted(texts[0]));

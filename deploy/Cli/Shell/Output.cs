@@ -73,7 +73,7 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
         // These fields of a change matter only to programs.
         var rows = Cells.FieldsOf(value, "")
             .Where(static row => row is not (["status", "ok"] or ["offset", _] or ["created", "false"]))
-            .Select(row => (string[])[NameOf(row[0]), WordOf(row[0], row[1])]);
+            .Select(static row => (string[])[Words.OfField(row[0]), Words.OfValue(row[0], row[1])]);
         new TextTable([.. rows]).WriteTo(terminal.Out);
     }
 
@@ -99,10 +99,6 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
     public Task<int> WriteListAsync(JsonElement array, params string[] columns) =>
         WriteListAsync(array.EnumerateArray().ToAsyncEnumerable(), columns);
 
-    /// <summary>Returns the value of a field in the console's words. A script gets the released name.</summary>
-    public string WordOf(string path, string value) =>
-        terminal.Width is not null && Words.IsState(path) ? Words.OfStates(value) : value;
-
     public static bool IsTime(string name) => name is "trigger_time" or "nominal_time" or "at" or [.., '_', 'a', 't']
         or "from" or "due_from" or "due_to" or "finished_from" or "finished_to" or "overdue_since"
         or "waiting_since";
@@ -113,8 +109,6 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
 
     // JSON has line breaks only between its tokens.
     private static string InOneLine(string json) => json.Replace('\r', ' ').Replace('\n', ' ');
-
-    private string NameOf(string path) => terminal.Width is null ? path : Words.OfField(path);
 
     private async Task<int> WriteJsonAsync(IAsyncEnumerable<JsonElement> items)
     {
@@ -149,8 +143,9 @@ internal sealed class Output(Terminal terminal, string format, ListView view)
     private async Task<int> WriteTableAsync(IAsyncEnumerable<JsonElement> items, string[] columns)
     {
         var (count, isShortened) = (0, false);
-        var header = Array.ConvertAll(columns, column => Printable(NameOf(column).ToUpperInvariant()));
-        var rows = items.Select(item => Array.ConvertAll(columns, column => WordOf(column, Cells.Of(item, column))));
+        var header = Array.ConvertAll(columns, static column => Printable(Words.OfField(column).ToUpperInvariant()));
+        var rows = items.Select(
+            item => Array.ConvertAll(columns, column => Words.OfValue(column, Cells.Of(item, column))));
         await foreach (var part in rows.Chunk(RowsPerTable).DefaultIfEmpty([]))
         {
             // A fitted part may have other columns than the one before it, so it repeats the header.

@@ -1,7 +1,7 @@
 namespace TimeMachine.Cli.Shell;
 
 /// <summary>Translates between the names of the REST interface and the words that people read, as in the console.
-/// JSON, CSV, pipes and files keep the names of the REST interface, and options accept both.</summary>
+/// Tables have the words. JSON and CSV keep the names, so states and columns may be given in both forms.</summary>
 internal static class Words
 {
     private static readonly Dictionary<string, string> States = new()
@@ -26,7 +26,8 @@ internal static class Words
 
     public static string OfState(string state) => States.GetValueOrDefault(state, state);
 
-    public static string OfStates(string states) => string.Join(',', states.Split(',').Select(OfState));
+    public static string OfValue(string path, string value) =>
+        IsState(path) ? string.Join(',', value.Split(',').Select(OfState)) : value;
 
     public static string OfField(string path) => Translate(Fields, path);
 

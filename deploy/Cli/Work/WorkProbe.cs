@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using TimeMachine.Api.Metrics;
 
 namespace TimeMachine.Cli.Work;
 
@@ -7,14 +8,14 @@ namespace TimeMachine.Cli.Work;
 /// </summary>
 internal sealed class WorkProbe(JobWorker worker, bool isOnLoopback) : IDisposable
 {
-    private readonly WorkMetrics _metrics = new(showsRoute: isOnLoopback);
+    private readonly MetricsText _metrics = WorkMetrics.Collect(showsRoute: isOnLoopback);
 
     public async Task HandleAsync(HttpContext http)
     {
         var (status, text) = http.Request.Path.Value switch
         {
             "/healthz" => ResponseOf(await worker.CheckHealthAsync(new HealthCheckContext(), http.RequestAborted)),
-            "/metrics" => (StatusCodes.Status200OK, _metrics.Write()),
+            "/metrics" => (StatusCodes.Status200OK, _metrics.Write(out _)),
             _ => (StatusCodes.Status404NotFound, "The paths are /healthz and /metrics.\n"),
         };
         http.Response.StatusCode = status;

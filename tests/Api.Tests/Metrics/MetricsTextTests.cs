@@ -9,7 +9,8 @@ public sealed class MetricsTextTests : IDisposable
     private readonly Meter _meter = new("A.Meter");
     private readonly MetricsText _metrics;
 
-    public MetricsTextTests() => _metrics = new MetricsText(instrument => instrument.Meter == _meter);
+    public MetricsTextTests() =>
+        _metrics = new MetricsText(MetricNaming.OfNode, instrument => instrument.Meter == _meter);
 
     [Fact]
     public void Counters_and_gauges_have_their_types_and_names_that_end_as_they_must()
@@ -81,7 +82,8 @@ public sealed class MetricsTextTests : IDisposable
     [InlineData("isGateway", "is_gateway")]
     [InlineData("http.route", "http_route")]
     public void The_names_of_labels_are_in_snake_case(string tag, string label) =>
-        Assert.Equal($"{label}=\"1\"", MetricName.LabelsOf([KeyValuePair.Create(tag, (object?)1)]));
+        Assert.Equal(
+            $"{label}=\"1\"", MetricName.LabelsOf([KeyValuePair.Create(tag, (object?)1)], MetricNaming.OfNode));
 
     [Fact]
     public void The_same_labels_in_another_order_are_the_same_series()

@@ -14,7 +14,6 @@ public sealed partial class ErrorStatusTests(SharedHost shared) : IClassFixture<
     public static TheoryData<string> Codes =>
     [
         .. typeof(ErrorCodes).GetFields(BindingFlags.Public | BindingFlags.Static)
-            .Where(code => !code.IsDefined(typeof(ObsoleteAttribute)))
             .Select(code => (string)code.GetRawConstantValue()!),
     ];
 

@@ -58,23 +58,6 @@ public sealed class RouteTests : IAsyncLifetime
             """, route.Json);
     }
 
-    [Theory]
-    [InlineData("time-machine-tm/0.3.1", false)]
-    [InlineData("time-machine-client-dotnet/0.2.0-dev", false)]
-    [InlineData("time-machine-tm/0.3.2-dev", false)]
-    [InlineData("time-machine-client-dotnet/0.10.0", true)]
-    [InlineData("curl/0.3.1", true)]
-    public async Task An_older_tm_gets_no_field_that_it_would_take_for_a_setting(string agent, bool isShown)
-    {
-        await _host.SendAsync("POST", "/route/shop", Full);
-
-        var route = await _host.SendAsync("GET", "/route/shop/full", null, ("User-Agent", agent));
-        var list = await _host.SendAsync("GET", "/route/shop", null, ("User-Agent", agent));
-
-        Assert.Equal(isShown, route.Json["gives_up"] is not null);
-        Assert.Equal(isShown, list.Json["routes"]![0]!["gives_up"] is not null);
-    }
-
     [Fact]
     public async Task Put_replaces_a_route_but_its_pause_and_its_credentials()
     {

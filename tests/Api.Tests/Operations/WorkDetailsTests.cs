@@ -53,14 +53,14 @@ public sealed class WorkDetailsTests : IAsyncLifetime
     [InlineData(Job)]
     [InlineData(ApiHost.Collection)]
     [InlineData("/job/shop")]
-    public async Task A_released_tm_gets_no_start_because_it_could_not_import_the_job(string path)
+    public async Task A_response_is_the_same_for_tm_as_for_any_other_client(string path)
     {
         await NextAsync();
 
-        var answer = await _host.SendAsync("GET", path, null, ("User-Agent", "time-machine-tm/0.4.1-dev"));
+        var answer = await _host.SendAsync("GET", path, null, ("User-Agent", "time-machine-tm/0.5.0"));
 
-        Assert.Contains("claimed", answer.Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("started_at", answer.Text, StringComparison.Ordinal);
+        Assert.Contains("started_at", answer.Text, StringComparison.Ordinal);
+        Assert.Equal((await _host.SendAsync("GET", path)).Text, answer.Text);
     }
 
     [Fact]

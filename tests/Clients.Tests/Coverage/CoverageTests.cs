@@ -17,7 +17,7 @@ public sealed class CoverageTests
         ]),
         ("Operators run the cluster.",
         [
-            "listNodes", "listServers", "configureCluster", "joinCluster", "removeFromCluster", "checkClusterHealth",
+            "listNodes", "configureCluster", "joinCluster", "removeFromCluster", "checkClusterHealth",
             "checkNodeStop", "drainNode", "endDrain", "recoverCluster", "readBackup", "recordBackup", "restoreBackup",
             "fillLosses",
             "forgetNode",

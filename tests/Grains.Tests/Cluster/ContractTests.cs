@@ -16,7 +16,6 @@ public sealed class ContractTests
     public void Every_code_of_the_core_is_in_the_contract_under_its_name()
     {
         var codes = typeof(ErrorCodes).GetFields(BindingFlags.Public | BindingFlags.Static)
-            .Where(field => !field.IsDefined(typeof(ObsoleteAttribute)))
             .ToDictionary(field => field.Name, field => (string)field.GetValue(null)!);
 
         var expected = Enum.GetValues<ErrorCode>().Where(code => code != ErrorCode.None).ToDictionary(

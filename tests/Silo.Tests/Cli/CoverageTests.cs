@@ -9,12 +9,12 @@ namespace TimeMachine.Silo.Tests.Cli;
 /// <summary>Runs the commands against a node, and compares their requests with the node's OpenAPI document.</summary>
 public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNode>
 {
-    private const string Job = "--route hook --meta 1 --mode at_most_once --expire-after 1h";
+    private const string Job = "--route hook --data 1 --mode at_most_once --expire-after 1h";
     private const string Route = """
         --webhook-url http://127.0.0.1:9/ --secret whsec_dHV0b3JpYWwtc2VjcmV0LTI0LWJ5dGVz --header 'A: b' --method PUT
         --mode at_least_once --timeout 5s --attempts-max 3 --give-up-after 1d --backoff-initial 1s --backoff-max 1m
         --concurrency 5 --rate 9 --paused true --prefer-new true --authorities '' --client-certificate ''
-        --on-dead alerts --keep-responses --keep-delivered false --open 'mon-fri 09:00-17:00' --zone UTC
+        --on-dead alerts --keep-responses --keep-succeeded false --open 'mon-fri 09:00-17:00' --zone UTC
         --closed 2090-01-01
         """;
 
@@ -35,8 +35,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
-        "joinCluster raft_address", "restoreBackup offset_verified", "configureCluster shards",
-        "listServers is never sent", "gatherCalls is never sent", "getLinks is never sent",
+        "joinCluster raft_address", "restoreBackup offset_verified",
+        "gatherCalls is never sent", "getLinks is never sent",
         "fillLosses offset_verified", "fillLosses complete",
     ];
 
@@ -53,7 +53,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, $"route update shop hook {Route}"), (0, "route update shop hook --reset rate --secret keep"),
         (0, "route create shop work --pull --lease 9s"), (0, "route set shop work --pull --lease 8s"),
         (0, "route update shop work --lease 7s"), (0, "workers shop"),
-        (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --meta 1"),
+        (0, "route get shop hook"), (0, "route list shop"), (1, "route test shop hook --data 1"),
         (0, "route resume shop hook"), (0, "route pause shop hook"), (0, "activity shop"),
         (0, $"job create shop c --id a --in 1h --tag a=1 {Job}"), (0, $"job create shop c --at +1h {Job}"),
         (0, $"job replace shop c a --in 2h --tag a=1 {Job}"), (0, $"job replace shop c a --at +2h {Job}"),
@@ -94,7 +94,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         (0, """
             database set shop --routes-max 9 --jobs-max 9999 --job-bytes-max 99999999 --claims-max 9
             --request-bytes-max 9999999 --allow-network 127.0.0.1 --finished-retention 1h --dead-retention 1d
-            --keep-delivered
+            --keep-succeeded
             """),
         (0, "events shop --once --collection c --route hook --state dead --id-prefix a --tags a=1"),
         (1, "events shop --cursor none"),

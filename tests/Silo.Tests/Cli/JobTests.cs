@@ -53,7 +53,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     [Fact]
     public async Task An_update_of_a_schedule_keeps_the_other_settings_and_prints_the_warning()
     {
-        await _tm.OutputAsync("schedule set shop kept a --cron @yearly --zone Asia/Tokyo --route one --meta 7");
+        await _tm.OutputAsync("schedule set shop kept a --cron @yearly --zone Asia/Tokyo --route one --data 7");
 
         var update = await _tm.RunAsync("schedule update shop kept a --cron '0 9 29 2 *'");
 
@@ -129,7 +129,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     {
         const string Meta = """{ "price": 1.50 }""";
         await _tm.OutputAsync(
-            $"job create shop formats --id a --route one --at 2090-01-31T19:00+01:00 --meta '{Meta}'");
+            $"job create shop formats --id a --route one --at 2090-01-31T19:00+01:00 --data '{Meta}'");
 
         await _tm.OutputAsync("job move shop formats a --by 1d");
         var table = await _tm.OutputAsync("job get shop formats a");
@@ -145,7 +145,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
     [InlineData("reasons")]
     public async Task An_empty_result_says_if_the_whole_database_is_empty(string command)
     {
-        await _tm.OutputAsync("job create shop hints --route one --in 1d --meta 1");
+        await _tm.OutputAsync("job create shop hints --route one --in 1d --data 1");
 
         var mistyped = await _tm.RunAsync($"job {command} shpo");
         var filtered = await _tm.RunAsync($"job {command} shop hints --state dead");
@@ -195,7 +195,7 @@ public sealed class JobTests(TutorialNode node) : IClassFixture<TutorialNode>, I
 
         await _tm.OutputAsync("job count dev --profile dev --retry-for 0s");
         await _tm.OutputAsync($"route update dev catcher --secret {Secret} --profile dev");
-        await _tm.OutputAsync("job create dev orders --id a/b --route catcher --in 0s --meta 42 --profile dev");
+        await _tm.OutputAsync("job create dev orders --id a/b --route catcher --in 0s --data 42 --profile dev");
         await cluster.WaitForOutputAsync("signature not checked, forwarded: 204, body 42");
         await listener.WaitForOutputAsync("signature valid, body 42");
         await cluster.TerminateAsync();

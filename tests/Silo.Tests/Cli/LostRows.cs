@@ -19,7 +19,7 @@ internal static class LostRows
         while (HasEarlyJob(log))
         {
             // A log that is full until the next checkpoint refuses the job.
-            var created = await tm.RunAsync($"job create shop filler --route hook --in 1h --meta {meta}");
+            var created = await tm.RunAsync($"job create shop filler --route hook --in 1h --data {meta}");
             Assert.True(created.Status == 0 || created.Errors.Contains("E019", StringComparison.Ordinal), $"{created}");
         }
     }

@@ -140,13 +140,14 @@ public sealed class OutputTests
             """;
 
         Assert.Matches(pattern, (await RunAsync($"job list shop c {options}", Page, width: 200)).Output);
+        Assert.Matches(pattern, (await RunAsync($"job list shop c {options}", Page)).Output);
     }
 
     [Theory]
     [InlineData("job get shop c a", "state +succeeded\ndata +7\ntags.state +delivered\n")]
     [InlineData("job count shop", "states.running +1\nstates.succeeded +2\n")]
     [InlineData("events shop --once", "Z +succeeded +r +c/a\n")]
-    public async Task Only_on_a_terminal_do_jobs_counts_and_events_have_those_words(string line, string pattern)
+    public async Task Jobs_counts_and_events_have_those_words_in_a_pipe_too(string line, string pattern)
     {
         const string Response = """
             {"state":"delivered","meta":7,"tags":{"state":"delivered"},"states":{"claimed":1,"delivered":2},
@@ -154,8 +155,11 @@ public sealed class OutputTests
             "events":[{"at":0,"state":"delivered","route":"r","collection":"c","id":"a"}]}
             """;
 
-        Assert.Matches(pattern, (await RunAsync(line, Response, width: 200)).Output);
-        Assert.DoesNotMatch("succeeded|running|data ", (await RunAsync(line, Response)).Output);
+        var shown = await RunAsync(line, Response, width: 200);
+        var piped = await RunAsync(line, Response);
+
+        Assert.Matches(pattern, shown.Output);
+        Assert.Equal(shown.Output, piped.Output);
     }
 
     private static async Task<TmResult> RunAsync(string line, string response, int? width = null)

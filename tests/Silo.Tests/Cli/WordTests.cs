@@ -4,18 +4,14 @@ using TimeMachine.Cli.Shell;
 
 namespace TimeMachine.Silo.Tests.Cli;
 
-/// <summary><c>tm</c> takes the words of the console, and still the names of earlier releases.</summary>
+/// <summary><c>tm</c> takes the words of the console, and the states as its JSON shows them.</summary>
 public sealed class WordTests
 {
     [Theory]
-    [InlineData("job create s c --route r --in 1s", "--data 7", "--meta 7", "\"meta\":7")]
-    [InlineData("schedule update s c a", "--reset data", "--reset meta", "\"meta\":{}")]
-    [InlineData("route update s r", "--keep-succeeded", "--keep-delivered", "\"keep_delivered\":true")]
-    [InlineData("route update s r", "--reset keep-succeeded", "--reset keep-delivered", "\"keep_delivered\":null")]
     [InlineData("job list s c", "--state running", "--state claimed", "state=claimed")]
     [InlineData("job search s", "--state dead,succeeded", "--state dead,delivered", "state=dead,delivered")]
     [InlineData("events s --once", "--state running,dead", "--state claimed,dead", "state=claimed,dead")]
-    public async Task A_word_and_its_released_name_send_the_same(string line, string word, string name, string sent)
+    public async Task A_word_and_its_name_in_JSON_send_the_same(string line, string word, string name, string sent)
     {
         var request = await FirstRequestAsync($"{line} {word}");
 
@@ -23,8 +19,16 @@ public sealed class WordTests
         Assert.Equal(request, await FirstRequestAsync($"{line} {name}"));
     }
 
+    [Theory]
+    [InlineData("job create s c --route r --in 1s --data 7", "\"meta\":7")]
+    [InlineData("schedule update s c a --reset data", "\"meta\":{}")]
+    [InlineData("route update s r --keep-succeeded", "\"keep_delivered\":true")]
+    [InlineData("route update s r --reset keep-succeeded", "\"keep_delivered\":null")]
+    public async Task An_option_sets_its_field_of_the_REST_interface(string line, string sent) =>
+        Assert.Contains(sent, await FirstRequestAsync(line), StringComparison.Ordinal);
+
     [Fact]
-    public async Task No_help_has_a_released_name()
+    public async Task No_help_has_a_name_of_the_JSON()
     {
         using var tm = new TmShell();
         using var session = new Session(new Terminal(TextReader.Null, TextWriter.Null, TextWriter.Null, _ => null));

@@ -37,7 +37,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
         await _tm.OutputAsync("route set shop reports --pull --lease 20s --timeout none");
         foreach (var id in (string[])[Id, "fails", "hangs"])
         {
-            await _tm.OutputAsync($"""job create shop c --id '{id}' --in 0s --route reports --meta '"é; $HOME"'""");
+            await _tm.OutputAsync($"""job create shop c --id '{id}' --in 0s --route reports --data '"é; $HOME"'""");
         }
 
         var worker = _tm.RunAsync(
@@ -75,7 +75,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
     {
         using var interrupt = new CancellationTokenSource();
         await _tm.OutputAsync("route set crowded reports --pull --lease 20s --timeout none");
-        await _tm.OutputAsync("job create crowded c --id long --in 0s --route reports --meta 1");
+        await _tm.OutputAsync("job create crowded c --id long --in 0s --route reports --data 1");
 
         var worker = _tm.RunAsync(
             "work crowded reports --slots 1 --name first -- tail -f /dev/null", interrupt: interrupt);
@@ -128,7 +128,7 @@ public sealed class WorkTests(TutorialNode node) : IClassFixture<TutorialNode>, 
     public async Task A_meta_with_line_breaks_is_one_line_and_an_invalid_progress_fails_nothing()
     {
         await _tm.OutputAsync("route set shop lines --pull");
-        await _tm.OutputAsync("job create shop c --id lines --in 0s --route lines --meta '[1,\n2]'");
+        await _tm.OutputAsync("job create shop c --id lines --in 0s --route lines --data '[1,\n2]'");
 
         using var worker = Start("lines", """while read -r m; do echo "<$m>"; done; echo x > $TM_JOB_PROGRESS_FILE""");
 

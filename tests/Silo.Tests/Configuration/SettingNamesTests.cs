@@ -17,10 +17,12 @@ public sealed partial class SettingNamesTests
         nameof(Client.TimeMachineOptions.Urls), nameof(Client.TimeMachineOptions.ApiKey),
     ];
 
+    /// <summary>The changelog also names the settings that were removed.</summary>
     public static TheoryData<string> Files =>
     [
         .. Directory.GetFiles(Repository.Root, "*.md").Concat(Of("docs")).Concat(Of("deploy")).Concat(Of("Api"))
-            .Concat(Of("Silo")).Select(path => Path.GetRelativePath(Repository.Root, path)).Order(),
+            .Concat(Of("Silo")).Select(path => Path.GetRelativePath(Repository.Root, path))
+            .Except(["CHANGELOG.md"]).Order(),
     ];
 
     [Theory]
@@ -75,7 +77,6 @@ public sealed partial class SettingNamesTests
         }
 
         return parts[0] == "Nodes"
-            || DeprecatedSettings.Successors.ContainsKey(name)
             || (Sections.TryGetValue(parts[0], out var section) && IsIn(section.GetType(), parts.AsSpan(1)));
     }
 

@@ -130,7 +130,7 @@ public sealed class OwnBackupTests : IDisposable
         while (recyclesLog && LostRows.HasEarlyJob(log))
         {
             // A log that is full until the next checkpoint refuses the job.
-            var put = await _tm.RunAsync($"job create shop filler --route work --in 1d --meta {meta}");
+            var put = await _tm.RunAsync($"job create shop filler --route work --in 1d --data {meta}");
             Assert.True(put.Status == 0 || put.Errors.Contains("E019", StringComparison.Ordinal), $"{put}");
             jobCount += put.Status == 0 ? 1 : 0;
         }

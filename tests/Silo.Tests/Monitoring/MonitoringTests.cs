@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using TimeMachine.Silo.Tests.Releases;
 
 namespace TimeMachine.Silo.Tests.Monitoring;
 
@@ -35,14 +34,7 @@ public sealed partial class MonitoringTests(MeasuredNode node) : IClassFixture<M
     }
 
     [Fact, Extended]
-    public Task Promtool_accepts_the_metrics()
-    {
-        // This metric is deprecated because promtool refuses days as a unit.
-        var lines = node.Text.Split('\n')
-            .Where(static line => !line.Contains("timemachine_certificate_days_left", StringComparison.Ordinal));
-
-        return Promtool.CheckAsync(Files, string.Join('\n', lines), "check", "metrics");
-    }
+    public Task Promtool_accepts_the_metrics() => Promtool.CheckAsync(Files, node.Text, "check", "metrics");
 
     [Fact, Extended]
     public Task Promtool_accepts_the_alert_rules() =>
@@ -73,28 +65,11 @@ public sealed partial class MonitoringTests(MeasuredNode node) : IClassFixture<M
     public void Every_metric_is_documented()
     {
         var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "metrics.md"))
-            + File.ReadAllText(Path.Combine(Repository.Root, "docs", "develop", "resources.md"))
-            + File.ReadAllText(Path.Combine(Repository.Root, "docs", "deprecated.md"));
+            + File.ReadAllText(Path.Combine(Repository.Root, "docs", "develop", "resources.md"));
 
         Assert.DoesNotContain(
             node.Labels.Keys.Where(static name => name.StartsWith("timemachine_", StringComparison.Ordinal)),
             name => !page.Contains($"`{name}`", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [MemberData(nameof(Release.Names), MemberType = typeof(Release))]
-    public void Every_metric_of_a_release_is_there_with_its_labels(string release) =>
-        Release.AssertKept(new Release(release).FindBreaks("metrics.txt", MetricNames.Of, node.Text));
-
-    [Theory]
-    [InlineData("timemachine_oldest_due_unfired_seconds", "timemachine_oldest_due_unfired_seconds")]
-    [InlineData("outcome=", "timemachine_attempt_seconds_count outcome")]
-    [InlineData("refused\"", "timemachine_attempt_seconds_count outcome=refused")]
-    public void A_renamed_metric_label_or_value_is_a_break(string renamed, string expected)
-    {
-        var changed = node.Text.Replace(renamed, "x" + renamed, StringComparison.Ordinal);
-
-        Assert.Contains(expected, new Release("0b0856d").FindBreaks("metrics.txt", MetricNames.Of, changed));
     }
 
     [Fact]

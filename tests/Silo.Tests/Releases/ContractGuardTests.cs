@@ -1,19 +1,21 @@
 namespace TimeMachine.Silo.Tests.Releases;
 
-/// <summary>Compares the aliases and numbers of the Orleans contract with each release. Grains.Tests holds the file
-/// equal to the code.</summary>
+/// <summary>During a rolling upgrade, the nodes and Orleans clients of the last release call today's nodes. So the
+/// contract keeps its aliases and numbers. Grains.Tests holds today's file equal to the code.</summary>
 public sealed class ContractGuardTests
 {
     private static readonly string Today =
         File.ReadAllText(Path.Combine(Repository.Root, "tests", "Grains.Tests", "Cluster", "contract.txt"));
 
-    [Theory]
-    [MemberData(nameof(Release.Names), MemberType = typeof(Release))]
-    public void Every_method_field_and_value_of_a_release_keeps_its_identity_on_the_wire(string release) =>
-        Release.AssertKept(new Release(release).FindBreaks("contract.txt", FactsOf, Today));
+    private static readonly string Released =
+        File.ReadAllText(Path.Combine(Repository.Root, "tests", "Releases", "contract.txt"));
+
+    [Fact]
+    public void Every_method_field_and_value_of_the_last_release_keeps_its_identity_on_the_wire() =>
+        Assert.Empty(FactsOf(Released).Except(FactsOf(Today)));
 
     [Theory]
-    [InlineData("  list(): Task<timemachine.routes-reply>\n", "", "list(): Task<timemachine.routes-reply>")]
+    [InlineData("  delete(String): Task<timemachine.api-key-reply>\n", "", "Task<timemachine.api-key-reply>")]
     [InlineData("  1 TriggerTimeMs", "  99 TriggerTimeMs", "timemachine.job-spec: 1 TriggerTimeMs Nullable<Int64>")]
     [InlineData("record timemachine.job-spec\n", "record timemachine.spec\n", "record timemachine.job-spec")]
     [InlineData("1 Won", "9 Won", "enum DeleteOutcome: 1 Won")]
@@ -21,7 +23,7 @@ public sealed class ContractGuardTests
     {
         var today = Today.Replace(text, changed, StringComparison.Ordinal);
 
-        var breaks = new Release("0b0856d").FindBreaks("contract.txt", FactsOf, today);
+        var breaks = FactsOf(Released).Except(FactsOf(today));
 
         Assert.Contains(breaks, found => found.EndsWith(expected, StringComparison.Ordinal));
     }

@@ -199,10 +199,8 @@ class Cluster(TypedDict):
 
 class ClusterConfiguration(TypedDict):
     """The configuration of the cluster."""
-    shards: NotRequired['int | None']
-    """The deprecated name of `vnodes`."""
-    vnodes: NotRequired['int | None']
-    """The number of vnodes. It never changes. Required, unless its deprecated name is used."""
+    vnodes: 'int'
+    """The number of vnodes. It never changes."""
     replicas: 'int'
     """The number of replicas of each vnode."""
 
@@ -2307,12 +2305,6 @@ class ScheduleTimes(TypedDict):
     then has the exact forms. Otherwise absent."""
 
 
-class Servers(TypedDict):
-    """The nodes."""
-    servers: 'list[Node]'
-    """Ordered by number."""
-
-
 class Settle(TypedDict):
     """The jobs that have ended."""
     jobs: 'list[Settlement]'
@@ -3752,17 +3744,6 @@ class Api:
             {},
             body))
 
-    def list_servers(
-        self,
-    ) -> Servers:
-        """Show the nodes (deprecated)"""
-        return cast("Servers", self._send(
-            "GET", "/cluster/servers",
-            {},
-            {},
-            {},
-            None))
-
     def check_cluster_health(
         self,
     ) -> ClusterHealth:
@@ -3980,7 +3961,6 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /cluster/join": ["status"],
     "POST /cluster/remove": ["status"],
     "POST /cluster/forget": ["status"],
-    "GET /cluster/servers": ["servers"],
     "GET /cluster/health": ["down_nodes", "leaderless_vnodes", "problems", "under_replicated_vnodes"],
     "GET /cluster/nodes/{id}/may-stop": ["drained", "endangered_vnodes", "leaders", "may_stop", "memberships", "outage_unavoidable", "reason", "system_group_endangered"],
     "POST /cluster/nodes/{id}/drain": ["status"],

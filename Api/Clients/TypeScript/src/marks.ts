@@ -75,7 +75,6 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /cluster/join": ["status"],
   "POST /cluster/remove": ["status"],
   "POST /cluster/forget": ["status"],
-  "GET /cluster/servers": ["servers"],
   "GET /cluster/health": ["down_nodes","leaderless_vnodes","problems","under_replicated_vnodes"],
   "GET /cluster/nodes/{id}/may-stop": ["drained","endangered_vnodes","leaders","may_stop","memberships","outage_unavoidable","reason","system_group_endangered"],
   "POST /cluster/nodes/{id}/drain": ["status"],

@@ -1198,27 +1198,6 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/cluster/servers": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * Show the nodes (deprecated)
-         * @deprecated
-         * @description Use `GET /cluster/nodes`.
-         */
-        get: operations["listServers"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/cluster/health": {
         parameters: {
             query?: never;
@@ -1758,16 +1737,10 @@ export interface components {
         ClusterConfiguration: {
             /**
              * Format: int64
-             * @deprecated
-             * @description The deprecated name of `vnodes`.
-             */
-            shards?: number | null;
-            /**
-             * Format: int64
-             * @description The number of vnodes. It never changes. Required, unless its deprecated name is used.
+             * @description The number of vnodes. It never changes.
              * @example 64
              */
-            vnodes?: number | null;
+            vnodes: number;
             /**
              * Format: int64
              * @description The number of replicas of each vnode.
@@ -5134,11 +5107,6 @@ export interface components {
             warning?: string | null;
             /** @description True if the dialects differ on the expression, so that a schedule cannot be given it without one. `warning` then has the exact forms. Otherwise absent. */
             ambiguous?: boolean | null;
-        };
-        /** @description The nodes. */
-        Servers: {
-            /** @description Ordered by number. */
-            servers: components["schemas"]["Node"][];
         };
         /** @description The jobs that have ended. */
         Settle: {
@@ -10630,45 +10598,6 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
-            default: {
-                headers: {
-                    "Retry-After"?: number;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-        };
-    };
-    listServers: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Done. */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Servers"];
-                };
-            };
-            /** @description E001 Invalid request */
-            400: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -58,14 +58,7 @@ internal sealed class HealthCommand(Session session)
         }
 
         var (health, refusal) = await TryGetAsync(client, "/cluster/health");
-        row["cluster"] = refusal switch
-        {
-            null => health.GetProperty("status").GetString(),
-
-            // Nodes of version 0.1.0 do not report it.
-            TimeMachineException { Error.Status: 404 } => null,
-            _ => "unknown",
-        };
+        row["cluster"] = refusal is null ? health.GetProperty("status").GetString() : "unknown";
         row["problems"] = refusal is null ? JsonArray.Create(health.GetProperty("problems")) : [];
         return row;
     }

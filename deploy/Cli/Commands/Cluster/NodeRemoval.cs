@@ -9,14 +9,13 @@ internal static class NodeRemoval
     {
         var watcher = new StopWatcher(session, node, timeout ?? DefaultTimeout);
         var check = await watcher.UntilAsync(static _ => true);
-        var left = check.Memberships ?? throw new InvalidDataException(
-            "This node's version cannot report the progress. Use 'tm cluster remove', or another --url.");
+        var left = check.Memberships;
         await session.SendAsync(new(HttpMethod.Post, "/cluster/remove", $$"""{"node_id":{{Values.Quoted(node)}}}"""));
         await Progress.ShowAsync(session, "replicas moved", left, async advance => check = await watcher.UntilAsync(
             now =>
             {
                 // A vnode counts again during an election, but the bar does not move back.
-                var least = Math.Min(left, now.Memberships ?? left);
+                var least = Math.Min(left, now.Memberships);
                 advance(left - least);
                 left = least;
                 return now.Memberships == 0;

@@ -1,11 +1,8 @@
-using System.Text.Json.Nodes;
-
 namespace TimeMachine.Cli.Commands;
 
 /// <summary>Asks again and again whether a node may be stopped. All its waits share one time limit.</summary>
 internal sealed class StopWatcher(Session session, string node, TimeSpan timeout)
 {
-    private const string PathNotFound = "E026";
     private const string PlanConflict = "E030";
     private const int RefusalsMax = 10;
     private static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(3);
@@ -25,7 +22,7 @@ internal sealed class StopWatcher(Session session, string node, TimeSpan timeout
             string state;
             try
             {
-                var check = await ReadAsync();
+                var check = new StopStatus(await session.SendAsync(new(HttpMethod.Get, PathOf(node, "may-stop"))));
                 if (isReached(check) || IsOver)
                 {
                     return check;
@@ -66,35 +63,6 @@ internal sealed class StopWatcher(Session session, string node, TimeSpan timeout
             }
         }
     }
-
-    private async Task<StopStatus> ReadAsync()
-    {
-        try
-        {
-            return new StopStatus(await session.SendAsync(new(HttpMethod.Get, PathOf(node, "may-stop"))));
-        }
-        catch (TimeMachineException failure) when (failure.Error.Code == PathNotFound)
-        {
-            return Estimate(await session.GetClusterAsync());
-        }
-    }
-
-    /// <summary>Nodes of version 0.1.0 lack the check, so their upgrade requires a complete cluster instead.</summary>
-    private StopStatus Estimate(ClusterStatus cluster)
-    {
-        _ = cluster.Find(node) ?? throw new InvalidDataException($"The plan has no node of the name '{node}'.");
-        var isWhole = cluster.IsComplete
-            && cluster.Nodes.All(other => other.IsReady || !other.IsPlanned || other.Name == node);
-        var isTolerant = cluster.ReplicasWanted >= 3;
-        return new StopStatus(Output.ElementOf(new JsonObject
-        {
-            ["may_stop"] = isWhole && isTolerant,
-            ["outage_unavoidable"] = isWhole && !isTolerant,
-            ["reason"] = !isWhole ? "vnodes may have no majority: another node is not ready, or replicas are missing"
-                : isTolerant ? "all other nodes are ready, and each vnode has its replicas"
-                : "vnodes would have no majority: the cluster keeps fewer than 3 replicas",
-        }));
-    }
 }
 
 /// <summary>The response to the question whether a node may be stopped.</summary>
@@ -106,14 +74,12 @@ internal sealed record StopStatus(JsonElement Json)
 
     public string Reason => Json.GetProperty("reason").GetString()!;
 
-    public bool IsDrained => Find("drained")?.GetBoolean() ?? false;
+    public bool IsDrained => Json.GetProperty("drained").GetBoolean();
 
-    public int? Leaders => Find("leaders")?.GetInt32();
+    public int Leaders => Json.GetProperty("leaders").GetInt32();
 
-    public int? Memberships => Find("memberships")?.GetInt32();
+    public int Memberships => Json.GetProperty("memberships").GetInt32();
 
     public List<int> EndangeredVNodes =>
-        [.. Find("endangered_vnodes")?.EnumerateArray().Select(static vnode => vnode.GetInt32()) ?? []];
-
-    private JsonElement? Find(string name) => Json.TryGetProperty(name, out var value) ? value : null;
+        [.. Json.GetProperty("endangered_vnodes").EnumerateArray().Select(static vnode => vnode.GetInt32())];
 }

@@ -68,11 +68,9 @@ internal sealed class ForecastText(JsonElement forecast)
         yield return $"Jobs may wait longer, because the estimate leaves out {LeftOutOf(estimate)}.";
     }
 
-    /// <summary>Nodes of earlier releases do not send the list.</summary>
     private static string LeftOutOf(JsonElement estimate)
     {
-        var causes = Cells.Find(estimate, "left_out")?.EnumerateArray().Select(static cause => $"{cause}")
-            ?? ["lanes", "retries", "concurrency"];
+        var causes = estimate.GetProperty("left_out").EnumerateArray().Select(static cause => $"{cause}");
         return string.Join(", ", causes.Select(static cause => cause switch
         {
             "lanes" => "the limits of lanes",

@@ -87,7 +87,7 @@ internal sealed class LaneCommands(Session session)
 
     private async Task<int> FreeAsync()
     {
-        var id = FailingJobOf(await FindAsync());
+        var id = FailingJobOf(await session.SendAsync(new(HttpMethod.Get, LanePath)));
         var path = RestPath.Of("job", session.Get(_shared.Database), session.Get(_collection), id);
         if (session.Get(_shared.DryRun))
         {
@@ -99,37 +99,6 @@ internal sealed class LaneCommands(Session session)
         await session.ShowAsync(new(HttpMethod.Post, path + "/give-up"));
         session.Note($"The job {id} is dead, and its slot is free. 'tm job redrive' sends it again.");
         return ExitStatus.Done;
-    }
-
-    private async Task<JsonElement> FindAsync()
-    {
-        try
-        {
-            return await session.SendAsync(new(HttpMethod.Get, LanePath));
-        }
-        catch (TimeMachineException failure) when (IsOfOlderCluster(failure.Error))
-        {
-            return await FindInListAsync();
-        }
-    }
-
-    private static bool IsOfOlderCluster(RequestError error) =>
-        error.Code == "E026" || error.Message.Contains("feature level", StringComparison.Ordinal);
-
-    private async Task<JsonElement> FindInListAsync()
-    {
-        foreach (var lane in (await ReadAsync(ListedMax)).EnumerateArray())
-        {
-            if (lane.GetProperty("collection").ValueEquals(session.Get(_collection))
-                && lane.GetProperty("key").ValueEquals(session.Get(_key)))
-            {
-                return lane;
-            }
-        }
-
-        throw new InvalidDataException(
-            $"No job waits in this lane, or it is not among the {ListedMax} longest. "
-            + "'tm job get' shows the job that blocks another, and 'tm job give-up' ends it.");
     }
 
     private static string FailingJobOf(JsonElement lane)

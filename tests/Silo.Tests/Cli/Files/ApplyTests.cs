@@ -93,7 +93,7 @@ public sealed class ApplyTests(TutorialNode node) : FileTests(node)
     public async Task Each_list_can_be_edited_and_applied(string format)
     {
         await Tm.OutputAsync($"route set {Db} 42 --pull --rate 765");
-        await Tm.OutputAsync($"schedule set {Db} 1 2 --cron @yearly --route 42 --keep-last 765 --meta '[ 1.50 ]'");
+        await Tm.OutputAsync($"schedule set {Db} 1 2 --cron @yearly --route 42 --keep-last 765 --data '[ 1.50 ]'");
         await Tm.OutputAsync($"database set {Db} --jobs-max {(format == "csv" ? 765 : 9)}");
 
         // A change of limits takes a second, so one format stands for all.

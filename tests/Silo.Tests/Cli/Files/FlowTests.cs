@@ -162,7 +162,8 @@ public sealed class FlowTests(TutorialNode node) : FileTests(node)
             {"window_ms":86400000,"overdue":1,"stored":[2],"coming":[4],"exact":false,"routes_omitted":1,"routes":[
               {"id":"a","overdue":1,"stored":[0],"coming":[0],"paused":true,"estimate":{}},
               {"id":"b","overdue":0,"stored":[2],"coming":[0],"paused":false,"estimate":{"outside_hours":2,
-                "outside_hours_from":0,"lateness_max_ms":1900,"wait_max_ms":3601900,"backlog_ends_at":3601900}}]}
+                "outside_hours_from":0,"lateness_max_ms":1900,"wait_max_ms":3601900,"backlog_ends_at":3601900,
+                "left_out":["lanes","retries","concurrency"]}}]}
             """);
 
         Assert.Equal(

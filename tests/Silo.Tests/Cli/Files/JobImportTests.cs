@@ -39,7 +39,7 @@ public sealed class JobImportTests(TutorialNode node) : FileTests(node)
             "Due,Notes,id,meta.n\n1 Jan 2090 1:00 AM,\"a\nb\",007,Zoë",
         ];
         Encoding[] encodings = [Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF32];
-        var files = texts.Select(Encoding.UTF8.GetBytes).Append(Encoding.Unicode.GetBytes(Job))
+        var files = texts.Select(Encoding.UTF8.GetBytes)
             .Concat(encodings.Select(encoding => encoding.GetBytes("\uFEFF" + Csv)));
         const string Options = "--zone Europe/Berlin --column due=trigger_time --ignore-column notes --route hook";
         await CreateRouteAsync();
@@ -102,8 +102,43 @@ public sealed class JobImportTests(TutorialNode node) : FileTests(node)
             AssertRefused("line 20001: The input is not UTF-8.", await RunAsync(command, file), status: 2);
         }
 
-        AssertRefused("line 20001", await Tm.RunAsync($"job create {Db} c --route hook --in 1h --meta @~/file"), 2);
+        AssertRefused("line 20001", await Tm.RunAsync($"job create {Db} c --route hook --in 1h --data @~/file"), 2);
+        AssertRefused("line 20001", await RunAsync($"job import {Db} c --encoding windows-1252", file), status: 2);
         AssertDone(await RunAsync($"job import {Db} c --encoding windows-1252", file[3..]));
+        Assert.Equal([Stored], await JobsAsync("c"));
+    }
+
+    [Fact]
+    public async Task UTF_16_without_a_byte_order_mark_needs_its_name()
+    {
+        var file = Encoding.Unicode.GetBytes(Job);
+        await CreateRouteAsync();
+
+        AssertRefused("UTF-16 without a byte order mark", await RunAsync($"job import {Db} c", file), status: 2);
+        AssertDone(await RunAsync($"job import {Db} c --encoding utf-16", file));
+
+        Assert.Equal([Stored], await JobsAsync("c"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\uFEFF")]
+    public async Task A_replacement_character_in_UTF_8_is_data(string mark)
+    {
+        await CreateRouteAsync();
+
+        AssertDone(await RunAsync($"job import {Db} c", Encoding.UTF8.GetBytes(mark + Job.Replace('ë', '\uFFFD'))));
+
+        Assert.Equal([Stored.Replace('ë', '\uFFFD')], await JobsAsync("c"));
+    }
+
+    [Fact]
+    public async Task The_start_of_a_running_job_is_ignored()
+    {
+        await CreateRouteAsync();
+
+        AssertDone(await RunAsync($"job import {Db} c", """{"state":"claimed","started_at":1,""" + Job[1..]));
+
         Assert.Equal([Stored], await JobsAsync("c"));
     }
 

@@ -52,8 +52,8 @@ public sealed class KeepTests(TutorialNode node) : FileTests(node)
         await using var application = await Recipient.StartAsync((_, _) => { });
         foreach (var (id, keeps) in ((string, string)[])[("lost", "false"), ("a", "true"), ("b", "true")])
         {
-            await Tm.OutputAsync($"route set {Db} hook --webhook-url {application.Url} --keep-delivered {keeps}");
-            await Tm.OutputAsync($"job create {Db} c --id {id} --route hook --in 0s --meta 42 --tag customer=7");
+            await Tm.OutputAsync($"route set {Db} hook --webhook-url {application.Url} --keep-succeeded {keeps}");
+            await Tm.OutputAsync($"job create {Db} c --id {id} --route hook --in 0s --data 42 --tag customer=7");
             await WaitForAsync($"/job/{Db}/c/{id}", "\"state\":\"delivered\"");
         }
 
@@ -71,8 +71,8 @@ public sealed class KeepTests(TutorialNode node) : FileTests(node)
     public async Task The_options_are_exported_and_applied_and_the_limits_of_the_database_stay()
     {
         await CreateRouteAsync();
-        await Tm.OutputAsync($"route update {Db} hook --keep-responses --keep-delivered");
-        await Tm.OutputAsync($"database set {Db} --keep-delivered");
+        await Tm.OutputAsync($"route update {Db} hook --keep-responses --keep-succeeded");
+        await Tm.OutputAsync($"database set {Db} --keep-succeeded");
         await Tm.OutputAsync($"database set {Db} --jobs-max 7");
         var on = await Tm.OutputAsync($"export {Db}");
         var off = on.Replace("true", "false", StringComparison.Ordinal);

@@ -89,7 +89,7 @@ public sealed class LaneCommandTests(TutorialNode node) : FileTests(node)
 
         AssertDone(result);
         Assert.Matches("^Warning: .*closed", result.Errors);
-        Assert.Matches("(?m)^warning .*closed", result.Output);
+        Assert.DoesNotContain("closed", result.Output, StringComparison.Ordinal);
     }
 
     [Fact]
