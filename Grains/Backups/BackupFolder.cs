@@ -4,8 +4,9 @@ namespace TimeMachine.Grains.Backups;
 
 /// <summary>Notices that the disk of a directory for backups is not mounted.</summary>
 /// <remarks>A mount point exists without its disk too. So the writer keeps a note on another disk. A directory that it
-/// has used must still have a lock file, and must not lie on a file system above the noted one. Each method may throw
-/// <see cref="IOException"/> and <see cref="UnauthorizedAccessException"/>. Format: docs/formats/backup.md.</remarks>
+/// has used must still have a lock file, and must not lie on a file system above the noted one. Before the first note,
+/// only the table of planned mounts can show a missing disk. Each method may throw <see cref="IOException"/> and
+/// <see cref="UnauthorizedAccessException"/>. Format: docs/formats/backup.md.</remarks>
 /// <param name="folder">The full path of the directory.</param>
 /// <param name="note">The path of the note.</param>
 public sealed class BackupFolder(string folder, string note)
@@ -15,25 +16,26 @@ public sealed class BackupFolder(string folder, string note)
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    /// <summary>The file that lists the disks which the system is to mount. It need not exist.</summary>
+    public string MountTable { get; init; } = "/etc/fstab";
+
     /// <summary>Creates the directory if it was never used, or if a disk has been mounted over the one that was used.
     /// Otherwise it checks that the directory is the same.</summary>
     public void Ensure()
     {
         var noted = ReadNote();
         var notedMountPoint = noted.ElementAtOrDefault(1) ?? "";
-        if (noted.FirstOrDefault() != folder || (notedMountPoint != "" && IsAbove(notedMountPoint, FindMountPoint())))
-        {
-            CreateIfMissing();
-            return;
-        }
-
-        var problem = FindProblem(notedMountPoint);
+        var isNew = noted.FirstOrDefault() != folder
+            || (notedMountPoint != "" && IsAbove(notedMountPoint, FindMountPoint()));
+        var problem = isNew ? FindUnmountedDisk() : FindProblem(notedMountPoint);
         if (problem is not null && !File.Exists(Path.Combine(folder, Consent)))
         {
             throw new IOException(
                 $"'{folder}' {problem}. Mount its disk. If you have replaced the directory on purpose, create an "
                 + $"empty file '{Consent}' in it.");
         }
+
+        CreateIfMissing();
     }
 
     /// <summary>Notes the directory. Call it once the directory has a lock file.</summary>
@@ -71,6 +73,9 @@ public sealed class BackupFolder(string folder, string note)
     private static bool IsAbove(string mountPoint, string other) =>
         mountPoint != other && other.StartsWith(mountPoint, StringComparison.Ordinal);
 
+    private static string WithSeparator(string path) =>
+        Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+
     private string[] ReadNote() => File.Exists(note) ? File.ReadAllLines(note) : [];
 
     private string? FindProblem(string notedMountPoint)
@@ -85,15 +90,38 @@ public sealed class BackupFolder(string folder, string note)
             : null;
     }
 
-    /// <summary>Returns a path that ends with a separator; empty for a share that has no drive letter.</summary>
-    private string FindMountPoint()
+    private string? FindUnmountedDisk() => IsAbove(FindMountPoint(), NearestOf(ReadPlannedMountPoints()))
+        ? $"is on a disk that {MountTable} lists, and that is not mounted"
+        : null;
+
+    private List<string> ReadPlannedMountPoints()
+    {
+        try
+        {
+            return
+            [
+                .. from line in File.Exists(MountTable) ? File.ReadLines(MountTable) : []
+                   let fields = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
+                   where fields is [[not '#', ..], _, ..]
+                   select fields[1].Replace(@"\040", " ", StringComparison.Ordinal),
+            ];
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // A sandbox may hide the table, and the backup must still be made.
+            return [];
+        }
+    }
+
+    private string FindMountPoint() => NearestOf(Directory.GetLogicalDrives());
+
+    /// <summary>Returns the mount point that holds the directory, with a final separator; empty if there is none, as
+    /// for a share that has no drive letter.</summary>
+    private string NearestOf(IEnumerable<string> mountPoints)
     {
         var path = WithSeparator(WithoutLinks(folder));
-        return Directory.GetLogicalDrives().Select(WithSeparator)
+        return mountPoints.Select(WithSeparator)
             .Where(point => path.StartsWith(point, StringComparison.Ordinal)).MaxBy(static point => point.Length) ?? "";
-
-        static string WithSeparator(string path) =>
-            Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
     }
 
     private void CreateIfMissing()

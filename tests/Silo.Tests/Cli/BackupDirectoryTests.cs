@@ -24,6 +24,31 @@ public sealed class BackupDirectoryTests : IDisposable
         Directory.Delete(path);
     }
 
+    [Theory]
+    [Extended]
+    [InlineData("LABEL=backups\t@/a\\040disk  ext4 nofail 0 2", false, true)]
+    [InlineData(@"nas:/backups @/a\040disk/jobs/ nfs defaults", false, true)]
+    [InlineData(@"LABEL=backups @/a\040disk ext4 nofail 0 2", true, false)]
+    [InlineData(@" #LABEL=backups @/a\040disk ext4 nofail 0 2", false, false)]
+    [InlineData("LABEL=other @/a ext4 nofail 0 2", false, false)]
+    public void The_first_backup_needs_the_disk_that_the_mount_table_lists(string line, bool hasConsent, bool isRefused)
+    {
+        Suite.Require(OperatingSystem.IsLinux(), "It needs Linux.");
+        var path = Path.Combine(_directory.CreateSubdirectory("a disk").FullName, "jobs");
+        var table = Path.Combine(_directory.FullName, "fstab");
+        File.WriteAllLines(table, ["LABEL=root / ext4 defaults 0 1", "", line.Replace("@", _directory.FullName)]);
+        if (hasConsent)
+        {
+            File.WriteAllText(Path.Combine(Directory.CreateDirectory(path).FullName, "new-disk"), "");
+        }
+
+        var folder = new BackupFolder(path, Path.Combine(_directory.FullName, "note")) { MountTable = table };
+        var refusal = Record.Exception(folder.Ensure);
+
+        Assert.Equal(isRefused, refusal is IOException && refusal.Message.Contains("is not mounted. Mount its disk"));
+        Assert.Equal(!isRefused, Directory.Exists(path));
+    }
+
     [Fact]
     public void Only_the_oldest_backups_of_the_series_are_deleted()
     {
