@@ -69,6 +69,10 @@ public sealed class BackupFile
     internal static Task VerifyAsync(Stream content, string path, CancellationToken token) =>
         new BackupFile(content, path).CheckLinesAsync(token);
 
+    /// <summary>Returns a page of jobs with only its fixed limits of lanes; null if it has none.</summary>
+    public static string? OnlyLanesOf(string data) =>
+        PageOf(data)?.EncodeOnlyLanes() is { } lanes ? Convert.ToBase64String(lanes) : null;
+
     /// <summary>Returns a database's routes that were not paused. Null selects all databases.</summary>
     public IReadOnlyList<(string Db, string Id)> ActiveRoutesOf(string? database) =>
         _activeRoutes.FindAll(route => database is null || route.Db == database);
@@ -77,17 +81,24 @@ public sealed class BackupFile
     public IAsyncEnumerable<string> PagesAsync(string kind) => BackupLine.ReadAllAsync(_content, _path)
         .Where(line => _kindByLine.GetValueOrDefault(line.Number) == kind).Select(static line => line.TextOf("data"));
 
-    /// <summary>Like <see cref="PagesAsync"/>, but each job shows whether it had lost its route. A node gets one page
-    /// at a time, so it cannot know that.</summary>
+    /// <summary>Like <see cref="PagesAsync"/>, but each job and schedule shows whether it had lost its route. A
+    /// node gets one page at a time, so it cannot know that.</summary>
     public async IAsyncEnumerable<string> PagesToRestoreAsync(string kind)
     {
-        var creations = kind == "jobs" && Gaps is not { LacksSystemGroup: true } ? await ReadCreationsAsync() : null;
+        var creations = kind is "jobs" or "schedules" ? await ReadCreationsAsync() : null;
         await foreach (var data in PagesAsync(kind))
         {
             var marked = creations is null ? null : PageOf(data)?.EncodeWithOrphans(creations);
             yield return marked is null ? data : Convert.ToBase64String(marked);
         }
     }
+
+    /// <summary>Reads the names of the schedules that had lost their route by a forced delete.</summary>
+    public async Task<HashSet<(string Db, string Collection, string Id)>> ReadOrphanedSchedulesAsync() =>
+        await ReadCreationsAsync() is { } creations
+            ? await PagesAsync("schedules").SelectMany(data => PageOf(data)?.FindOrphanedSchedules(creations) ?? [])
+                .Select(static key => (key.Database, key.Collection, key.Id)).ToHashSetAsync()
+            : [];
 
     /// <summary>Reads the names of all routes, or only of the active ones if a page has a newer form.</summary>
     public async Task<List<(string Db, string Id)>> ReadRoutesAsync() =>
@@ -121,9 +132,14 @@ public sealed class BackupFile
         return page;
     }
 
-    /// <returns>Null if a page has a newer form.</returns>
+    /// <returns>Null if the backup lacks the routes, or if a page has a newer form.</returns>
     private async Task<Dictionary<RouteKey, CommandNumber>?> ReadCreationsAsync()
     {
+        if (Gaps is { LacksSystemGroup: true })
+        {
+            return null;
+        }
+
         var creations = new Dictionary<RouteKey, CommandNumber>();
         await foreach (var data in PagesAsync("routes"))
         {

@@ -121,7 +121,7 @@ internal sealed class PageRestore(
             .Where(static pair => KeptRecords.IsShown(pair.First.Key))
             .ToLookup(static pair => pair.Second.IsNew, static pair => pair.First);
         var paused = byIsNew[true]
-            .Where(saved => restore.Case == RestoreCase.InUse && saved.Row.State == ScheduleState.Active);
+            .Where(saved => restore.Decisions.Pauses(saved.Row) && saved.Row.State == ScheduleState.Active);
         return WithKept(new RestoreReply
         {
             Error = written.Error ?? await _kept.CompareAsync(byIsNew[false]),

@@ -62,6 +62,9 @@ internal static class RouteMapper
     }) with
     {
         TimeoutMs = route.TimeoutMs == RouteLimits.NoTimeoutMs ? Limits.NoTimeoutMs : route.TimeoutMs,
+
+        // The PATCH that ends such a pause would define a stand-in, and no fill could replace it afterwards.
+        IsPausedByRestore = route.IsPausedByRestore && !route.IsStandIn,
     };
 
     public static ErrorReply? ErrorOf(RouteEditProblem problem) => problem switch

@@ -92,6 +92,7 @@ internal sealed class FillRun(Session session, PageSender pages, string? databas
         }
 
         await FillAsync("jobs");
+        _report.Orphans = await pages.File.ReadOrphanedSchedulesAsync();
         await FillAsync("schedules");
         var end = Fields;
         end["complete"] = true;

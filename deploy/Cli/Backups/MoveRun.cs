@@ -182,11 +182,8 @@ internal sealed class MoveRun(Session session, string directory, bool mayMerge)
         foreach (var (db, id) in routes.Where(route => pauses.GetValueOrDefault(PathOf(route)) > 0))
         {
             var path = PathOf((db, id));
-            if (pauses[path] == state.Routes.GetValueOrDefault(path))
-            {
-                await client.Routes(db).ResumeAsync(id, session.Token);
-            }
-            else
+            if (pauses[path] != state.Routes.GetValueOrDefault(path)
+                || !await RouteResume.TryAsync(session, client, path, pauses[path]))
             {
                 var command = session.Suggest($"tm route resume {db} {id}");
                 session.Note($"Route {db}/{id} was paused in the cluster, so its jobs wait. To resume it: {command}");

@@ -11,7 +11,7 @@ internal sealed class RestoreReport(Session session, string? database)
 {
     private const int NamesShownMax = 50;
     private static readonly string[] Lists =
-        ["paused", "paused_again", "different", "restored_lanes", "different_lanes"];
+        ["paused", "paused_without_route", "paused_again", "different", "restored_lanes", "different_lanes"];
 
     private readonly ConcurrentDictionary<string, long> _counts = new();
     private readonly ConcurrentQueue<(string List, JsonElement Record)> _records = new();
@@ -19,6 +19,10 @@ internal sealed class RestoreReport(Session session, string? database)
     /// <summary>A text such as "3 jobs (2 in doubt), 1 schedule, 0 routes".</summary>
     public string Summary => $"{Plural.Of(CountOf("jobs"), "job")} ({CountOf("in_doubt"):N0} in doubt), "
         + $"{Plural.Of(CountOf("schedules"), "schedule")}, {Plural.Of(CountOf("routes"), "route")}";
+
+    /// <summary>The schedules that had lost their route in the backup. No command is suggested that resumes them.
+    /// </summary>
+    public HashSet<(string Db, string Collection, string Id)> Orphans { get; set; } = [];
 
     public long CountOf(string name) => _counts.GetValueOrDefault(name);
 
@@ -28,7 +32,10 @@ internal sealed class RestoreReport(Session session, string? database)
     {
         foreach (var list in Lists.Where(list => response.TryGetProperty(list, out _)))
         {
-            response.GetProperty(list).EnumerateArray().ToList().ForEach(record => _records.Enqueue((list, record)));
+            foreach (var record in response.GetProperty(list).EnumerateArray())
+            {
+                _records.Enqueue((list == "paused" && IsOrphan(record) ? "paused_without_route" : list, record));
+            }
         }
 
         Count("in_doubt", "in_doubt");
@@ -61,6 +68,7 @@ internal sealed class RestoreReport(Session session, string? database)
     public void NoteKept()
     {
         Note("These differ from the backup, and stay as they are:", "different", NameOf);
+        Note("These had lost their route by a forced delete, so they are paused:", "paused_without_route", NameOf);
         Note("These were created again without their pause, so they are paused again:", "paused_again", NameOf);
         Note(
             "The limits of these lanes differ from the backup, and stay as they are:",
@@ -93,7 +101,7 @@ internal sealed class RestoreReport(Session session, string? database)
     public async Task NoteStillPausedAsync(TimeMachineClient client)
     {
         var title = "These were paused already, by an operator or by an interrupted restore. Check them, then:";
-        foreach (var record in RecordsOf("different"))
+        foreach (var record in RecordsOf("different").Where(record => !IsOrphan(record)))
         {
             if (await IsPausedAsync(client, record))
             {
@@ -121,6 +129,9 @@ internal sealed class RestoreReport(Session session, string? database)
             return false;
         }
     }
+
+    private bool IsOrphan(JsonElement record) => record.TryGetProperty("collection", out var collection)
+        && Orphans.Contains(($"{record.GetProperty("db")}", $"{collection}", $"{record.GetProperty("id")}"));
 
     private static string NameOf(JsonElement record) => record.TryGetProperty("collection", out var collection)
         ? $"schedule {record.GetProperty("db")}/{collection}/{record.GetProperty("id")}"

@@ -110,6 +110,7 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
         await SendAsync(pages, fields, "routes");
         var ofJobs = _silentRoutes.AddedTo(fields);
         await (moved is null ? SendAsync(pages, ofJobs, "jobs") : MoveJobsAsync(pages, ofJobs, moved));
+        _report.Orphans = await file.ReadOrphanedSchedulesAsync();
         await SendAsync(pages, fields, "schedules");
         await (isNew ? target.UnmarkAsync() : Task.CompletedTask);
         WriteResult();
@@ -170,6 +171,12 @@ internal sealed class RestoreRun(Session session, RestoreOptions options)
             await foreach (var data in pages.File.PagesToRestoreAsync("jobs").Skip(count))
             {
                 var isInDoubt = moved.IsNextInDoubt && count == moved.WrittenCount;
+                if (isInDoubt && BackupFile.OnlyLanesOf(data) is { } lanes)
+                {
+                    // Only the jobs are in doubt. With them, a lane that has earlier jobs would get no limits.
+                    _report.Add("jobs", await pages.SendAsync(fields, lanes));
+                }
+
                 report(_report.Add("jobs", await pages.SendAsync(isInDoubt ? inDoubt : fields, data)));
                 moved.OnWritten(++count);
             }

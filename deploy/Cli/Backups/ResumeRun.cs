@@ -52,13 +52,15 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
 
     private async Task<bool> TryResumeAsync(TimeMachineClient client, string db, string id)
     {
-        var route = await session.SendAsync(new(HttpMethod.Get, RestPath.Of("route", db, id)), client);
+        var path = RestPath.Of("route", db, id);
+        var route = await session.SendAsync(new(HttpMethod.Get, path), client);
         if (!route.GetProperty("paused").GetBoolean())
         {
             return false;
         }
 
-        if (!route.TryGetProperty("paused_by_restore", out _))
+        if (!route.TryGetProperty("paused_by_restore", out _)
+            || !await RouteResume.TryAsync(session, client, path, route.GetProperty("version").GetInt64()))
         {
             var command = session.Suggest($"tm route resume {db} {id}");
             session.Note($"Route {db}/{id} stays paused, because an operator may have paused it. "
@@ -66,7 +68,6 @@ internal sealed class ResumeRun(Session session, BackupFile file, string? databa
             return false;
         }
 
-        await client.Routes(db).ResumeAsync(id, session.Token);
         session.Note($"Route {db}/{id} is resumed.");
         return true;
     }

@@ -31,6 +31,8 @@ internal sealed record Definition(Scope Scope, string Id, Dictionary<string, str
 
     public bool IsFinished => Fields.GetValueOrDefault("state") == "\"finished\"";
 
+    public bool IsPausedByRestore => Fields.GetValueOrDefault("paused_by_restore") == "true";
+
     /// <summary>Null if the pause stays as it is.</summary>
     public bool? IsPaused => Fields.GetValueOrDefault("paused") switch
     {

@@ -22,6 +22,12 @@ internal sealed record Difference(string Field, string? From, string? To)
             all.Add(new("paused", isPaused ? "false" : "true", isPaused ? "true" : "false"));
         }
 
+        if (current is { IsPausedByRestore: true } && wanted is { IsPaused: true, IsPausedByRestore: false })
+        {
+            // The PUT makes the pause the operator's, so that 'tm backup resume' leaves it.
+            all.Add(new("paused_by_restore", "true", null));
+        }
+
         all.AddRange(Definition.Credentials.Select(name => OfCredential(name, current, wanted)).OfType<Difference>());
         return all;
     }

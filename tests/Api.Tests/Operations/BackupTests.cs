@@ -1,12 +1,28 @@
 using System.Text.Json.Nodes;
 using TimeMachine.Api.Tests.Hosting;
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Mapping;
 
 namespace TimeMachine.Api.Tests.Operations;
 
 /// <summary>Backups by REST.</summary>
 public sealed class BackupTests(SharedHost host) : IClassFixture<SharedHost>
 {
+    [Fact]
+    public void The_stand_in_of_a_repair_is_not_shown_as_restored_so_that_tm_does_not_resume_it()
+    {
+        var restored = new Core.Catalog.Route
+        {
+            Key = Core.Jobs.RouteKey.Of("shop", "hook"),
+            WebhookUrl = "",
+            IsPausedByRestore = true,
+        };
+        var standIn = restored with { Created = Core.Catalog.Route.CreatedAsStandIn };
+
+        Assert.True(RouteMapper.RouteOf(restored).IsPausedByRestore);
+        Assert.False(RouteMapper.RouteOf(standIn).IsPausedByRestore);
+    }
+
     [Fact]
     public async Task A_page_of_a_backup_has_its_content_in_base64_and_the_cursor_of_the_next_one()
     {

@@ -137,6 +137,33 @@ public sealed class NewClusterTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("", false)]
+    [InlineData("--stayed-stopped", false)]
+    [InlineData("--merge", true)]
+    public async Task A_schedule_that_had_lost_its_route_does_not_run_on_the_new_one(string option, bool isInUse)
+    {
+        await _tm.OutputAsync("schedule set shop reports orphan --route work --cron @yearly");
+        await _tm.OutputAsync("route delete shop work --force");
+        await _tm.OutputAsync("route set shop work --pull");
+        await _tm.OutputAsync("schedule set shop reports nightly --route work --cron @yearly");
+        await _tm.OutputAsync($"backup create {Backup}");
+        await using var node = new RunningNode(_place);
+        await node.WaitForNewestLevelAsync();
+        using var tm = new TmShell(new Uri(_place.Url));
+        if (isInUse)
+        {
+            await tm.OutputAsync("route set other work --pull");
+        }
+
+        var restore = await tm.RunAsync($"backup restore {Backup} {option}");
+
+        Assert.Equal("paused", (string?)(await ReadAsync(tm, "schedule get shop reports orphan"))["state"]);
+        Assert.Equal((isInUse ? "paused" : "active", true), await ReadPausesAsync(tm));
+        Assert.Contains("by a forced delete, so they are paused:\n  schedule shop/reports/orphan\n", restore.Errors);
+        Assert.DoesNotContain("tm schedule resume shop reports orphan", restore.Errors);
+    }
+
+    [Theory]
     [InlineData("true", "", "unknown", 1)]
     [InlineData("true", "--stayed-paused", "scheduled", 0)]
     [InlineData("true", "--stayed-stopped", "scheduled", 0)]

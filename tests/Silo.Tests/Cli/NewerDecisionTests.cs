@@ -136,6 +136,38 @@ public sealed class NewerDecisionTests(TutorialNode node) : IClassFixture<Tutori
         Assert.Contains("resumed: 2 routes", resume.Output);
     }
 
+    [Theory]
+    [InlineData("declared", "{type: pull, paused: true}", true)]
+    [InlineData("undeclared", "{type: pull}", false)]
+    public async Task Resuming_a_backup_leaves_a_pause_that_a_file_has_declared(string db, string route, bool isPaused)
+    {
+        var file = $"databases: {{{db}: {{routes: {{hook: {route}}}}}}}";
+        await File.WriteAllTextAsync(Path.Combine(_tm.Directory, "file"), file, TestContext.Current.CancellationToken);
+        await RunAsync($"route set {db} hook --pull", $"backup create ~/backup --db {db}", $"route delete {db} hook");
+        await RunAsync($"backup restore ~/backup --db {db}");
+
+        await RunAsync("apply ~/file", $"backup resume ~/backup --db {db}");
+
+        Assert.Equal(isPaused, (bool)(await ReadAsync($"route get {db} hook"))["paused"]!);
+        Assert.Empty((await ReadAsync("apply ~/file --dry-run")).AsArray());
+    }
+
+    [Fact]
+    public async Task Resuming_a_backup_leaves_a_pause_that_comes_after_it_has_read_the_route()
+    {
+        await RunAsync("route set raced hook --pull", "backup create ~/backup --db raced", "route delete raced hook");
+        await RunAsync("backup restore ~/backup --db raced");
+        using var tm = new TmShell(node.Url)
+        {
+            Handler = new BeforeRouteChange(() => RunAsync("route pause raced hook")),
+        };
+
+        var resume = await tm.RunAsync($"backup resume '{_tm.Directory}/backup' --db raced");
+
+        Assert.True((bool)(await ReadAsync("route get raced hook"))["paused"]!);
+        Assert.Contains("tm route resume raced hook", resume.Errors);
+    }
+
     [Fact]
     public async Task A_route_that_is_rolled_back_keeps_the_pause_of_its_operator()
     {

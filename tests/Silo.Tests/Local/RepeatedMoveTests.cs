@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using TimeMachine.Client;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Silo.Tests.Cli;
 using TimeMachine.Silo.Tests.Hosting;
 
@@ -100,16 +101,54 @@ public sealed class RepeatedMoveTests : IAsyncLifetime
         await _tm.OutputAsync("job delete shop orders --all --yes");
         if (isLate)
         {
-            var file = Path.Combine(data + ".moving", "move.json");
-            var saved = JsonNode.Parse(await File.ReadAllTextAsync(file, Token))!;
-            saved["saved_at"] = 0;
-            await File.WriteAllTextAsync(file, saved.ToJsonString(), Token);
+            await MakeLateAsync(data);
         }
 
         await _tm.OutputAsync($"backup move {data} --merge");
 
         var jobs = JsonNode.Parse(await _tm.OutputAsync("job list shop orders -o json"))!.AsArray();
         Assert.Equal(state, (string?)jobs.SingleOrDefault()?["state"]);
+    }
+
+    [Fact]
+    public async Task A_late_repeat_keeps_the_fixed_limits_of_a_lane_that_has_jobs()
+    {
+        var data = await CreateNodeAsync("only", changesBefore: 0, changesAfter: 0);
+        await _tm.OutputAsync($"lane set shop orders busy --gap 5s --local {data}");
+        await _tm.OutputAsync("route set shop work --pull");
+        await _cluster.Probe.SendAsync(
+            HttpMethod.Put, "/job/shop/orders/%7Bbusy%7Da", """{"route":"work","delay_ms":3600000,"lane":{}}""");
+        using var broken = new TmShell(new Uri(_place.Url)) { Handler = new RefusesLanes() };
+        Assert.Equal(1, (await broken.RunAsync($"backup move {data} --merge")).Status);
+        await MakeLateAsync(data);
+
+        await _tm.OutputAsync($"backup move {data} --merge");
+
+        var lane = JsonNode.Parse(await _tm.OutputAsync("lane get shop orders busy -o json"))!;
+        Assert.Equal(5_000, (int?)lane["gap_ms"]);
+    }
+
+    [Fact]
+    public async Task A_pause_that_comes_just_before_the_resume_stays()
+    {
+        var data = await CreateNodeAsync("only", changesBefore: 0, changesAfter: 0);
+        using var tm = new TmShell(new Uri(_place.Url))
+        {
+            Handler = new BeforeRouteChange(() => _tm.OutputAsync("route pause shop work")),
+        };
+
+        var move = await tm.RunAsync($"backup move {data}");
+
+        Assert.Equal((0, true), (move.Status, await IsPausedAsync()));
+        Assert.Contains("tm route resume shop work", move.Errors);
+    }
+
+    private static async Task MakeLateAsync(string data)
+    {
+        var file = Path.Combine(data + ".moving", "move.json");
+        var saved = JsonNode.Parse(await File.ReadAllTextAsync(file, Token))!;
+        saved["saved_at"] = 0;
+        await File.WriteAllTextAsync(file, saved.ToJsonString(), Token);
     }
 
     private async Task<bool> IsPausedAsync() =>
@@ -164,11 +203,22 @@ public sealed class RepeatedMoveTests : IAsyncLifetime
         }
     }
 
+    private sealed class RefusesLanes() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken token) =>
+            request.RequestUri!.AbsolutePath == "/restore"
+            && (string?)JsonNode.Parse(await request.Content!.ReadAsStringAsync(token))!["data"] is { } data
+            && BackupFile.OnlyLanesOf(data) is not null
+                ? new(HttpStatusCode.BadRequest) { Content = new StringContent("""{"error":"No.","code":"E001"}""") }
+                : await base.SendAsync(request, token);
+    }
+
     private sealed class RefusesResume() : DelegatingHandler(new SocketsHttpHandler())
     {
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken token) =>
-            request.RequestUri!.AbsolutePath.EndsWith("/resume", StringComparison.Ordinal)
+            request.Method == HttpMethod.Patch
                 ? new(HttpStatusCode.BadRequest) { Content = new StringContent("""{"error":"No.","code":"E001"}""") }
                 : await base.SendAsync(request, token);
     }

@@ -86,11 +86,28 @@ public sealed record BackupPage
 
     public static byte[] Encode(IReadOnlyList<ApiKey> keys) => Encode(BackupKind.Keys, keys, ApiKeyCodec.Write);
 
-    /// <summary>Encodes the page again, with a route revision of none for each job whose route was deleted by force.
-    /// No route sends such a job, whatever its numbers are. Returns null if the page has no such job.</summary>
+    /// <summary>Encodes the page again without its jobs. Returns null if it has no lanes with fixed limits.</summary>
+    public byte[]? EncodeOnlyLanes() => FixedLanes.Count == 0 ? null : EncodeWith([]);
+
+    /// <summary>Returns the schedules whose route was deleted by force.</summary>
+    /// <param name="creations">The <see cref="Route.Created"/> of all routes of the backup.</param>
+    public List<JobKey> FindOrphanedSchedules(IReadOnlyDictionary<RouteKey, CommandNumber> creations) =>
+        DecodeSchedules()
+            .FindAll(saved => HasLostRoute(saved.Row.Definition.Content.Route, saved.Row.RouteRevision, creations))
+            .ConvertAll(static saved => saved.Key);
+
+    /// <summary>Encodes the page again, with a route revision of none for each job or schedule whose route was deleted
+    /// by force. No route sends such a job, whatever its numbers are. Returns null if the page has none.</summary>
     /// <param name="creations">The <see cref="Route.Created"/> of all routes of the backup.</param>
     public byte[]? EncodeWithOrphans(IReadOnlyDictionary<RouteKey, CommandNumber> creations)
     {
+        if (FindOrphanedSchedules(creations) is [_, ..] orphans)
+        {
+            return Encode(DecodeSchedules().ConvertAll(saved => orphans.Contains(saved.Key)
+                ? saved with { Row = saved.Row with { RouteRevision = CommandNumber.None } }
+                : saved));
+        }
+
         var jobs = new List<StoredJob>(Jobs);
         if (!jobs.Exists(job => IsOrphan(job.Row) || (job.Row.Successor is { } next && IsOrphan(next))))
         {
@@ -104,12 +121,10 @@ public sealed record BackupPage
             var state = job.IsClaimed ? JobState.Claimed : job.Row.State;
             return new BackupRow(job.Key, state, job.Row.Due, writer.Written.ToArray());
         });
-        var lanes = new List<(JobKey Key, LaneTerms Terms)>(FixedLanes)
-            .ConvertAll(static lane => new LaneView(lane.Key, lane.Terms, ParkedCount: 0, HolderCount: 0));
-        return Encode(Kind, rows, WriteJob, VNode, lanes);
+        return EncodeWith(rows);
 
         bool IsOrphan(JobRow row) => row.IsUnfinished && row.RouteRevision != RedriveJob.AnyRevision
-            && (!creations.TryGetValue(row.Route, out var created) || row.RouteRevision < created);
+            && HasLostRoute(row.Route, row.RouteRevision, creations);
 
         JobRow Marked(JobRow row)
         {
@@ -155,6 +170,20 @@ public sealed record BackupPage
 
         page = reader.AtEnd ? read : null;
         return page is null ? ErrorCode.MalformedFormat : ErrorCode.None;
+    }
+
+    internal List<ScheduleView> DecodeSchedules() => new List<(JobKey Key, ReadOnlyMemory<byte> Row)>(Schedules)
+        .ConvertAll(static schedule => new ScheduleView(schedule.Key, ScheduleTable.Decode(schedule.Row)));
+
+    private static bool HasLostRoute(
+        RouteKey route, CommandNumber revision, IReadOnlyDictionary<RouteKey, CommandNumber> creations) =>
+        !creations.TryGetValue(route, out var created) || revision < created;
+
+    private byte[] EncodeWith(List<BackupRow> jobs)
+    {
+        var lanes = new List<(JobKey Key, LaneTerms Terms)>(FixedLanes)
+            .ConvertAll(static lane => new LaneView(lane.Key, lane.Terms, ParkedCount: 0, HolderCount: 0));
+        return Encode(Kind, jobs, WriteJob, VNode, lanes);
     }
 
     private static void WriteJob(ByteWriter writer, BackupRow job)

@@ -138,10 +138,7 @@ public sealed record JobRestore
 
     /// <summary>Returns the wanted schedules of a page, as the backup has them.</summary>
     public List<ScheduleView> SchedulesOf(BackupPage page) =>
-    [
-        .. page.Schedules.Where(schedule => Wants(schedule.Key.Database))
-            .Select(static schedule => new ScheduleView(schedule.Key, ScheduleTable.Decode(schedule.Row))),
-    ];
+        page.DecodeSchedules().FindAll(schedule => Wants(schedule.Key.Database));
 
     /// <summary>Returns one request for each of <see cref="SchedulesOf"/>.</summary>
     public IReadOnlyList<ChangeSchedule> RequestsForSchedules(BackupPage page) => SchedulesOf(page).ConvertAll(

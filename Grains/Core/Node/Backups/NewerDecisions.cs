@@ -41,6 +41,12 @@ public readonly record struct NewerDecisions(RestoreCase Case, RouteTable Routes
     public bool Keeps(LaneView lane) =>
         lane.IsFixed || (Case == RestoreCase.InUse && lane.HolderCount + lane.ParkedCount > 0);
 
+    /// <summary>Returns whether a missing schedule comes back paused. The command binds it to the present route. So
+    /// one that <see cref="BackupPage.EncodeWithOrphans"/> has marked would send to a route that it never had.
+    /// </summary>
+    public bool Pauses(ScheduleRow saved) => Case == RestoreCase.InUse
+        || (saved.RouteRevision == CommandNumber.None && Routes.TryGet(saved.Definition.Content.Route, out _));
+
     /// <summary>In a new cluster, the paused route holds the job back instead, unless it was resumed.</summary>
     internal bool PutsInDoubt(JobRow saved) => Doubts.CanApplyTo(saved) && Case != RestoreCase.StayedStopped
         && (Case == RestoreCase.InUse || FindKept(saved.Route) is { IsPaused: false });
@@ -57,7 +63,7 @@ public readonly record struct NewerDecisions(RestoreCase Case, RouteTable Routes
     internal ScheduleRow ScheduleOf(ScheduleRow saved)
     {
         var row = saved.WithMoved(Case == RestoreCase.StayedStopped);
-        return Case == RestoreCase.InUse ? row with { State = ScheduleState.Paused, Watch = row.Watch.Ended() } : row;
+        return Pauses(saved) ? row with { State = ScheduleState.Paused, Watch = row.Watch.Ended() } : row;
     }
 
     /// <summary>The versions of one cluster only grow, so a record with a lower one has never known the pause.
