@@ -406,6 +406,20 @@ public sealed class NodeBackupsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_share_that_cannot_sync_a_directory_gets_its_backups_and_their_rotation()
+    {
+        await CheckEachAsync(Day, count: 1);
+        var series = new BackupDirectory(Folder, "cluster-b864e9ce") { Sync = static _ => false };
+        using var held = series.TryLock()!;
+
+        var maker = new BackupMaker(_cluster, _clock);
+        await series.AddAsync(held, maker, _clock.Now, TestContext.Current.CancellationToken);
+        series.Rotate(keptCount: 1);
+
+        Assert.Equal(["000002"], Numbers());
+    }
+
+    [Fact]
     public async Task A_directory_that_has_disappeared_is_not_created_again_on_another_disk()
     {
         await CheckEachAsync(Day, count: 1);

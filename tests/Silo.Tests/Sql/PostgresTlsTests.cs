@@ -1,4 +1,10 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Npgsql;
+using Orleans.Configuration;
+using TimeMachine.Api.Hosting;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Sql;
 
@@ -20,6 +26,18 @@ public sealed class PostgresTlsTests
     [InlineData("Host=/run/postgresql,@abstract", SslMode.Prefer)]
     public void A_host_on_another_machine_is_verified_unless_a_mode_is_named(string given, SslMode mode) =>
         Assert.Equal(mode, new NpgsqlConnectionStringBuilder(Open(given).ConnectionString).SslMode);
+
+    [Fact]
+    public void The_separate_REST_process_verifies_it_too()
+    {
+        string[] args = ["TimeMachine:Sql:Provider=postgresql", "TimeMachine:Sql:ConnectionString=Host=db"];
+        var options = new ClusterClientOptions(new ConfigurationBuilder().AddCommandLine(args).Build());
+
+        using var host = new HostBuilder().UseOrleansClient(options.Apply).Build();
+
+        var sql = host.Services.GetRequiredService<IOptions<AdoNetClusteringClientOptions>>().Value;
+        Assert.Equal(SslMode.VerifyFull, new NpgsqlConnectionStringBuilder(sql.ConnectionString).SslMode);
+    }
 
     [Theory, Extended]
     [InlineData(false, false)]

@@ -48,7 +48,7 @@ public sealed class LargeFileTests(TutorialNode node) : FileTests(node)
 
     [Fact]
     [Extended]
-    public async Task A_small_file_can_be_applied_to_a_collection_that_would_not_fit_into_the_memory()
+    public async Task A_collection_that_would_not_fit_into_the_memory_can_be_compared_and_exported()
     {
         const string Start = "databases:\n  $DB:\n    schedules:\n      c:\n";
         await CreateRouteAsync();
@@ -61,10 +61,13 @@ public sealed class LargeFileTests(TutorialNode node) : FileTests(node)
         AssertDone(await RunAsync("apply", Start + "        added: {cron: 0 9 * * *, route: hook}\n"));
 
         // The data takes 229 MiB as text. The heap has 192 MiB, of which the buffers of the pages can take half.
-        using var tm = Tm.Start("apply ~/file --prune --dry-run", ("DOTNET_GCHeapHardLimit", "0xC000000"));
+        var heap = ("DOTNET_GCHeapHardLimit", "0xC000000");
+        using var apply = Tm.Start("apply ~/file --prune --dry-run", heap);
+        using var export = Tm.Start($"export {Db}", heap);
 
-        Assert.Equal(0, await tm.StatusAsync());
-        Assert.Equal(600, tm.Output.Split("delete schedule").Length - 1);
+        Assert.Equal((0, 0), (await apply.StatusAsync(), await export.StatusAsync()));
+        Assert.Equal(600, apply.Output.Split("delete schedule").Length - 1);
+        Assert.Equal(601, export.Output.AsSpan().Count("route: hook"));
     }
 
     [Fact]
