@@ -7,11 +7,14 @@ public sealed class DeadJobHealthTests : DeploymentTestBase
     [Fact]
     public async Task The_workers_are_degraded_until_their_dead_jobs_are_decided()
     {
-        var deployment = await StartAsync(builder => builder.AddJobType<Report>(
-            (Report job) => { throw new InvalidOperationException("broken"); },
-            new() { Retries = RetryPlan.None }));
+        // The job dies without a worker, whose lease could end while the deployment's clock runs.
         var jobs = Cluster.Client.Jobs("report");
-        await jobs.CreateAsync(new() { Id = "a", Route = "report", Meta = "{}", Delay = TimeSpan.Zero });
+        await Routes.PutAsync("report", RouteSpec.ForWorkers);
+        await jobs.CreateAsync(new() { Id = "a", Route = "report", Meta = "{}", Delay = TimeSpan.FromMinutes(1) });
+        await Routes.DeleteAsync("report", force: true);
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(JobState.Dead, (await jobs.GetAsync("a"))!.State);
+        var deployment = await StartAsync(static builder => builder.AddJobType<Report>(() => { }));
         HealthCheckResult result = default;
 
         // A running clock would end the worker's lease before it has reported the failure.
