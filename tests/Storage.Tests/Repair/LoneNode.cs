@@ -91,10 +91,11 @@ internal sealed class LoneNode : IDisposable
         {
             Key = KeyOf(id),
             Version = Jobs.Get(KeyOf(id))!.Version,
-            Attempt = 1,
+            Attempt = Jobs.Get(KeyOf(id))!.AttemptCount + 1,
             Route = Route,
             Mode = DeliveryMode.AtLeastOnce,
             AttemptsMax = 3,
+            RetryForMs = HourMs,
             Due = Now,
         });
         return Jobs.OpenClaims[^1].Number;

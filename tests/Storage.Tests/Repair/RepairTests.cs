@@ -195,6 +195,25 @@ public sealed class RepairTests : IDisposable
     }
 
     [Fact]
+    public void A_repair_that_replays_no_entry_does_not_follow_the_first_rules()
+    {
+        _node.Create("stopped", delayMs: 0);
+        _node.Settle("stopped", _node.Claim("stopped"), OutcomeKind.Retry);
+        _node.Claim("stopped");
+        _node.Cancel("stopped");
+        _node.Checkpoint(LoneNode.VNode);
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        _node.Repair();
+
+        // By the first rules, a cancelled job loses all its attempts.
+        var job = _node.OpenJobs().Get(LoneNode.KeyOf("stopped"))!;
+        Assert.Equal(JobState.Cancelled, job.State);
+        Assert.Equal(1, Assert.Single(job.Attempts).Number);
+    }
+
+    [Fact]
     public void A_repair_undoes_neither_the_revocation_of_a_key_nor_the_pause_of_a_route()
     {
         _node.Change(new RaiseLevel { Level = FeatureLevel.Newest, NewestAdmission = CommandNumber.None });

@@ -23,6 +23,14 @@ internal sealed class RepairedVNode(JobStateMachine machine, UnixMs now)
     /// <summary>How many more such jobs there are.</summary>
     public long UnlistedLostCount { get; private set; }
 
+    /// <summary>Selects the rules of the level to which a repair raises the cluster. A replayed entry follows those of
+    /// its own version instead.</summary>
+    public void UseRulesOfRepair()
+    {
+        State.Rules = FeatureLevel.Doubts;
+        State.Jobs.Finished.BeginEntry(State.Rules);
+    }
+
     /// <summary>Runs a change with the steps that begin and end each command, such as giving out places in lanes.
     /// </summary>
     public void Change(UnixMs time, Action change)
@@ -30,6 +38,7 @@ internal sealed class RepairedVNode(JobStateMachine machine, UnixMs now)
         // A floor of 0 is refused, so this command has no effect.
         var idle = new AdvanceDueFloor { Time = time };
         State.Output = new ApplyOutput();
+        UseRulesOfRepair();
         State.Apply(idle, position: 0);
         change();
         State.Apply(idle, position: 0);

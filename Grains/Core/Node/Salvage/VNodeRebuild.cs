@@ -46,8 +46,7 @@ internal sealed class VNodeRebuild(SalvagedRows rows, RepairedVNode vnode, UnixM
     {
         State.Clock = saved.Clock;
         State.LastRestart = saved.LastRestart;
-        State.Rules = ReplayRules.Current;
-        State.Jobs.Finished.BeginEntry(State.Rules);
+        vnode.UseRulesOfRepair();
         State.Jobs.Finished.Clock = saved.Jobs.Finished.Clock;
         State.Jobs.RaiseFloors(saved.Jobs.Floors);
 
