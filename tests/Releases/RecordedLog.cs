@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.IO.Hashing;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Primitives;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
@@ -57,7 +56,7 @@ internal sealed record RecordedLog(int Seed, bool IsSystem, List<RecordedEntry> 
         foreach (var entry in Entries)
         {
             var output = new ApplyOutput();
-            machine.Apply(machine.Applied + 1, new Term(1), EntryKind.Commands, entry.Payload, output);
+            machine.Apply(machine.Applied + 1, term: new(1), EntryKind.Commands, entry.Payload, output);
             var result = new EntryResult((uint)machine.ContentHash, DigitsOf(output.Answers), RowKeys: 0);
             if (machine.Applied.Value % EntriesPerCheckpoint == 0)
             {
