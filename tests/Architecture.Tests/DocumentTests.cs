@@ -133,9 +133,8 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Only_the_page_of_deprecated_names_has_the_older_options_and_states() => Assert.Equal(
-        ["docs/deprecated.md"],
-        Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(file => file.Path));
+    public void No_page_has_the_older_options_and_states() =>
+        Assert.Empty(Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(file => file.Path));
 
     [Fact]
     public void A_dead_link_is_found()

@@ -10,10 +10,10 @@ internal static partial class Vocabulary
     private const string Glossary = "docs/glossary.md";
 
     /// <summary>Decisions, formats and invariants are for developers, the comparison uses the words of other products,
-    /// and the changelog and the list of deprecated names have old names.</summary>
+    /// and the changelog has old names.</summary>
     private static readonly string[] Exempt =
     [
-        "docs/adr/", "docs/formats/", "docs/comparison.md", "docs/deprecated.md", "ARCHITECTURE.md", "CONTRIBUTING.md",
+        "docs/adr/", "docs/formats/", "docs/comparison.md", "ARCHITECTURE.md", "CONTRIBUTING.md",
         "docs/develop/invariants.md", "CHANGELOG.md",
     ];
 

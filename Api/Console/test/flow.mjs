@@ -277,17 +277,3 @@ scenario("The charts include schedules, and the forecast warns of a rate and mar
   await page.reload();
   await link(day, "≈ 311").waitFor();
 });
-
-scenario("Below feature level 4, the charts show the stored jobs, and no page shows an error", async (page) => {
-  const json = { code: "E017", error: "This is possible when all nodes support feature level 4." };
-  await cluster.send("PUT", "/route/older/idle", { type: "pull" });
-  await cluster.send("POST", "/job/older/mail", { route: "idle", delay_ms: 2 * hour });
-  await page.route(/\/count\/older\/(forecast|lanes)|overdue=true/, (route) => route.fulfill({ status: 503, json }));
-
-  await show(page, "now", { db: "older" });
-  await link(region(page, "Due within a day"), "1").waitFor();
-  await region(page, "Due within a day").getByText(/not created yet are left out/).waitFor();
-  assert.deepEqual(await page.locator("main [role=alert]").allTextContents(), []);
-  await show(page, "lanes", { db: "older" });
-  await page.getByText("Lanes are available when all nodes support feature level 4.").waitFor();
-});

@@ -42,7 +42,7 @@ internal sealed class SettlementRequest
     public RawJson Progress { get; set; }
 
     /// <summary>The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job.
-    /// Send it only if the pull has returned <c>accepts_trace_ids</c>.</summary>
+    /// </summary>
     public string? TraceId { get; set; }
 
     internal void CopyProgress(ReadOnlySpan<byte> body) => _progress = Progress.TextIn(body);

@@ -17,10 +17,14 @@ public sealed class DeadJobHealthTests : DeploymentTestBase
         var deployment = await StartAsync(static builder => builder.AddJobType<Report>(() => { }));
         HealthCheckResult result = default;
 
-        // A running clock would end the worker's lease before it has reported the failure.
-        await Deployment.WaitUntilAsync(async () => (await jobs.GetAsync("a"))!.State == JobState.Dead);
+        // The first count needs no clock. A running one could make the worker's own requests look slow.
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (!await NamesDeadJobAsync())
+        {
+            await timer.WaitForNextTickAsync(patience.Token);
+        }
 
-        await deployment.RunUntilAsync(NamesDeadJobAsync);
         Assert.Equal(HealthStatus.Degraded, result.Status);
         await jobs.CancelAsync("a");
 

@@ -62,16 +62,13 @@ internal sealed class Deployment : IAsyncDisposable
     public Task RunRoundAsync(TimeSpan pause = default) => Declarations.RunRoundAsync(pause, CancellationToken.None);
 
     /// <summary>Lets the clock run, so that the host runs its rounds itself.</summary>
-    public Task RunUntilAsync(Func<Task<bool>> isMet) =>
-        WaitUntilAsync(isMet, () => Clock.Advance(TimeSpan.FromSeconds(30)));
-
-    public static async Task WaitUntilAsync(Func<Task<bool>> isMet, Action? meanwhile = null)
+    public async Task RunUntilAsync(Func<Task<bool>> isMet)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         while (!await isMet())
         {
-            meanwhile?.Invoke();
+            Clock.Advance(TimeSpan.FromSeconds(30));
             await timer.WaitForNextTickAsync(patience.Token);
         }
     }

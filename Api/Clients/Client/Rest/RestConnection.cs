@@ -223,7 +223,6 @@ internal sealed class RestConnection : IDisposable
         Add("traceparent", trace.Parent);
         Add("tracestate", trace.State);
         Add(Leaders.Header, request.OnLeads is null ? null : "?");
-        Add("Time-Machine-All-Fields", request.IsChange ? null : "true");
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
         Add("Time-Machine-Worker-Busy", request.IsOfBusyWorker ? "true" : null);

@@ -52,11 +52,11 @@ export async function okOrNull<T>(call: Parameters<typeof ok<T>>[0]): Promise<T 
   return result.response.status === 404 && code !== undefined && code !== "E026" ? null : ok(Promise.resolve(result));
 }
 
-/** Like ok, but returns null if the cluster's feature level is too low, or an older node does not know the request. */
+/** Like ok, but returns null if the node refuses the request as invalid, or does not serve its path. */
 export async function okIfSupported<T>(call: Parameters<typeof ok<T>>[0]): Promise<T | null> {
   const result = await call;
-  const { code, error = "" } = (result.error ?? {}) as Partial<Problem>;
-  return code === "E001" || code === "E026" || error.includes("feature level") ? null : ok(Promise.resolve(result));
+  const { code } = (result.error ?? {}) as Partial<Problem>;
+  return code === "E001" || code === "E026" ? null : ok(Promise.resolve(result));
 }
 
 export const ifMatch = (version: number) => ({ "If-Match": `"${version}"` });

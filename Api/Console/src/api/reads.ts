@@ -1,7 +1,7 @@
 // The reads that several pages share.
 import { cached } from "../state/cache";
 import { type Filter, queryOf } from "../text/filter";
-import { ok, okIfSupported, okOrNull, rest } from "./client";
+import { ok, okOrNull, rest } from "./client";
 import type { ClusterHealth, JobQuery, States } from "./types";
 
 const pageSizeMax = 1_000;
@@ -39,24 +39,23 @@ export const readSearchedSchedules = (db: string, start?: string, only?: Schedul
 export const readOverdueSchedules = (db: string, signal: AbortSignal) =>
   readPages(pageSizeMax, undefined, async (limit, cursor) => {
     const params = { path: { db }, query: { overdue: true, limit, cursor } };
-    const page = await okIfSupported(rest.GET("/schedule/{db}", { params, signal }));
-    return { items: page?.schedules ?? [], cursor: page?.cursor };
+    const page = await ok(rest.GET("/schedule/{db}", { params, signal }));
+    return { items: page.schedules, cursor: page.cursor };
   });
 
-/** The lanes whose jobs have waited longest come first. Returns null below feature level 4. */
+/** The lanes whose jobs have waited longest come first. */
 export const readLanes = (db: string, limit: number, signal: AbortSignal) =>
-  okIfSupported(rest.GET("/count/{db}/lanes", { params: { path: { db }, query: { limit } }, signal }));
+  ok(rest.GET("/count/{db}/lanes", { params: { path: { db }, query: { limit } }, signal }));
 
 export const readActivity = (db: string, signal: AbortSignal) =>
   ok(rest.GET("/activity/{db}", { params: { path: { db } }, signal }));
 
-/** Returns null below feature level 5. */
 export const readWorkers = (db: string, signal: AbortSignal) =>
-  okIfSupported(rest.GET("/activity/{db}/workers", { params: { path: { db } }, signal }));
+  ok(rest.GET("/activity/{db}/workers", { params: { path: { db } }, signal }));
 
-/** All pages share this read, so none of them may abort it. An older node has no templates. */
+/** All pages share this read, so none of them may abort it. */
 export const readLinkTemplates = (db: string) =>
-  cached(["links", db], () => okIfSupported(rest.GET("/activity/{db}/links", { params: { path: { db } } })));
+  cached(["links", db], () => ok(rest.GET("/activity/{db}/links", { params: { path: { db } } })));
 
 export const readCluster = (signal: AbortSignal) => ok(rest.GET("/cluster", { signal }));
 

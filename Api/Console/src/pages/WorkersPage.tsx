@@ -23,7 +23,7 @@ export function WorkersPage({ db, params: { q, name } }: PageProps) {
         {name ? <a class="button" href={link("workers")}>All workers</a>
           : <ListFilter label="Name, version or route" text={q} />}
       </Heading>
-      <Loaded live={list}>{(value) => value ? (
+      <Loaded live={list}>{(value) => (
         <>
           {!value.complete && (
             <Note tone="warn">
@@ -39,7 +39,7 @@ export function WorkersPage({ db, params: { q, name } }: PageProps) {
             restart.
           </p>
         </>
-      ) : <Note tone="plain">Workers are listed once all nodes support feature level 5.</Note>}</Loaded>
+      )}</Loaded>
     </>
   );
 }

@@ -23,11 +23,11 @@ internal sealed class RepairedVNode(JobStateMachine machine, UnixMs now)
     /// <summary>How many more such jobs there are.</summary>
     public long UnlistedLostCount { get; private set; }
 
-    /// <summary>Selects the rules of the level to which a repair raises the cluster. A replayed entry follows those of
-    /// its own version instead.</summary>
+    /// <summary>Selects the current rules for the repair's own changes. A replayed entry follows those of its own
+    /// version instead.</summary>
     public void UseRulesOfRepair()
     {
-        State.Rules = FeatureLevel.Doubts;
+        State.Rules = ReplayRules.Current;
         State.Jobs.Finished.BeginEntry(State.Rules);
     }
 

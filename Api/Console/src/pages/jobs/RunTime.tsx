@@ -20,7 +20,6 @@ export function Elapsed({ since }: { since: number }) {
   return <>{seconds < 1 ? "under 1 s" : duration(seconds * second)}</>;
 }
 
-/** Below feature level 6, a running job does not say when it began. */
 export function RunTime({ job }: { job: Job }) {
   if (job.state !== "claimed") return <>{runTimeOf(job)}</>;
   return job.started_at ? <><Elapsed since={job.started_at} /> <span class="muted">so far</span></> : null;

@@ -46,7 +46,7 @@ function sharedFilterOf({ collection, type }: SharedType, id: string, others: Fi
   return [{ tags: `${typeTag}=${tagValueOf(type)}`, ...others, collection, lane_id: `${type}:${id}` }];
 }
 
-/** Finds nothing if the node refuses the filter, as it does below feature level 5, or for an id that is too long. */
+/** Finds nothing if the node refuses the filter, as it does for an id that is too long. */
 const search = (db: string, filter: Filter, signal: AbortSignal): Promise<Page<Job>> =>
   readPages(shownCountMax, undefined, async (limit, cursor) => {
     const params = { path: { db }, query: { ...queryOf(filter), limit, cursor } };

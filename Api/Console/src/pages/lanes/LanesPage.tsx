@@ -25,7 +25,6 @@ export function LanesPage({ db }: PageProps) {
         {may("write", db) && <button onClick={() => open(<LimitsDialog db={db} />)}>Set limits</button>}
       </Heading>
       <Loaded live={live}>{(value) => {
-        if (!value) return <Empty>Lanes are available when all nodes support feature level 4.</Empty>;
         if (value.lanes.length === 0) return <Empty>No job waits in a lane.</Empty>;
         return (
           <>

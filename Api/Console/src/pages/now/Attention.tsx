@@ -1,4 +1,4 @@
-import { ok, okIfSupported, rest } from "../../api/client";
+import { ok, rest } from "../../api/client";
 import {
   countByRoute, countJobs, inBatches, readCluster, readHealth, readJob, readLanes, readOverdueSchedules, readRoutes,
   readSchedules,
@@ -34,10 +34,9 @@ const scheduleCountMax = 1_000;
 
 const expiredFilter = { state: "expired", finished_from: "-1h" };
 
-/** An older cluster cannot count by reason, and has no jobs in doubt. */
 async function countDoubts(db: string, signal: AbortSignal): Promise<number> {
   const params = { path: { db }, query: { state: "unknown", reason: inDoubt } };
-  return (await okIfSupported(rest.GET("/count/{db}", { params, signal })))?.total ?? 0;
+  return (await ok(rest.GET("/count/{db}", { params, signal }))).total;
 }
 
 interface Props {
@@ -132,7 +131,7 @@ export function Attention({ db, activity, states }: Props) {
 /** Only the job in front of a lane has its type and the reason for its failure. */
 async function readBlockedLanes(db: string, signal: AbortSignal) {
   const all = await readLanes(db, laneCountMax, signal);
-  const blocked = all?.lanes.filter((lane) => isBlocked(lane, now())) ?? [];
+  const blocked = all.lanes.filter((lane) => isBlocked(lane, now()));
   const fronts = await inBatches(blocked.slice(0, readLaneCountMax), async ({ collection, blocker }) =>
     blocker && readJob(db, collection, blocker.id, signal));
   return blocked.map((lane, index) => ({ lane, front: fronts[index] ?? undefined }));

@@ -9,7 +9,7 @@ import type { Concern } from "./concerns";
 import type { Due } from "./due";
 
 /** Lists the routes whose rate or hours will delay jobs. A paused route already needs attention. */
-export function Delays({ range, due: { routes = [], routes_omitted, exact } }: { range: string; due: Due }) {
+export function Delays({ range, due: { routes, routes_omitted, exact } }: { range: string; due: Due }) {
   const delayed = routes
     .filter(({ paused, estimate }) => !paused && (estimate.over_rate_from != null || estimate.outside_hours > 0))
     .sort((a, b) => latenessOf(b) - latenessOf(a));

@@ -3,7 +3,7 @@ import { Card, Loaded, type Parent } from "../../parts/basics";
 import type { Series } from "../../parts/plot";
 import { link } from "../../state/address";
 import type { Live } from "../../state/live";
-import { about, atLeast, sum } from "../../text/numbers";
+import { about, sum } from "../../text/numbers";
 import type { Due } from "./due";
 
 const jobsLink = (from: number, to: number) =>
@@ -13,8 +13,7 @@ export const DueChart = ({ title, due, children }: Parent & { title: string; due
   <Card title={title} aside={<>{children}{due.value && <Total {...due.value} />}</>}>
     <Loaded live={due}>{(value) => (
       <>
-        {/* A plot keeps the series with which it was created. */}
-        <Bars key={Boolean(value.coming)} label={title} empty={value.exact ? "No job is due." : ""} unit="count"
+        <Bars label={title} empty={value.exact ? "No job is due." : ""} unit="count"
           from={value.from} stepMs={value.step_ms} linkOf={jobsLink} series={seriesOf(value)} />
         <Legend {...value} />
       </>
@@ -24,12 +23,11 @@ export const DueChart = ({ title, due, children }: Parent & { title: string; due
 
 const Total = ({ from, step_ms, stored, coming, exact }: Due) => (
   <a class="total" href={jobsLink(from, from + stored.length * step_ms)}>
-    {coming ? about(sum(stored) + sum(coming), exact) : atLeast(sum(stored), exact)}
+    {about(sum(stored) + sum(coming), exact)}
   </a>
 );
 
 function seriesOf({ stored, coming, exact }: Due): Series[] {
-  if (!coming) return [{ name: exact ? "due" : "or more due", colour: "busy", values: stored }];
   const mark = exact ? "" : " (estimated)";
   return [
     { name: `stored${mark}`, colour: "busy", values: stored },
@@ -37,15 +35,10 @@ function seriesOf({ stored, coming, exact }: Due): Series[] {
   ];
 }
 
-const Legend = ({ stored, coming, exact }: Due) => coming ? (
+const Legend = ({ stored, coming, exact }: Due) => (
   <small class="legend">
     <span class="swatch busy">{about(sum(stored), exact)} stored</span>{" "}
     <span class="swatch pale">{about(sum(coming), exact)} from schedules</span>{" "}
     {!exact && <span>Estimated from a sample.</span>}
-  </small>
-) : (
-  <small>
-    Jobs that schedules have not created yet are left out.
-    {!exact && " There were too many jobs to count in time. The bars are incomplete."}
   </small>
 );

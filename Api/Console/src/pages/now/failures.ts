@@ -1,5 +1,5 @@
 // Finds the failure that stands for a route on Now: its most frequent one, because the last one may be an outlier.
-import { okIfSupported, rest } from "../../api/client";
+import { ok, rest } from "../../api/client";
 import { readJobs } from "../../api/reads";
 import type { Job } from "../../api/types";
 import { type Filter, queryOf } from "../../text/filter";
@@ -27,10 +27,10 @@ export const findCommonFailure = (db: string, filter: Filter, signal: AbortSigna
 
 async function findAmongDead(db: string, filter: Filter, signal: AbortSignal): Promise<CommonFailure | undefined> {
   const params = { path: { db }, query: queryOf(filter) };
-  const counts = await okIfSupported(rest.GET("/count/{db}/reasons", { params, signal }));
-  const [first, second] = counts?.reasons ?? [];
+  const counts = await ok(rest.GET("/count/{db}/reasons", { params, signal }));
+  const [first, second] = counts.reasons;
   const { items: [job] } = await readJobs(db, { ...filter, ...(first && { reason: first.reason }) }, 1, signal);
-  const share = second && `This is the most frequent reason, with ${atLeast(first!.total, counts!.exact)} of them.`;
+  const share = second && `This is the most frequent reason, with ${atLeast(first!.total, counts.exact)} of them.`;
   return job && { job, share };
 }
 
