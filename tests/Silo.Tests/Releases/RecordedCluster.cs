@@ -14,9 +14,15 @@ internal sealed class RecordedCluster : IAsyncDisposable
     private readonly NodePlace[] _places = [new("node1"), new("node2"), new("node3")];
 
     public RecordedCluster(string release, string provider)
+        : this(ArchiveOf(release, provider))
     {
-        var archive = Path.Combine(Repository.Root, "tests", "Releases", release, "data", provider + ".tar.gz");
-        using var tar = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress);
+    }
+
+    /// <param name="archive">A path within tests/Releases.</param>
+    public RecordedCluster(string archive)
+    {
+        var path = Path.Combine(Repository.Root, "tests", "Releases", archive);
+        using var tar = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(tar, _places[0].Path, overwriteFiles: false);
         foreach (var place in _places[1..])
         {
@@ -40,6 +46,8 @@ internal sealed class RecordedCluster : IAsyncDisposable
     public string[] More { get; init; } = [];
 
     public List<RunningNode> Nodes { get; } = [];
+
+    public static string ArchiveOf(string release, string provider) => $"{release}/data/{provider}.tar.gz";
 
     public string PathOf(string name) => Path.Combine(_places[0].Path, name);
 

@@ -13,14 +13,19 @@ namespace TimeMachine.Silo.Tests.Releases;
 /// <summary>What each release has stored opens, whole.</summary>
 /// <remarks>It has its own server, so that it runs beside the other tests of PostgreSQL.</remarks>
 [Extended]
-public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<PostgresServer>
+public sealed partial class StoredDataTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private readonly ConcurrentDictionary<string, TaskCompletionSource<Webhook>> _webhooks = new();
 
     public static TheoryData<string> Releases => [.. Recorded];
 
-    public static TheoryData<string> ReleasesWithBackups => [.. Recorded.Except(["0b0856d"])];
+    public static TheoryData<string> ArchivesWithBackups =>
+    [
+        .. Recorded.Except(["0b0856d"]).Select(static release => RecordedCluster.ArchiveOf(release, "sqlite")),
+        "4a81d59b-killed.tar.gz",
+        "b014f0a9-killed.tar.gz",
+    ];
 
     private static IEnumerable<string> Recorded =>
         Directory.GetDirectories(Path.Combine(Repository.Root, "tests", "Releases"))
@@ -36,27 +41,15 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
 
         await cluster.StartAsync(Minute);
 
-        await AssertReadsAsync(cluster, cluster.Nodes[2]);
-        await AssertRepeatsAsync(cluster);
-        if (cluster.Expected["lease"] is not null)
+        if (cluster.Expected["attempts"] is { } attempts)
         {
-            await AssertHistoryAndLeaseAsync(cluster.Expected, cluster.Nodes[0]);
+            await AssertHistoryAsync(attempts, cluster.Nodes[0]);
         }
 
-        if (cluster.Expected["level_4"] is { } level4)
+        await AssertWholeAsync(cluster);
+        if (cluster.Expected["level_5"] is not null)
         {
-            await AssertLevel4Async(level4, cluster.Nodes[2]);
-        }
-
-        if (cluster.Expected["level_5"] is { } level5)
-        {
-            await AssertLevel5Async(level5["upgraded"]!, cluster.Nodes[2]);
             await AssertForgottenAsync(cluster);
-        }
-
-        if (cluster.Expected["level_6"] is { } level6)
-        {
-            await AssertLevel6Async(level6, cluster.Nodes[2]);
         }
 
         // The job "open" had a request open when the old cluster stopped. Its recipient must recognize the repeat.
@@ -88,11 +81,11 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
     }
 
     [Theory]
-    [MemberData(nameof(ReleasesWithBackups))]
-    public async Task The_backup_of_a_release_is_restored(string release)
+    [MemberData(nameof(ArchivesWithBackups))]
+    public async Task The_backup_of_a_release_is_restored(string archive)
     {
         await using var recipient = await Recipient.StartAsync(port: 0, ReceiveAsync);
-        await using var cluster = new RecordedCluster(release, "sqlite");
+        await using var cluster = new RecordedCluster(archive);
         using var place = new NodePlace();
         await using var node = new RunningNode(
             place,
@@ -127,6 +120,31 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
         await ResumeAsync(node, "paused");
         await SendAsync(node, HttpMethod.Post, "/job/shop/orders/tagged/run", null);
         AssertSigned(cluster, await WebhookOfAsync("tagged"));
+    }
+
+    private static async Task AssertWholeAsync(RecordedCluster cluster)
+    {
+        await AssertReadsAsync(cluster, cluster.Nodes[2]);
+        await AssertRepeatsAsync(cluster);
+        if (cluster.Expected["lease"] is not null)
+        {
+            await AssertLeaseAsync(cluster.Expected, cluster.Nodes[0]);
+        }
+
+        if (cluster.Expected["level_4"] is { } level4)
+        {
+            await AssertLevel4Async(level4, cluster.Nodes[2]);
+        }
+
+        if (cluster.Expected["level_5"] is { } level5)
+        {
+            await AssertLevel5Async(level5["upgraded"]!, cluster.Nodes[2]);
+        }
+
+        if (cluster.Expected["level_6"] is { } level6)
+        {
+            await AssertLevel6Async(level6, cluster.Nodes[2]);
+        }
     }
 
     private static async Task AssertReadsAsync(
@@ -168,14 +186,18 @@ public sealed class StoredDataTests(PostgresServer postgres) : IClassFixture<Pos
         }
     }
 
-    /// <summary>Checks what releases store from feature level 3.</summary>
-    private static async Task AssertHistoryAndLeaseAsync(JsonNode expected, RunningNode node)
+    /// <summary>A node saves its history once a minute and when it stops, so a kill can lose the last attempts.
+    /// </summary>
+    private static async Task AssertHistoryAsync(JsonNode attempts, RunningNode node)
     {
         const string path = "/activity/shop/history?route=explains";
         await node.Probe.WaitForAsync(path, static () => false, "explained");
         var history = await SendAsync(node, HttpMethod.Get, path, null);
-        AssertHas(expected["attempts"], history["attempts"], "the history");
+        AssertHas(attempts, history["attempts"], "the history");
+    }
 
+    private static async Task AssertLeaseAsync(JsonNode expected, RunningNode node)
+    {
         var report = $$"""{"jobs":[{"lease":"{{expected["lease"]}}","outcome":"done"}]}""";
         await node.Probe.PostAsWorkerAsync("/route/shop/pulled/settle", report);
         var job = await SendAsync(node, HttpMethod.Get, "/job/shop/orders/leased", null);
