@@ -769,8 +769,7 @@ class Job(TypedDict):
     created_at: 'int'
     """When the job was created, in milliseconds since 1970."""
     started_at: NotRequired['int | None']
-    """When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below feature
-    level 6."""
+    """When the attempt under way began, in milliseconds since 1970. Absent if there is none."""
     finished_at: NotRequired['int | None']
     """When the job finished, in milliseconds since 1970. Absent if it is unfinished."""
     attempt_count: 'int'
@@ -779,8 +778,8 @@ class Job(TypedDict):
     """The newest attempts of a job that still has its meta. The entry `route_deleted` or an entry for a failed
     connection may stand for no attempt: `attempt_count` has the exact number."""
     last_attempt: NotRequired['Attempt | None']
-    """The last attempt of a finished job, without the texts of its error. Absent if there was none. From feature
-    level 5 on, a job keeps it even without `attempts`."""
+    """The last attempt of a finished job, without the texts of its error. Absent if there was none. A job keeps it
+    even without `attempts`."""
     last_status: NotRequired['int | None']
     """The recipient's HTTP status in the last attempt. Only delivered, cancelled and expired jobs have it."""
     lateness_ms: NotRequired['int | None']
@@ -2334,8 +2333,7 @@ class Settlement(TypedDict):
     progress: NotRequired['Any']
     """The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2."""
     trace_id: NotRequired['str | None']
-    """The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. Send
-    it only if the pull has returned `accepts_trace_ids`."""
+    """The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job."""
 
 
 class SignIn(TypedDict):

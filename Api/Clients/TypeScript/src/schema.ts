@@ -219,18 +219,18 @@ export interface paths {
         };
         /**
          * Read a lane
-         * @description Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without jobs is empty. It needs feature level 5.
+         * @description Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without jobs is empty.
          */
         get: operations["getLane"];
         /**
          * Set the limits of a lane
-         * @description The limits apply at once, and hold until you delete them: no job changes them, and they outlast the lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap. It needs feature level 5.
+         * @description The limits apply at once, and hold until you delete them: no job changes them, and they outlast the lane's jobs. If you name one limit, the lane keeps the other. With neither, it gets one slot and no gap.
          */
         put: operations["putLane"];
         post?: never;
         /**
          * Remove the limits of a lane
-         * @description The limits that the lane's jobs have set apply again. No job is deleted. It needs feature level 5.
+         * @description The limits that the lane's jobs have set apply again. No job is deleted.
          */
         delete: operations["deleteLane"];
         options?: never;
@@ -309,7 +309,7 @@ export interface paths {
         };
         /**
          * Count dead and unknown jobs by reason
-         * @description Returns the 100 most frequent reasons of the matching jobs. It reads each job, and ends after five seconds: `exact` is then false. It needs feature level 4.
+         * @description Returns the 100 most frequent reasons of the matching jobs. It reads each job, and ends after five seconds: `exact` is then false.
          */
         get: operations["countByReason"];
         put?: never;
@@ -389,7 +389,7 @@ export interface paths {
         };
         /**
          * Forecast due jobs and their delay
-         * @description Counts the stored jobs and the coming jobs of schedules from now on, by default in 96 steps. For each route, it estimates the delay that its rate and hours cause. With very many jobs or schedules, the counts come from a sample: `exact` is then false. It needs feature level 4.
+         * @description Counts the stored jobs and the coming jobs of schedules from now on, by default in 96 steps. For each route, it estimates the delay that its rate and hours cause. With very many jobs or schedules, the counts come from a sample: `exact` is then false.
          */
         get: operations["getForecast"];
         put?: never;
@@ -831,7 +831,7 @@ export interface paths {
         put?: never;
         /**
          * Wait until one of many routes has due jobs
-         * @description Returns as soon as one of the routes has a due job, or after `wait_ms`. It takes no job, so pull the routes that it returns. An idle process thus needs one request, however many routes it serves. Needs feature level 6.
+         * @description Returns as soon as one of the routes has a due job, or after `wait_ms`. It takes no job, so pull the routes that it returns. An idle process thus needs one request, however many routes it serves.
          */
         post: operations["watchRoutes"];
         delete?: never;
@@ -911,7 +911,7 @@ export interface paths {
         };
         /**
          * List the workers
-         * @description Shows the workers that run jobs, or have called in the last hour. A node forgets its calls when it restarts. Needs feature level 5.
+         * @description Shows the workers that run jobs, or have called in the last hour. A node forgets its calls when it restarts.
          */
         get: operations["listWorkers"];
         put?: never;
@@ -1353,7 +1353,7 @@ export interface paths {
         put?: never;
         /**
          * Fill losses from a page of a backup
-         * @description Writes only the missing records that a recovery or a repair may have lost since the backup began. Unfinished jobs come back in doubt, and schedules and routes paused. API keys never come back. Send the pages of databases and routes first, then those of jobs and schedules, and then `complete`. `tm backup restore --fill` does this. Repeating the request is safe. It needs feature level 6.
+         * @description Writes only the missing records that a recovery or a repair may have lost since the backup began. Unfinished jobs come back in doubt, and schedules and routes paused. API keys never come back. Send the pages of databases and routes first, then those of jobs and schedules, and then `complete`. `tm backup restore --fill` does this. Repeating the request is safe.
          */
         post: operations["fillLosses"];
         delete?: never;
@@ -2642,7 +2642,7 @@ export interface components {
             created_at: number;
             /**
              * Format: int64
-             * @description When the attempt under way began, in milliseconds since 1970. Absent if there is none, and below feature level 6.
+             * @description When the attempt under way began, in milliseconds since 1970. Absent if there is none.
              */
             started_at?: number | null;
             /**
@@ -2657,7 +2657,7 @@ export interface components {
             attempt_count: number;
             /** @description The newest attempts of a job that still has its meta. The entry `route_deleted` or an entry for a failed connection may stand for no attempt: `attempt_count` has the exact number. */
             attempts?: components["schemas"]["Attempt"][] | null;
-            /** @description The last attempt of a finished job, without the texts of its error. Absent if there was none. From feature level 5 on, a job keeps it even without `attempts`. */
+            /** @description The last attempt of a finished job, without the texts of its error. Absent if there was none. A job keeps it even without `attempts`. */
             last_attempt?: components["schemas"]["Attempt"] | null;
             /**
              * Format: int64
@@ -5137,7 +5137,7 @@ export interface components {
             error_stack?: string | null;
             /** @description The last progress, for the next attempt: any JSON value of up to 1024 bytes. Needs protocol 2. */
             progress?: unknown;
-            /** @description The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. Send it only if the pull has returned `accepts_trace_ids`. */
+            /** @description The trace of the worker's span, as 32 hexadecimal digits in lower case. Default: the trace of the job. */
             trace_id?: string | null;
         };
         /** @description The issuers of tokens. All fields but `accepted` describe the first one. */
