@@ -1,5 +1,3 @@
-using TimeMachine.Core.Primitives;
-
 namespace TimeMachine.Api.Tests.Erasure;
 
 /// <summary>What a user has written and removed leaves all files of all nodes within <c>ErasureDays</c>.</summary>

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using TimeMachine.Api.Tests.Hosting;
-using TimeMachine.Core.Primitives;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Sealing;
 using TimeMachine.Testing.Node;

@@ -1,6 +1,5 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
-using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Tests.Jobs;

@@ -1,5 +1,4 @@
 using TimeMachine.Core.Cluster;
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Routing;
 using TimeMachine.Core.SystemGroup;

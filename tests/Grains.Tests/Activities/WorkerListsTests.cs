@@ -1,10 +1,6 @@
-using TimeMachine.Core.Catalog;
-using TimeMachine.Core.Jobs;
-using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
-using TimeMachine.Grains.Routing;
 
 namespace TimeMachine.Grains.Tests.Activities;
 

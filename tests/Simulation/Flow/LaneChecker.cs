@@ -98,7 +98,7 @@ internal sealed class LaneChecker(FlowChecker flow)
     /// <summary>Returns the latest time that a lane has set for a job; 0 for none.</summary>
     public long LatestMsOf(string? lane) => lane is null ? 0 : _lanes[lane].LatestMs;
 
-    private void NoteTime(LaneModel lane, long timeMs, long latestMs)
+    private static void NoteTime(LaneModel lane, long timeMs, long latestMs)
     {
         if (lane.GapEndMs - lane.Terms.GapMs - timeMs > StepMsMin)
         {

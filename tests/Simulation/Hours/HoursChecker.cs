@@ -1,5 +1,4 @@
 using TimeMachine.Core.Catalog;
-using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
 using TimeMachine.Simulation.Checkers;

@@ -1,4 +1,3 @@
-using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Raft;
 using TimeMachine.Simulation.Checkers;
 using TimeMachine.Simulation.Kernel;

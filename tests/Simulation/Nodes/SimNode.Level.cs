@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using TimeMachine.Core.Loop;
-using TimeMachine.Simulation.Kernel;
 
 namespace TimeMachine.Simulation.Nodes;
 

@@ -3,7 +3,6 @@ using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Lanes;
-using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Node;

@@ -100,7 +100,7 @@ internal sealed class LaneRounds(NodeContext node) : VNodeDuty<LaneRounds.LedLan
         }
     }
 
-    private List<JobCommand> Plan(LedLanes led, UnixMs time)
+    private static List<JobCommand> Plan(LedLanes led, UnixMs time)
     {
         List<JobCommand> commands = [.. LanePlanner.Plan(led.Jobs.VNode, time, out var hasMore)];
         var needsRewind = led.Rewinder.IsNeeded(time);

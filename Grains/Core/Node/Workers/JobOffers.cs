@@ -177,7 +177,7 @@ internal sealed class JobOffers(NodeContext node, Triggers triggers, Leases leas
         return true;
     }
 
-    private PulledJob JobOf(ClaimRecord claim) => new()
+    private static PulledJob JobOf(ClaimRecord claim) => new()
     {
         Group = claim.Group.Id,
         Key = claim.Key,

@@ -17,7 +17,6 @@ public sealed partial class PermitGranter
     private const int ForgetMs = 60_000;
     private const int IdleMs = PermitTiming.PermitMs;
 
-    private readonly SystemStateMachine _machine;
     private readonly RouteTable _routes;
     private readonly NodeRegistry _nodes;
     private readonly PermitBook _book;
@@ -45,7 +44,6 @@ public sealed partial class PermitGranter
     /// <summary>Creates a granter for the node's replica of the system group. It does not lead yet.</summary>
     public PermitGranter(SystemStateMachine machine)
     {
-        _machine = machine;
         _routes = machine.Routes;
         _nodes = machine.Nodes;
         _book = machine.Permits;

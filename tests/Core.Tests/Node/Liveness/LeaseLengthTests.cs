@@ -2,7 +2,6 @@ using TimeMachine.Core.Calls;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
-using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Tests.Node;
 

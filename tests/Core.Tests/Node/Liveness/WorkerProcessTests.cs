@@ -1,7 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Node;
 
 namespace TimeMachine.Core.Tests.Node;
