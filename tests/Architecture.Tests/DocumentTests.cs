@@ -133,8 +133,8 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void No_page_has_the_older_options_and_states() =>
-        Assert.Empty(Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(file => file.Path));
+    public void Only_the_changelog_has_the_older_options_and_states() =>
+        Assert.Equal(["CHANGELOG.md"], Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(one => one.Path));
 
     [Fact]
     public void A_dead_link_is_found()

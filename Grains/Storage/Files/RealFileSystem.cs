@@ -3,7 +3,7 @@ namespace TimeMachine.Storage.Files;
 /// <summary>The operating system's file system.</summary>
 /// <param name="endProcess">Called with the error after a failed sync. In a server it does not return
 /// (<see cref="Environment.FailFast(string, Exception)"/>); if it returns, the caller gets the exception.</param>
-/// <param name="hasDescriptor">Returns whether another file may be opened; null if only the system decides.</param>
+/// <param name="hasDescriptor">Returns whether another file may be read; null if only the system decides.</param>
 public sealed class RealFileSystem(Action<SyncFailedException> endProcess, Func<bool>? hasDescriptor = null)
     : IFileSystem
 {
@@ -30,7 +30,8 @@ public sealed class RealFileSystem(Action<SyncFailedException> endProcess, Func<
 
     public IStorageFile Open(string path, FileOpening opening)
     {
-        if (hasDescriptor?.Invoke() == false)
+        // The files that pile up are those of segments, which are read. A log that cannot open a slot ends the node.
+        if (opening == FileOpening.Read && hasDescriptor?.Invoke() == false)
         {
             throw new IOException($"Too many open files to open '{path}'. Raise the limit of file descriptors.");
         }

@@ -7,8 +7,8 @@ internal sealed class StrictReader : TextReader
 {
     private const int BlockChars = 16 * 1024;
 
-    /// <summary>Replaces an invalid byte, so that its line is known. No format of <c>tm</c> allows it.</summary>
-    private const char Substitute = '\u001A';
+    /// <summary>Replaces an invalid byte, so that its line is known. It is no character of any text.</summary>
+    private const char Substitute = '\uFFFF';
 
     private readonly Encoding _encoding;
     private readonly StreamReader _text;
@@ -93,7 +93,8 @@ internal sealed class StrictReader : TextReader
             if (character == invalid)
             {
                 var name = _text.CurrentEncoding.WebName.ToUpperInvariant();
-                throw new FormatException($"line {_decodedLine}: The input is not {name}. {_advice}");
+                var other = invalid == Substitute ? "" : ", or has the replacement character U+FFFD";
+                throw new FormatException($"line {_decodedLine}: The input is not {name}{other}. {_advice}");
             }
 
             _decodedLine += character == '\r' || (character == '\n' && _lastDecoded != '\r') ? 1 : 0;

@@ -77,6 +77,39 @@ public sealed class OlderReminderTests
     }
 
     [Fact]
+    public async Task A_move_just_before_a_tick_keeps_that_tick()
+    {
+        using var requests = new Requests { Before = RefuseSearch };
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await StartAsync(server, requests);
+        await new OlderReminders(server).RegisterAsync("a", "x", Hour);
+        await server.AdvanceAsync(Hour - TimeSpan.FromMilliseconds(100));
+
+        Assert.NotNull(await shop.Bell("a").GetAsync("x"));
+        await server.AdvanceAsync(0.5 * Hour);
+
+        Assert.Single(shop.Ticks);
+    }
+
+    [Fact]
+    public async Task An_older_reminder_that_a_restore_has_brought_back_leaves_the_living_one_alone()
+    {
+        using var requests = new Requests { Before = RefuseSearch };
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await using var shop = await StartAsync(server, requests);
+        var older = new OlderReminders(server);
+        await shop.Bell("a").SetAsync("x", Hour, Hour);
+        await older.RegisterAsync("a", "x", 9 * Hour);
+        await older.PauseAsync("a", "x");
+
+        Assert.NotNull(await shop.Bell("a").GetAsync("x"));
+        await server.AdvanceAsync(2 * Hour);
+
+        Assert.Equal(2, shop.Ticks.Count);
+        Assert.Null(await older.FindAsync("a", "x"));
+    }
+
+    [Fact]
     public async Task A_paused_reminder_stays_paused()
     {
         using var requests = new Requests { Before = RefuseSearch };

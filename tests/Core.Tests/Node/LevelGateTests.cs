@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Reflection;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs.Search;
@@ -64,7 +63,7 @@ public sealed partial class LevelGateTests
             }
 
             var parts = word.Split('=');
-            var level = parts.Length == 1 ? FeatureLevel.FloorValue : ushort.Parse(parts[1], CultureInfo.InvariantCulture);
+            var level = parts is [_, var text] ? ushort.Parse(text, provider: null) : FeatureLevel.FloorValue;
             levels.Add($"{type}.{parts[0]}", new FeatureLevel(level));
         }
 

@@ -16,16 +16,17 @@ public sealed class RealFileSystemTests : IDisposable
     private RealFileSystem Files => new(_ended.Add);
 
     [Fact]
-    public void A_file_that_would_take_a_reserved_descriptor_is_neither_opened_nor_changed()
+    public void Only_a_file_that_is_written_may_take_a_reserved_descriptor()
     {
         var path = Path.Combine(_directory, "segment");
         File.WriteAllText(path, "rows");
         var files = new RealFileSystem(_ended.Add, hasDescriptor: static () => false);
 
-        var error = Assert.Throws<IOException>(() => files.Open(path, FileOpening.Create));
+        var error = Assert.Throws<IOException>(() => files.Open(path, FileOpening.Read));
+        using var written = files.Open(path, FileOpening.ReadWrite);
 
         Assert.Contains("Too many open files", error.Message, StringComparison.Ordinal);
-        Assert.Equal("rows", File.ReadAllText(path));
+        Assert.Equal(4, written.Length);
     }
 
     [Fact, Extended]

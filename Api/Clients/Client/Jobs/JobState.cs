@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>The state of a job. The first three are unfinished.</summary>
 /// <remarks>REST says <c>claimed</c> for <see cref="Running"/>, and <c>delivered</c> for <see cref="Succeeded"/>. An
-/// application's JSON has these words too, because its jobs may have stored them.</remarks>
+/// application's JSON has <c>Claimed</c> and <c>Delivered</c>, because its jobs may have stored them.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<JobState>))]
 public enum JobState
 {

@@ -5,7 +5,8 @@ namespace TimeMachine.Orleans;
 /// <summary>Moves the reminders that release 0.2.0 stored in a collection for each grain into the
 /// <see cref="ReminderStore"/>. The first use in a silo starts a search for them. Until that has ended, each call moves
 /// its own reminder first. Afterwards, calls cost nothing. Thread-safe.</summary>
-/// <remarks>If a reminder is in both places, the older place is valid, as it is for a silo of 0.5.0.</remarks>
+/// <remarks>If a reminder is in both places, the older place is valid, as it is for a silo of 0.5.0, unless it is
+/// paused.</remarks>
 internal sealed partial class OlderReminders(
     TimeMachineClient client,
     ReminderStore store,
@@ -103,7 +104,7 @@ internal sealed partial class OlderReminders(
                 return;
             }
 
-            if (await store.TryContinueAsync(older, target.IfUnchanged, token).ConfigureAwait(false))
+            if (await store.TryContinueAsync(older, target, token).ConfigureAwait(false))
             {
                 await store.TryDeleteAsync(collection, id, older.Version, token).ConfigureAwait(false);
             }

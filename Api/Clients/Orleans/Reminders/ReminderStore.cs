@@ -72,20 +72,33 @@ internal sealed class ReminderStore(
     }
 
     /// <summary>Continues a reminder's schedule from another collection, with its next time or its pause.</summary>
-    /// <returns>False if the condition does not hold.</returns>
-    public async Task<bool> TryContinueAsync(Schedule other, ChangeOptions condition, CancellationToken token)
+    /// <returns>False if the target has changed meanwhile.</returns>
+    public async Task<bool> TryContinueAsync(Schedule other, StoredReminder target, CancellationToken token)
     {
+        // A restore brings a schedule back paused that was moved before. It must not replace the living reminder.
+        var isPaused = other.State == ScheduleState.Paused;
+        if (isPaused && !target.Meta.IsReserved)
+        {
+            return true;
+        }
+
+        // The list of next times lacks one whose job has just been created, and that job ends with its schedule.
         var meta = ReminderMeta.Parse(other.Meta);
-        var start = other.Next is [var next, ..] ? next.At : meta.NextTick(Time.GetUtcNow());
-        if (await TryPutAsync(SpecOf(meta, start), condition, token).ConfigureAwait(false) is not { } stored)
+        var start = other.Next.Select(static next => next.At).Append(meta.NextTick(Time.GetUtcNow())).Min();
+        var spec = SpecOf(meta, start);
+        try
+        {
+            var version = isPaused
+                ? (await Schedules.PauseAsync(spec.Id!, target.IfUnchanged, token).ConfigureAwait(false)).Version
+                : target.Version;
+            var stored = await Schedules.PutAsync(spec, new() { IfVersion = version }, token).ConfigureAwait(false);
+            await (isPaused ? Task.CompletedTask : CatchUpAsync(stored, start, token)).ConfigureAwait(false);
+            return true;
+        }
+        catch (TimeMachineException refusal) when (refusal.Code == VersionMismatch)
         {
             return false;
         }
-
-        await (other.State == ScheduleState.Paused
-            ? Schedules.PauseAsync(stored.Id!, cancellationToken: token)
-            : CatchUpAsync(stored, start, token)).ConfigureAwait(false);
-        return true;
     }
 
     /// <summary>Deletes one version of a reminder; false if it was changed or deleted before.</summary>
