@@ -64,7 +64,7 @@ public sealed record NodeServiceOptions
     /// </summary>
     public bool HostRunsSteps { get; init; }
 
-    /// <summary>Returns whether the log or a job store may take another file descriptor. Thread-safe.</summary>
+    /// <summary>Returns whether a job store may take another file descriptor. Thread-safe.</summary>
     public Func<bool> HasDescriptorForFile { get; init; } = static () => true;
 
     /// <summary>Returns whether a webhook may take another file descriptor. Thread-safe.</summary>

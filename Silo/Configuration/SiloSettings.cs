@@ -82,6 +82,6 @@ public sealed class SiloSettings
     private static IEnumerable<KeyValuePair<string, object>> SectionsOf(object settings) =>
         from property in SettingsBinder.PropertiesOf(settings.GetType())
         let section = property.GetValue(settings)
-        where section is not (null or string or NodeUse or NodeServiceOptions or IReadOnlyList<byte[]>)
+        where section is not (null or string or Delegate or NodeUse or NodeServiceOptions or IReadOnlyList<byte[]>)
         select KeyValuePair.Create(property.Name, section!);
 }

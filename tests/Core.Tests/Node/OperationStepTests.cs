@@ -69,11 +69,15 @@ public sealed class OperationStepTests
         rows.Delete([RowSpace.Meta, (byte)'i']);
         var (old, source) = (JobStateMachine.Load(rows, NodeWorld.Options.Jobs), new Jobs.AVnode());
         Assert.All(Enumerable.Range(1, 600), id => Assert.True(old.VNode.Apply(source.CreateOf($"{id}"), id).IsOk));
+
+        // The leader begins only when it has a route table of this revision.
+        old.VNode.Fences.RaiseFloor(new CommandNumber(1));
         old.WriteCheckpoint();
         AddVNode(rows);
         var count = new VNodeQuery(QueryKind.Count, new JobFilter { Database = "shop" });
 
         var before = Ask(ulong.MaxValue, count);
+        Assert.True(_world.Answer(_world.Ask(_world.Leader!, NodeWorld.Put(1))).IsOk);
         _world.RunUntil(() => MachineOf(Added).IsIndexed);
         var after = Ask(ulong.MaxValue - 1, count);
 

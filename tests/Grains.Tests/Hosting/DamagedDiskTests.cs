@@ -17,7 +17,7 @@ public sealed class DamagedDiskTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Damaged_rows_in_a_cluster_are_never_served_and_the_replica_is_made_anew(bool isLeader)
+    public void Damaged_rows_in_a_cluster_are_never_served_and_the_replica_gets_new_ones(bool isLeader)
     {
         StartAndFill();
         _cluster.Start(2);
@@ -42,13 +42,16 @@ public sealed class DamagedDiskTests : IDisposable
             ShouldBeServed(job);
         }
 
-        _cluster.RunUntil(() => _cluster[harmed].Core.Engine.IsDead(lost));
-        Assert.Null(_cluster[harmed].Core.Find(Group));
+        // The replica can apply the cancels only with new rows.
+        _cluster.RunUntil(() => _cluster[harmed].Loop.DamagedCount == 0
+            && !_cluster[harmed].Core.Engine.Find(Group)!.LacksRows
+            && _cluster[harmed].Core.Find(Group)!.Machine is JobStateMachine { LiveCount: Jobs / 2 });
+        _cluster.ShouldAgree();
+        var machine = (JobStateMachine)_cluster[harmed].Core.Find(Group)!.Machine;
+        Assert.Equal(machine.ContentHash, machine.RecomputeContentHash());
+        Assert.Equal(lost, _cluster[harmed].Core.Find(Group)!.Id);
         Assert.Empty(_cluster[harmed].Loop.Stopped);
-        _cluster.RunUntil(() => StoresOf(harmed).Any(IsSetAside));
-        Assert.NotEmpty(FilesOf(harmed));
-        _cluster.Stop(harmed);
-        Assert.Equal(1, _cluster.Start(harmed).Loop.DamagedCount);
+        _cluster.RunUntil(() => StoresOf(harmed).Length == 1);
         _cluster.Remove(harmed, Group, lost);
         _cluster.Grow(harmed, Group);
         _cluster.ShouldAgree();
