@@ -19,7 +19,7 @@ internal sealed class AttemptSum
     [Id(3)]
     public FailedAttempt? LastError { get; set; }
 
-    /// <summary>Older versions send null.</summary>
+    /// <summary>Null if no attempt has a duration.</summary>
     [Id(4)]
     public TimeHistogram? Durations { get; set; }
 

@@ -29,11 +29,11 @@ internal sealed record NodeActivity
     [Id(5)]
     public bool HasLosses { get; init; }
 
-    /// <summary>The workers that have called this node, by the id of their route. Older versions send null.</summary>
+    /// <summary>The workers that have called this node, by the id of their route.</summary>
     [Id(6)]
     public Dictionary<string, List<string>>? Workers { get; init; }
 
-    /// <summary>The jobs that have expired while this node led their vnodes. Older versions send 0.</summary>
+    /// <summary>The jobs that have expired while this node led their vnodes.</summary>
     [Id(7)]
     public long ExpiredCount { get; init; }
 

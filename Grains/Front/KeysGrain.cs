@@ -32,7 +32,7 @@ internal sealed class KeysGrain(ISystemGroup systemGroup, INode node, TimeProvid
 
     public async Task<ApiKeyReply> CreateAsync(ApiKeySpec key)
     {
-        if (KeyRules.Check(key) is { } error)
+        if ((KeyRules.Check(key) ?? Replies.OfFirstStart(systemGroup.FirstStartWait, "key")) is { } error)
         {
             return new ApiKeyReply { Error = error };
         }

@@ -10,6 +10,9 @@ internal interface ISystemGroup
     /// <summary>The cluster's feature level, as this node knows it.</summary>
     public FeatureLevel Level { get; }
 
+    /// <inheritdoc cref="IVNodes.FirstStartWait"/>
+    public string FirstStartWait => "";
+
     /// <inheritdoc cref="SystemGroupClient.AskAsync"/>
     public Task<JobAnswer> AskAsync(SystemCommand command);
 

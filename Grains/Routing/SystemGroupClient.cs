@@ -23,6 +23,8 @@ internal sealed partial class SystemGroupClient(
 
     public FeatureLevel Level => local.Level;
 
+    public string FirstStartWait => local.FirstStartWait;
+
     /// <inheritdoc cref="JobRouter.AskAsync(GroupId, GroupCall)"/>
     public Task<JobAnswer> AskAsync(SystemCommand command) =>
         router.AskWhenOpenAsync(GroupId.System, new SystemCall(command));

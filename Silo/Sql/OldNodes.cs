@@ -31,11 +31,11 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, Func<Task<i
     /// <summary>Writes the mark when no old node can be running. After old nodes were killed, that takes 15 s.
     /// </summary>
     /// <exception cref="SqlMismatchException">An old node is running.</exception>
-    public async Task CheckStoppedAsync(CancellationToken cancellation)
+    public async Task CheckStoppedAsync(Action<string> noteWaiting, CancellationToken cancellation)
     {
         var secrets = new SqlSecrets(database);
         await secrets.EnsureTableAsync(cancellation);
-        await WaitAsync(secrets, cancellation);
+        await WaitAsync(secrets, noteWaiting, cancellation);
         await secrets.ReadOrMakeAsync(cluster, Mark, cancellation);
     }
 
@@ -45,7 +45,7 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, Func<Task<i
         + "avoid the stop, first upgrade to 0.5.0 and let the level rise. No stored job was changed. See "
         + "docs/upgrade.md.");
 
-    private async Task WaitAsync(SqlSecrets secrets, CancellationToken cancellation)
+    private async Task WaitAsync(SqlSecrets secrets, Action<string> noteWaiting, CancellationToken cancellation)
     {
         List<(string Name, string Heartbeat)>? first = null;
         int? runningSince = null;
@@ -69,6 +69,7 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, Func<Task<i
                 throw RefusalOf(active.Select(static member => member.Name));
             }
 
+            noteWaiting("the node checks that the nodes of the older release have stopped");
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellation);
         }
     }

@@ -43,7 +43,7 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
         }
 
         await new OldNodes(sql, settings.Cluster.Id, () => ReadLevelAsync(cancellation), time)
-            .CheckStoppedAsync(cancellation);
+            .CheckStoppedAsync(noteWaiting, cancellation);
         var secrets = found.Secrets.Concat(repair.Secrets).ToDictionary();
         return new ClusterSecret(Convert.FromBase64String(secrets[ClusterSecret.Name]))
         {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>Reads the headers by which a pull, a watch or an extend describes its worker.</summary>
-/// <remarks>They are headers because older nodes refuse unknown fields. A bad value never stops a worker.</remarks>
+/// <remarks>A bad value never stops a worker.</remarks>
 internal static class WorkerHeaders
 {
     public const string Version = "Time-Machine-Worker-Version";

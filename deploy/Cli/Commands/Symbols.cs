@@ -40,7 +40,7 @@ internal sealed class Symbols(Session session)
         {
             Description = "Resets a setting to its default. Name it like its option, without the dashes",
             HelpName = "setting",
-        }.AcceptOnlyFromAmong([.. fields.Select(static field => field.SettingName), .. parents]);
+        }.AcceptOnlyFromAmong([.. fields.Select(static field => field.SettingName).Union(parents)]);
 
     /// <summary>Prints a list, up to its limit.</summary>
     public async Task<int> ListAsync(IAsyncEnumerable<JsonElement> items, params string[] columns)

@@ -41,11 +41,13 @@ public sealed class OldNodesTests
         await using var cluster = new RecordedCluster("0b0856d", "sqlite");
         await new SqlClient(cluster.Sqlite).ReadAsync(Activate);
         var time = new InstantTime();
+        var reasons = new List<string>();
 
         await new OldNodes(cluster.Sqlite, "time-machine", static () => Task.FromResult(0), time)
-            .CheckStoppedAsync(TestContext.Current.CancellationToken);
+            .CheckStoppedAsync(reasons.Add, TestContext.Current.CancellationToken);
 
         Assert.InRange(time.Waits.Sum(static wait => wait.TotalSeconds), 15, 16);
+        Assert.Contains("the nodes of the older release", reasons[0], StringComparison.Ordinal);
     }
 
     [Theory]
@@ -62,7 +64,8 @@ public sealed class OldNodesTests
         var readCount = 0;
         var nodes = new OldNodes(cluster.Sqlite, "time-machine", BeatAndReadAsync, new InstantTime());
 
-        var error = await Record.ExceptionAsync(() => nodes.CheckStoppedAsync(TestContext.Current.CancellationToken));
+        var error = await Record.ExceptionAsync(
+            () => nodes.CheckStoppedAsync(static _ => { }, TestContext.Current.CancellationToken));
 
         Assert.Equal(isRefused, error is not null);
         Assert.Equal(isRefused, error?.Message.Contains("(node2), which work below", StringComparison.Ordinal) == true);
