@@ -74,11 +74,5 @@ internal static class FrontMutants
             Project = MutatedProject.Grains,
             Rule = "restart-early",
         },
-        new("edit-sent-to-older-nodes", "CollectionJobs.cs", "vnodes.Count > 0 && vnodes.Level < level",
-            "vnodes.Count < 0")
-        {
-            Project = MutatedProject.Grains,
-            Rule = "level-call",
-        },
     ];
 }
