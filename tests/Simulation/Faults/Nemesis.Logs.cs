@@ -29,7 +29,9 @@ public sealed partial class Nemesis
 
         for (var node = 1; node <= _swarm.NodeCount; node++)
         {
-            if (isAll || node == active.Node)
+            // A node that has never run has no log to lose.
+            var losesNothing = _network.HostAt(node).Life == 0 && copies[node - 1].Slots.Count == 0;
+            if ((isAll || node == active.Node) && !losesNothing)
             {
                 ReplaceLog(active, node, copies[node - 1]);
             }
