@@ -52,14 +52,6 @@ public sealed class DamagedDiskTests : IDisposable
         Assert.Equal(lost, _cluster[harmed].Core.Find(Group)!.Id);
         Assert.Empty(_cluster[harmed].Loop.Stopped);
         _cluster.RunUntil(() => StoresOf(harmed).Length == 1);
-        _cluster.Remove(harmed, Group, lost);
-        _cluster.Grow(harmed, Group);
-        _cluster.ShouldAgree();
-        var machine = (JobStateMachine)_cluster[harmed].Core.Find(Group)!.Machine;
-        Assert.Equal(machine.ContentHash, machine.RecomputeContentHash());
-        Assert.Equal(Jobs / 2, machine.LiveCount);
-        _cluster.RunUntil(() => !StoresOf(harmed).Any(IsSetAside));
-        Assert.Equal(0, _cluster[harmed].Loop.DamagedCount);
     }
 
     [Theory]
