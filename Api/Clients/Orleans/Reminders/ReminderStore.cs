@@ -83,8 +83,10 @@ internal sealed class ReminderStore(
         }
 
         // The list of next times lacks one whose job has just been created, and that job ends with its schedule.
+        // A tick that is due at this instant still comes from the other schedule.
         var meta = ReminderMeta.Parse(other.Meta);
-        var start = other.Next.Select(static next => next.At).Append(meta.NextTick(Time.GetUtcNow())).Min();
+        var future = meta.NextTick(Time.GetUtcNow().AddTicks(1));
+        var start = other.Next.Select(static next => next.At).Append(future).Min();
         var spec = SpecOf(meta, start);
         try
         {
