@@ -15,7 +15,8 @@ INTRODUCTION = """# Fields
 <!-- docs/site/fields.py writes this page from the OpenAPI document. Change the comments in Api/Endpoints instead. -->
 
 These are the fields of jobs and routes in [REST](rest.md), TypeScript, Python and the files of `tm`. They keep
-their [names for programs](glossary.md#names-for-programs), such as `meta` for a job's data. For example, this job is due in a minute:
+their [names for programs](glossary.md#names-for-programs), such as `meta` for a job's data.
+For example, this job is due in a minute:
 
 ```json
 {"id":"order-42","delay_ms":60000,"route":"hook","meta":{"order":42}}
