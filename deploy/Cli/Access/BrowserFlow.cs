@@ -46,6 +46,7 @@ internal sealed class BrowserFlow(
         finally
         {
             await _visit!.EndAsync(nextUrl: null);
+            await listener.StopAsync();
         }
     }
 

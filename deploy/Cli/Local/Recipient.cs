@@ -10,6 +10,8 @@ namespace TimeMachine.Cli.Local;
 /// <summary>An HTTP server for webhooks.</summary>
 internal sealed class Recipient : IAsyncDisposable
 {
+    private static readonly TimeSpan StopWaitMax = TimeSpan.FromSeconds(5);
+
     private readonly WebApplication _app;
 
     private Recipient(WebApplication app) => _app = app;
@@ -46,6 +48,13 @@ internal sealed class Recipient : IAsyncDisposable
         app.Run(handle);
         await app.StartAsync();
         return new Recipient(app);
+    }
+
+    /// <summary>Sends the responses that were written. Disposal alone resets their connections.</summary>
+    public async Task StopAsync()
+    {
+        using var patience = new CancellationTokenSource(StopWaitMax);
+        await _app.StopAsync(patience.Token);
     }
 
     /// <inheritdoc/>
