@@ -2,8 +2,9 @@ using System.Net.Sockets;
 
 namespace TimeMachine.Api.Connections;
 
-/// <summary>Decides who may take the last file descriptors. Without any, .NET aborts when it starts a thread or loads
-/// code. Webhooks stop first, because they can wait, and the node must still respond and write checkpoints.</summary>
+/// <summary>Decides who may take the last file descriptors. If none is free, .NET aborts when it starts a thread or
+/// loads code. Webhooks stop first, because they can wait, and the node must still respond and write
+/// checkpoints.</summary>
 public static class FreeDescriptors
 {
     private const int LeftByFiles = 16;
