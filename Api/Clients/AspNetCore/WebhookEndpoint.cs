@@ -85,7 +85,7 @@ internal sealed partial class WebhookEndpoint(
     private Task NotifyAsync(JobNotification notification, Webhook webhook)
     {
         var route = Uri.UnescapeDataString(webhook.Http.Request.Headers["Time-Machine-Route"].ToString());
-        if (types.Find(webhook.Collection) is { } type && notification.IsFor(type, route))
+        if (types.Find(webhook.Collection) is { } type && notification.IsFor(type.Route, route))
         {
             return type.Accept(new Request(this, webhook));
         }

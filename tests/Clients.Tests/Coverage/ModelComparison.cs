@@ -8,6 +8,9 @@ namespace TimeMachine.Clients.Tests.Coverage;
 /// <summary>Compares schemas with the client's types, and with the types of their fields, in both directions.</summary>
 internal sealed class ModelComparison
 {
+    private static readonly JsonSerializerContext[] Contexts =
+        [ConnectionJson.Default, ClientJson.Default, WorkerJson.Default];
+
     /// <summary>For each type, whether some schema has each of its properties. A type may serve several schemas.
     /// </summary>
     private readonly Dictionary<(Type Model, string Name), bool> _isDocumented = [];
@@ -20,11 +23,19 @@ internal sealed class ModelComparison
             $"{property.Key.Model.Name} has {property.Key.Name}",
             "No schema has this field. Correct the property's name in JSON, or update the golden document."));
 
-    public void Compare(JsonNode reference, Type type, string place, JsonConverter? converter = null)
+    public void Compare(JsonNode reference, Type type, string place)
+    {
+        var context = Contexts.First(one => one.GetTypeInfo(type) is not null);
+        Compare(reference, ModelOf(type, context.Options), place, converter: null);
+    }
+
+    private static JsonTypeInfo ModelOf(Type type, JsonSerializerOptions options) =>
+        options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+
+    private void Compare(JsonNode reference, JsonTypeInfo model, string place, JsonConverter? converter)
     {
         var (name, schema) = RestDocument.Resolve(reference);
-        var model = ClientJson.Default.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
-        if (type == typeof(StoredRoute))
+        if (model.Type == typeof(StoredRoute))
         {
             CompareFields(name!, schema, [ClientJson.Default.RouteHead, ClientJson.Default.RouteSpec]);
         }
@@ -34,11 +45,11 @@ internal sealed class ModelComparison
         }
         else if (model.Kind == JsonTypeInfoKind.Enumerable && schema["items"] is { } items)
         {
-            Compare(items, model.ElementType!, place);
+            Compare(items, ModelOf(model.ElementType!, model.Options), place, converter: null);
         }
         else
         {
-            CompareValues(schema, model.Type, place, converter);
+            CompareValues(schema, model, place, converter);
         }
     }
 
@@ -61,7 +72,8 @@ internal sealed class ModelComparison
         {
             if (properties.Select(pair => pair.one).FirstOrDefault(one => one.Name == field) is { } property)
             {
-                Compare(value!, property.PropertyType, $"{name}.{field}", property.CustomConverter);
+                var model = ModelOf(property.PropertyType, property.Options);
+                Compare(value!, model, $"{name}.{field}", property.CustomConverter);
             }
             else
             {
@@ -72,9 +84,10 @@ internal sealed class ModelComparison
         }
     }
 
-    private void CompareValues(JsonNode schema, Type type, string place, JsonConverter? converter)
+    private void CompareValues(JsonNode schema, JsonTypeInfo model, string place, JsonConverter? converter)
     {
-        var options = ClientJson.Default.Options;
+        var type = model.Type;
+        var options = model.Options;
         if (converter is not null)
         {
             options = new JsonSerializerOptions(options);

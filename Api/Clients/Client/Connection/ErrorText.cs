@@ -18,22 +18,24 @@ internal static class ErrorText
     /// <summary>Returns a text, followed by an exception and its inner ones.</summary>
     public static string Of(string text, Exception cause) => WithCauses(text, WithInner(cause));
 
-    /// <summary>Returns the frames of the innermost cause, and then those of the exceptions around it; null if there
-    /// are none. Of several causes, it follows the first.</summary>
-    public static string? StackOf(Exception error)
-    {
-        var traces = new Stack<string>();
-        for (var cause = error; cause is not null; cause = cause.InnerException)
-        {
-            traces.Push(TryRead(() => cause.StackTrace) ?? "");
-        }
-
-        return StackText.Of(traces);
-    }
-
     /// <summary>Returns the exception if a log or a trace can print it; otherwise null.</summary>
     public static Exception? IfPrintable(Exception? error) =>
         error is not null && TryRead(() => error.Message + error.ToString()) is not null ? error : null;
+
+    /// <summary>Returns null if the member throws.</summary>
+    public static string? TryRead(Func<string?> read)
+    {
+        try
+        {
+            return read();
+        }
+#pragma warning disable CA1031 // The caller describes the exception by its type instead.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return null;
+        }
+    }
 
     private static string WithCauses(string first, IEnumerable<Exception> causes)
     {
@@ -67,18 +69,4 @@ internal static class ErrorText
 
     private static string? MessageOf(Exception error) =>
         TryRead(() => error.Message) is var message && string.IsNullOrWhiteSpace(message) ? null : message;
-
-    private static string? TryRead(Func<string?> read)
-    {
-        try
-        {
-            return read();
-        }
-#pragma warning disable CA1031 // The caller describes the exception by its type instead.
-        catch (Exception)
-#pragma warning restore CA1031
-        {
-            return null;
-        }
-    }
 }

@@ -258,7 +258,7 @@ internal sealed class RestConnection : IDisposable
     {
         try
         {
-            return JsonSerializer.Deserialize(body, ClientJson.Default.Problem);
+            return JsonSerializer.Deserialize(body, ConnectionJson.Default.Problem);
         }
         catch (JsonException)
         {

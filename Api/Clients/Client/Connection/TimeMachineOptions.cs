@@ -10,6 +10,9 @@ public sealed class TimeMachineOptions
     /// <summary>The usual section of the configuration.</summary>
     internal const string Section = "TimeMachine";
 
+    /// <summary>The limit of <see cref="HandlersMax"/>, and of the slots of one worker.</summary>
+    internal const int SlotsMax = 10_000;
+
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(1);
 
     /// <summary>The REST addresses of the nodes, or of a load balancer: at least one. They may contain a path.
@@ -160,7 +163,7 @@ public sealed class TimeMachineOptions
             return $"'{Database}' is not the name of a database.";
         }
 
-        if (HandlersMax is < 1 or > WorkerOptions.SlotsMax)
+        if (HandlersMax is < 1 or > SlotsMax)
         {
             return "HandlersMax must be 1 to 10,000. To run no handlers, set RunsJobs to false.";
         }

@@ -55,17 +55,6 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Returns the operations on a database's routes.</summary>
     public RoutesClient Routes(string? database = null) => new(this, database ?? Database);
 
-    /// <summary>Returns a worker for a pull route. It needs the scope <c>work</c>. In a host, prefer
-    /// <see cref="TimeMachineBuilder.AddWorker(string, int)"/>.</summary>
-    /// <exception cref="ArgumentException">A setting is invalid.</exception>
-    public JobWorker Worker(string route, WorkerOptions? options = null, string? database = null)
-    {
-        options ??= new WorkerOptions();
-        var path = RestPath.Of("route", database ?? Database, route);
-        var calls = new WorkerCalls(_connection, path, options.Version, _connection.Nodes.Staying());
-        return new JobWorker(route, options, calls, _connection.Time, new WorkerShare());
-    }
-
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>
     public async Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>
         (await SendAsync(new RestRequest(HttpMethod.Get, "/cluster"), cancellationToken).ConfigureAwait(false))

@@ -131,7 +131,7 @@ internal sealed class JobRunner(WorkerParts worker)
         return Settlement.Failure(held, text) with
         {
             ErrorType = ErrorText.TypeOf(error),
-            ErrorStack = ErrorText.StackOf(error),
+            ErrorStack = StackText.Of(error),
         };
     }
 

@@ -21,6 +21,19 @@ internal static class StackText
         "at System.RuntimeMethodHandle.InvokeMethod(", "at InvokeStub_",
     ];
 
+    /// <summary>Returns the frames of the innermost cause, and then those of the exceptions around it; null if there
+    /// are none. Of several causes, it follows the first.</summary>
+    public static string? Of(Exception error)
+    {
+        var traces = new Stack<string>();
+        for (var cause = error; cause is not null; cause = cause.InnerException)
+        {
+            traces.Push(ErrorText.TryRead(() => cause.StackTrace) ?? "");
+        }
+
+        return Of(traces);
+    }
+
     /// <summary>Joins traces, of which the innermost cause's comes first. Returns null if no frame is left.</summary>
     public static string? Of(IEnumerable<string> traces)
     {

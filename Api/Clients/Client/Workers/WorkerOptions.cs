@@ -9,7 +9,6 @@ namespace TimeMachine.Client;
 public sealed record WorkerOptions
 {
     internal const int SlotsDefault = 16;
-    internal const int SlotsMax = 10_000;
     private const int VersionCharsMax = 128;
 
     private static readonly TimeSpan RenewalDefault = TimeSpan.FromSeconds(30);
@@ -78,7 +77,7 @@ public sealed record WorkerOptions
     internal void Check()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Slots, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(Slots, SlotsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Slots, TimeMachineOptions.SlotsMax);
         ArgumentOutOfRangeException.ThrowIfLessThan(StopWithin, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(StopWithin, TimeSpan.FromDays(1));
         ArgumentOutOfRangeException.ThrowIfLessThan(Renewal, TimeSpan.FromSeconds(1));

@@ -82,7 +82,7 @@ internal sealed class Gathering(string url)
         GatheredResult result;
         try
         {
-            result = JsonSerializer.Deserialize(line.TrimEnd((byte)','), ClientJson.Default.GatheredResult)!;
+            result = JsonSerializer.Deserialize(line.TrimEnd((byte)','), ConnectionJson.Default.GatheredResult)!;
         }
         catch (JsonException)
         {

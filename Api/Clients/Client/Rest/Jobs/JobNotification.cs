@@ -65,10 +65,10 @@ public sealed record JobNotification
         && id.AsSpan(id.IndexOf('}', StringComparison.Ordinal) + 1).StartsWith("@dead-", StringComparison.Ordinal);
 
     /// <summary>Returns whether a type was registered to receive this notification as its own data.</summary>
-    /// <param name="type">The type of the notification's collection.</param>
+    /// <param name="routeOfType">The route of the type that has the notification's collection.</param>
     /// <param name="arrivedOn">The notification's own route.</param>
     /// <remarks>An alert may use the route of its schedule. The type then belongs to the schedule's jobs.</remarks>
-    internal bool IsFor(JobType type, string arrivedOn) => type.Route == arrivedOn && type.Route != Route;
+    internal bool IsFor(string routeOfType, string arrivedOn) => routeOfType == arrivedOn && routeOfType != Route;
 
     /// <summary>Explains why the notification waits. The text has its content, so that the log reports it.</summary>
     internal string DescribeUnhandled()

@@ -1,13 +1,12 @@
 namespace TimeMachine.Client;
 
 /// <summary>The JSON of the REST interface. Unknown fields are ignored, so newer nodes can add some.</summary>
-/// <remarks>The depth is that of a job's meta, 64 levels, plus the levels of a page around it.</remarks>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectRequiredConstructorParameters = true,
     RespectNullableAnnotations = true,
-    MaxDepth = 72,
+    MaxDepth = ConnectionJson.DepthMax,
     Converters =
     [
         typeof(TimeConverter), typeof(DurationConverter), typeof(TagsConverter), typeof(StoredRouteConverter),
@@ -25,8 +24,6 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
 [JsonSerializable(typeof(DueCounts))]
-[JsonSerializable(typeof(ExtendBody))]
-[JsonSerializable(typeof(GatheredResult))]
 [JsonSerializable(typeof(GroupCountPage))]
 [JsonSerializable(typeof(JobChange))]
 [JsonSerializable(typeof(JobCount))]
@@ -37,11 +34,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(JobSpec))]
 [JsonSerializable(typeof(LaneChange))]
 [JsonSerializable(typeof(LaneLimits))]
-[JsonSerializable(typeof(LeaseResults))]
 [JsonSerializable(typeof(PreviewSpec))]
-[JsonSerializable(typeof(Problem))]
-[JsonSerializable(typeof(PullBody))]
-[JsonSerializable(typeof(PulledJobs))]
 [JsonSerializable(typeof(ReasonCounts))]
 [JsonSerializable(typeof(RouteChange))]
 [JsonSerializable(typeof(RouteHead))]
@@ -54,10 +47,7 @@ namespace TimeMachine.Client;
 [JsonSerializable(typeof(SchedulePatch))]
 [JsonSerializable(typeof(ScheduleSpec))]
 [JsonSerializable(typeof(ScheduleTimes))]
-[JsonSerializable(typeof(SettleBody))]
 [JsonSerializable(typeof(StoredRoutePage))]
 [JsonSerializable(typeof(WaitingLaneList))]
 [JsonSerializable(typeof(WarnedResponse))]
-[JsonSerializable(typeof(WatchBody))]
-[JsonSerializable(typeof(WatchedRoutes))]
 internal sealed partial class ClientJson : JsonSerializerContext;

@@ -40,7 +40,7 @@ internal static class TypedHandlers
     {
         if (JobNotification.Of(job.Id, job.Meta) is { } notification)
         {
-            return types.Find(job.Collection) is { } registered && notification.IsFor(registered, route)
+            return types.Find(job.Collection) is { } registered && notification.IsFor(registered.Route, route)
                 ? registered.Accept(new TypedCall(job, token))
                 : NotifyAsync(notification, job, token);
         }

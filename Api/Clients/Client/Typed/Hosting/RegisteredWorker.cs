@@ -25,9 +25,17 @@ internal sealed record RegisteredWorker(
         worker.HostStopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Log) : HandlerOf(services);
         JobHandler inScope = (job, token) => HandleInScopeAsync(services, handler, job, token);
-        worker.Exclusive = ExclusiveWorker.Of(services, Route, worker.Log, worker.LockFailures);
+        worker.Exclusive = ExclusiveOf(worker, services);
         return (worker, worker.Exclusive?.Wrap(inScope) ?? inScope);
     }
+
+    /// <summary>Returns null unless the route is exclusive. A test server runs one handler at a time by itself.
+    /// </summary>
+    private ExclusiveWorker? ExclusiveOf(JobWorker worker, IServiceProvider services) =>
+        services.GetService<SteppedWorkers>() is null
+        && services.GetServices<ExclusiveRoute>().FirstOrDefault(other => other.Route == Route) is { } exclusive
+            ? new(exclusive.Group, services.GetRequiredService<TimeMachineClient>(), worker.Log, worker.LockFailures)
+            : null;
 
     private static async Task<JobOutcome> HandleInScopeAsync(
         IServiceProvider services, JobHandler handler, PulledJob job, CancellationToken token)

@@ -136,7 +136,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
 
         return job.Route == type.Route
-            && (job.Meta is null || JobNotification.Of(job.Id, job.Meta)!.IsFor(type, job.Route));
+            && (job.Meta is null || JobNotification.Of(job.Id, job.Meta)!.IsFor(type.Route, job.Route));
     }
 
     private void RequireOwn(string id, string? meta)

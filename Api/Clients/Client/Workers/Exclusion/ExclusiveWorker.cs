@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace TimeMachine.Client;
 
 /// <summary>Lets a worker run a job only while no other job of its exclusive group runs.</summary>
@@ -22,15 +20,6 @@ internal sealed class ExclusiveWorker(
     private volatile bool _isBlocked;
 
     private long _failureCount;
-
-    /// <summary>Returns null unless the route is exclusive. A test server runs one handler at a time by itself.
-    /// </summary>
-    public static ExclusiveWorker? Of(
-        IServiceProvider services, string route, WorkerLog log, RepeatedFailure failures) =>
-        services.GetService<SteppedWorkers>() is null
-        && services.GetServices<ExclusiveRoute>().FirstOrDefault(other => other.Route == route) is { } exclusive
-            ? new ExclusiveWorker(exclusive.Group, services.GetRequiredService<TimeMachineClient>(), log, failures)
-            : null;
 
     public JobHandler Wrap(JobHandler handler) => (job, token) => RunAsync(handler, job, token);
 

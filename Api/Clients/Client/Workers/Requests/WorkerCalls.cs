@@ -31,7 +31,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     {
         var request = PullOf(body) with { TryTimeout = TryMax, UsesReceipts = offersReceipts, HasLargeResponse = true };
         return TryEachAsync(
-            home, url => TryAsync(url, request, ClientJson.Default.PulledJobs, cancellationToken), stop);
+            home, url => TryAsync(url, request, WorkerJson.Default.PulledJobs, cancellationToken), stop);
     }
 
     public Task<WatchedRoutes> WatchAsync(WatchBody body, CancellationToken token) =>
@@ -44,7 +44,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.
     /// </summary>
     public Task<PulledJobs> PullOneAsync(string worker, CancellationToken token) =>
-        TryAsync(home[0], PullOf(new(Max: 1, TimeSpan.Zero, worker)), ClientJson.Default.PulledJobs, token);
+        TryAsync(home[0], PullOf(new(Max: 1, TimeSpan.Zero, worker)), WorkerJson.Default.PulledJobs, token);
 
     /// <summary>Sends one try of a receipt. The first goes to the node of the pulls, and each repeat to the next one.
     /// </summary>
@@ -53,7 +53,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     {
         var request = ExtendOf(body) with { TryTimeout = limit, UsesReceipts = true };
         var url = home.UrlAfter(tryIndex);
-        var response = await TryAsync(url, request, ClientJson.Default.LeaseResults, cancellationToken)
+        var response = await TryAsync(url, request, WorkerJson.Default.LeaseResults, cancellationToken)
             .ConfigureAwait(false);
         return response.Results;
     }
@@ -64,7 +64,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     /// <summary>Reports follow the pulls. Otherwise slots would wait for a frozen node that the pulls have left.
     /// </summary>
     public Task<IReadOnlyList<LeaseResult>> SettleAsync(SettleBody body, CancellationToken cancellationToken) =>
-        SendAsync(home, Post("/settle", body, ClientJson.Default.SettleBody), cancellationToken);
+        SendAsync(home, Post("/settle", body, WorkerJson.Default.SettleBody), cancellationToken);
 
     /// <summary>Whether another node may give a better response. An overload concerns the whole cluster.</summary>
     private static bool ConcernsOneNode(RequestError error) =>
@@ -72,7 +72,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
 
     private Task<WatchedRoutes> WatchAsync(WatchBody body, bool isBusy, CancellationToken token)
     {
-        var request = Post("", body, ClientJson.Default.WatchBody) with
+        var request = Post("", body, WorkerJson.Default.WatchBody) with
         {
             Path = WatchPath,
             TryTimeout = TryMax,
@@ -80,18 +80,18 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
             WorkerVersion = version,
             IsOfBusyWorker = isBusy,
         };
-        return TryEachAsync(home, url => TryAsync(url, request, ClientJson.Default.WatchedRoutes, token), token);
+        return TryEachAsync(home, url => TryAsync(url, request, WorkerJson.Default.WatchedRoutes, token), token);
     }
 
     private RestRequest PullOf(PullBody body) =>
-        Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, ClientJson.Default.PullBody) with
+        Post("/pull", body with { Max = Math.Min(body.Max, JobsMax) }, WorkerJson.Default.PullBody) with
         {
             ExtraTime = body.Wait,
             WorkerVersion = version,
         };
 
     private RestRequest ExtendOf(ExtendBody body) =>
-        Post("/extend", body, ClientJson.Default.ExtendBody) with { TryTimeout = TryMax, WorkerVersion = version };
+        Post("/extend", body, WorkerJson.Default.ExtendBody) with { TryTimeout = TryMax, WorkerVersion = version };
 
     private RestRequest Post<T>(string action, T body, JsonTypeInfo<T> json) =>
         new(HttpMethod.Post, path + action, JsonSerializer.Serialize(body, json)) { IsUntraced = true };
@@ -100,7 +100,7 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
         NodeAddresses nodes, RestRequest request, CancellationToken token)
     {
         var response = await TryEachAsync(
-            nodes, url => TryAsync(url, request, ClientJson.Default.LeaseResults, token), token).ConfigureAwait(false);
+            nodes, url => TryAsync(url, request, WorkerJson.Default.LeaseResults, token), token).ConfigureAwait(false);
         return response.Results;
     }
 
