@@ -19,7 +19,7 @@ public sealed class JobType<T> : JobType
     }
 
     /// <summary>The type's JSON contract. To convert jobs, use <see cref="SpecOf"/> and <see cref="Read"/>.</summary>
-    public JsonTypeInfo<T> Json { get; }
+    internal JsonTypeInfo<T> Json { get; }
 
     /// <inheritdoc/>
     public override Type DataType => typeof(T);
@@ -41,18 +41,13 @@ public sealed class JobType<T> : JobType
 
     private IReadOnlyList<DeclaredJob<T>> DeclaredJobs { get; init; } = [];
 
-    /// <inheritdoc/>
-    public override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor)
-    {
-        ArgumentNullException.ThrowIfNull(visitor);
-        return visitor.Visit(this);
-    }
+    internal override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor) => visitor.Visit(this);
 
     /// <summary>Returns a job with this type's route, tags and lane, and the object as its meta. It has no id and no
     /// time. <see cref="JobSpecFactory"/> adds those, and runs the middleware.</summary>
     /// <exception cref="ArgumentException">The job is larger than 256 KiB as JSON.</exception>
     /// <exception cref="InvalidOperationException">The job cannot be read back, or would lose data.</exception>
-    public JobSpec SpecOf(T data)
+    internal JobSpec SpecOf(T data)
     {
         ArgumentNullException.ThrowIfNull(data);
         return SpecWith(data, Format.Write(data));
@@ -68,7 +63,7 @@ public sealed class JobType<T> : JobType
 
     /// <summary>Returns the object of a stored job, as its handler gets it.</summary>
     /// <exception cref="JsonException">The meta is null, or does not fit the type.</exception>
-    public T Read(string meta) => Format.Read(meta, requireFit: true) ?? throw MetaIsNull();
+    internal T Read(string meta) => Format.Read(meta, requireFit: true) ?? throw MetaIsNull();
 
     /// <summary>Returns the object of a job that has arrived. Notifications differ in their fields, so a field that
     /// the type lacks is no sign of a rename.</summary>

@@ -29,18 +29,18 @@ public abstract class JobType
 
     /// <summary>Returns the collection for the job with this full id. It differs from <see cref="Collection"/> only
     /// for a job in a shared lane: see <see cref="TimeMachineBuilder.ShareLanes"/>.</summary>
-    public string CollectionOf(string? id) =>
+    internal string CollectionOf(string? id) =>
         id is not null && Shared is { } shared && shared.Has(id) ? shared.Collection : Collection;
 
     /// <inheritdoc cref="IJobScheduler.IdOf"/>
-    public string IdOf(JobLane lane, string id)
+    internal string IdOf(JobLane lane, string id)
     {
         ArgumentNullException.ThrowIfNull(lane);
         return Shared?.IdOf(lane, id) ?? lane.IdOf(id);
     }
 
     /// <summary>Calls generic code with the type as its argument, without reflection.</summary>
-    public abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
+    internal abstract TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor);
 
     /// <summary>Returns the other metas with which the same job may be stored. They are computed on demand.</summary>
     internal abstract IEnumerable<string> OtherFormsOf(string meta);
@@ -55,7 +55,7 @@ public abstract class JobType
 }
 
 /// <summary>Generic code for <see cref="JobType.Accept"/>.</summary>
-public interface IJobTypeVisitor<out TResult>
+internal interface IJobTypeVisitor<out TResult>
 {
     /// <summary>Called once, with the job type.</summary>
     public TResult Visit<T>(JobType<T> type);

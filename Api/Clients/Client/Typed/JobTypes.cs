@@ -32,11 +32,11 @@ public sealed class JobTypes
             + $"AddJob<{typeof(T).Name}>(...).");
 
     /// <summary>Returns the type of a current or former collection; null if there is none.</summary>
-    public JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);
+    internal JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);
 
     /// <summary>Returns the type of a job, even in a collection of shared lanes; null if there is none, and for
     /// a <see cref="JobNotification"/>.</summary>
-    public JobType? Find(string collection, string jobId) => JobNotification.IsId(jobId)
+    internal JobType? Find(string collection, string jobId) => JobNotification.IsId(jobId)
         ? null
         : Find(collection) ?? _bySharedCollection[collection].FirstOrDefault(type => type.Shared!.Has(jobId));
 

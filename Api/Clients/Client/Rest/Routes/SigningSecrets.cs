@@ -1,7 +1,7 @@
 namespace TimeMachine.Client;
 
 /// <summary>Reads signing secrets in the forms that the libraries for Standard Webhooks accept.</summary>
-public static class SigningSecrets
+internal static class SigningSecrets
 {
     private const string Prefix = "whsec_";
     private const int KeyBytesMin = 24;
@@ -18,6 +18,6 @@ public static class SigningSecrets
     }
 
     /// <summary>Returns a secret in the form that the cluster requires; null if it is malformed.</summary>
-    internal static string? Normalize(string? secret) =>
+    public static string? Normalize(string? secret) =>
         Decode(secret) is { } key ? Prefix + Convert.ToBase64String(key) : null;
 }

@@ -2,7 +2,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Turns an object into a job, and runs the <see cref="ISchedulingMiddleware"/>. Each job of
 /// <see cref="IJobScheduler"/> and of an outbox is built here. It is a transient service.</summary>
-public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddleware> middleware)
+internal sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddleware> middleware)
 {
     /// <summary>Returns the type by which an object is scheduled: <typeparamref name="T"/> if that is registered, and
     /// otherwise the type that the object has at run time.</summary>
@@ -45,7 +45,7 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
     }
 
     /// <summary>Returns a schedule that sends the object.</summary>
-    internal ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id, WarningLog warnings)
+    public ScheduleSpec CreateSchedule<T>(T job, Recurrence recurrence, string id, WarningLog warnings)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
         var type = TypeOf(job);
@@ -70,7 +70,7 @@ public sealed class JobSpecFactory(JobTypes types, IEnumerable<ISchedulingMiddle
     }
 
     /// <summary>Returns the lane that an object gets from its type; null for none.</summary>
-    internal JobLane? LaneOf<T>(T job) => TypeOf(job).Accept(new SpecOfObject(job!)).Lane;
+    public JobLane? LaneOf<T>(T job) => TypeOf(job).Accept(new SpecOfObject(job!)).Lane;
 
     private JobType? Find(Type dataType) => types.All.FirstOrDefault(type => type.DataType == dataType);
 
