@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
@@ -19,6 +20,20 @@ internal static class RestReads
             return await call().ConfigureAwait(false);
         }
         catch (TimeMachineException refusal) when (refusal.Code == code)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns null if the API key may not make the call.</summary>
+    public static async Task<T?> IfAllowedAsync<T>(Func<Task<T>> call)
+        where T : class?
+    {
+        try
+        {
+            return await call().ConfigureAwait(false);
+        }
+        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
         {
             return null;
         }

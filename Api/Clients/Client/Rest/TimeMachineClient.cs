@@ -35,6 +35,8 @@ public sealed partial class TimeMachineClient : IDisposable
 
     internal WarningLog Warnings { get; }
 
+    internal LaneCheck LaneCheck => LazyInitializer.EnsureInitialized(ref field, () => new LaneCheck(this));
+
     internal RestConnection Connection => _connection;
 
     internal PutSchedules PutSchedules { get; } = new();
@@ -56,9 +58,8 @@ public sealed partial class TimeMachineClient : IDisposable
     public RoutesClient Routes(string? database = null) => new(this, database ?? Database);
 
     /// <summary>Reads the nodes and vnodes of the cluster. Needs the scope <c>cluster:read</c>.</summary>
-    public async Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>
-        (await SendAsync(new RestRequest(HttpMethod.Get, "/cluster"), cancellationToken).ConfigureAwait(false))
-        .Read(ClientJson.Default.ClusterStatus);
+    public Task<ClusterStatus> GetClusterAsync(CancellationToken cancellationToken = default) =>
+        GetAsync("/cluster", ClientJson.Default.ClusterStatus, cancellationToken);
 
     /// <summary>Sends any request of the REST interface, with the same retries as the other methods.</summary>
     /// <returns>A response with a status from 200 to 299.</returns>

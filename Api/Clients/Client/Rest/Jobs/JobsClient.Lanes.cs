@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace TimeMachine.Client;
 
 public sealed partial class JobsClient
@@ -49,16 +47,9 @@ public sealed partial class JobsClient
             return job;
         }
 
-        try
-        {
-            var stored = await GetAsync(id, token).ConfigureAwait(false);
-            return stored?.Lane is null ? job : job with { Lane = key };
-        }
-        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
-        {
-            // A key that may only write can still set the timer. The node warns if the job leaves a lane.
-            return job;
-        }
+        // A key that may only write can still set the timer. The node warns if the job leaves a lane.
+        var stored = await RestReads.IfAllowedAsync(() => GetAsync(id, token)).ConfigureAwait(false);
+        return stored?.Lane is null ? job : job with { Lane = key };
     }
 
     private async Task<T> CheckMissAsync<T>(string? id, Func<Task<T>> call, CancellationToken token)

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace TimeMachine.Client;
 
 /// <summary>Keeps a call from missing a job because the key of its lane was left out. Thread-safe.</summary>
@@ -87,14 +85,8 @@ internal sealed class LaneCheck(TimeMachineClient client)
     {
         // With the prefix, a vnode that has few jobs in lanes reads only those.
         var filter = new JobSearch { Collection = collection.Collection, IdPrefix = "{", LaneId = id };
-        try
-        {
-            var count = await client.CountAsync(filter, collection.Database, token).ConfigureAwait(false);
-            return count is { Total: 0, IsExact: false } ? null : count.Total > 0;
-        }
-        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
-        {
-            return null;
-        }
+        var count = await RestReads.IfAllowedAsync(() => client.CountAsync(filter, collection.Database, token))
+            .ConfigureAwait(false);
+        return count is null or { Total: 0, IsExact: false } ? null : count.Total > 0;
     }
 }

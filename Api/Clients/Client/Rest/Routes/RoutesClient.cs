@@ -117,9 +117,8 @@ public sealed class RoutesClient
         }
     }
 
-    private async Task<RouteChange> ChangeAsync(RestRequest request, CancellationToken cancellationToken) =>
-        (await _client.SendAsync(request with { ExtraTime = ExtraTime }, cancellationToken).ConfigureAwait(false))
-        .Read(ClientJson.Default.RouteChange);
+    private Task<RouteChange> ChangeAsync(RestRequest request, CancellationToken cancellationToken) =>
+        _client.ReadAsync(request with { ExtraTime = ExtraTime }, ClientJson.Default.RouteChange, cancellationToken);
 
     private static JsonObject JsonOf(RouteSpec route) =>
         (route ?? throw new ArgumentNullException(nameof(route))).ToJson();

@@ -1,9 +1,8 @@
-using System.Net;
-
 namespace TimeMachine.Client;
 
 /// <summary>The stored jobs of one type. They may be in a former collection, have the plain meta of an earlier release,
 /// share their collection with another service, or share a lane with other types.</summary>
+/// <remarks>A key without the scope <c>read</c> can still change jobs. Their owner is then not checked.</remarks>
 internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) : IStoredJobs
 {
     private IEnumerable<JobsClient> OwnCollections =>
@@ -76,7 +75,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         if (type.Format.Owner is not null)
         {
             var schedules = client.Schedules(type.Collection);
-            var stored = await IfAllowedAsync(() => schedules.GetAsync(id, token)).ConfigureAwait(false);
+            var stored = await RestReads.IfAllowedAsync(() => schedules.GetAsync(id, token)).ConfigureAwait(false);
             RequireOwn(id, stored?.Meta);
         }
     }
@@ -177,7 +176,7 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         var home = HomeOf(id);
         return type.Format.Owner is null
             ? (home, null)
-            : (home, await IfAllowedAsync(() => home.GetAsync(id, token)).ConfigureAwait(false));
+            : (home, await RestReads.IfAllowedAsync(() => home.GetAsync(id, token)).ConfigureAwait(false));
     }
 
     private async Task<(JobsClient Jobs, Job? Job)> FindAsync(string id, CancellationToken token)
@@ -192,19 +191,5 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
 
         return (HomeOf(id), null);
-    }
-
-    /// <summary>A key without the scope <c>read</c> can still change jobs. Their owner is then not checked.</summary>
-    private static async Task<TResult?> IfAllowedAsync<TResult>(Func<Task<TResult?>> read)
-        where TResult : class
-    {
-        try
-        {
-            return await read().ConfigureAwait(false);
-        }
-        catch (TimeMachineException refusal) when (refusal.Error.Status == (int)HttpStatusCode.Forbidden)
-        {
-            return null;
-        }
     }
 }
