@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace TimeMachine.Grains.Messages;
 
 /// <summary>Writes a command that a message suggests, so that a pasted name stays one argument.</summary>
-/// <remarks>The node, <c>tm</c> and the package of the local node compile this file.</remarks>
+/// <remarks>The supervisor of the local node compiles this file too.</remarks>
 internal static partial class ShellCommand
 {
     [GeneratedRegex(@"^[\p{L}\p{Nd}_./:+-][\p{L}\p{Nd}_./:+@=-]*\z")]

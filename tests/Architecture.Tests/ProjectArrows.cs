@@ -24,7 +24,7 @@ internal static class ProjectArrows
                     "Npgsql", "Microsoft.Data.Sqlite", "Swashbuckle.", "Microsoft.IdentityModel.",
                 ]),
             ["TimeMachine.Silo"] = (
-                ["TimeMachine.Grains", "TimeMachine.Grains.Interfaces", "TimeMachine.Api"],
+                ["TimeMachine.Grains", "TimeMachine.Grains.Interfaces", "TimeMachine.Api", "TimeMachine.Supervisor"],
                 [
                     "Microsoft.Orleans.", "Microsoft.Extensions.", "Npgsql", "Microsoft.Data.Sqlite", "OpenTelemetry.",
                 ]),
@@ -40,14 +40,16 @@ internal static class ProjectArrows
                     "TimeMachine.Core", "TimeMachine.Storage",
                 ],
                 ["Microsoft.Extensions.TimeProvider.Testing", "Microsoft.Orleans.Clustering.AdoNet"]),
+            ["TimeMachine.Supervisor"] = ([], []),
             // It packs the files of the node, and uses none of its code. It brings the console along.
-            ["TimeMachine.Local"] = (["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo"], []),
+            ["TimeMachine.Local"] = (
+                ["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Supervisor", "TimeMachine.Silo"], []),
             // It packs the files of tm, and uses none of its code.
-            ["TimeMachine.Aspire.Hosting"] = (["TimeMachine.Cli"], ["Aspire.Hosting"]),
+            ["TimeMachine.Aspire.Hosting"] = (["TimeMachine.Supervisor", "TimeMachine.Cli"], ["Aspire.Hosting"]),
             ["TimeMachine.Cli"] = (
                 [
                     "TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo", "TimeMachine.Grains",
-                    "TimeMachine.Api", "TimeMachine.Grains.Interfaces",
+                    "TimeMachine.Api", "TimeMachine.Grains.Interfaces", "TimeMachine.Supervisor",
                 ],
                 [
                     "System.CommandLine", "Spectre.Console", "CsvHelper", "YamlDotNet",

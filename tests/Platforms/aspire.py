@@ -36,7 +36,7 @@ def dotnet(*arguments, **options):
 
 
 def pack(work):
-    clients = (f"Api/Clients/{name}" for name in ("Aspire", "Client", "Orleans", "Testing"))
+    clients = (f"Api/Clients/{name}" for name in ("Aspire", "Client", "Orleans", "Supervisor", "Testing"))
     folders = ("Grains", "Grains/Core", "Grains/Storage", "Grains.Interfaces", "Silo", "Api", "deploy/Cli", *clients)
     projects = (f"<Project Path={quoteattr(str(next((ROOT / name).glob('*.csproj'))))} />" for name in folders)
     solution = work / "packages.slnx"

@@ -36,7 +36,7 @@ follow_readme() {
 }
 
 install() {
-    pack packages "$root"/Api/Clients/{Client,AspNetCore,Local}/*.csproj
+    pack packages "$root"/Api/Clients/{Client,AspNetCore,Supervisor,Local}/*.csproj
     follow_readme "$work/packages"
 
     # A developer's job store must not be deployed over the real one.

@@ -11,10 +11,8 @@ cd "$2"
 work=$PWD
 rm -rf Hello cache packages published
 
-for project in Client AspNetCore Local; do
-    dotnet pack "$repository/Api/Clients/$project" -c Release -o packages "-p:PackageVersion=$version" \
-        -p:RunAnalyzers=false --nologo -v quiet
-done
+dotnet pack "$repository/Api/Clients/Local" -c Release -o packages "-p:PackageVersion=$version" \
+    -p:WithDependencies=true -p:RunAnalyzers=false --nologo -v quiet
 
 use_cache "$work"
 dotnet new web --name Hello --no-restore --no-update-check > /dev/null

@@ -2,8 +2,7 @@ namespace TimeMachine.Storage.Files;
 
 /// <summary>Repeats a file operation while another program holds the file.</summary>
 /// <remarks>Virus scanners, indexers and backup programs open new files for a moment. On Windows, such a file cannot
-/// be renamed, deleted or opened for writing. The node, <c>tm</c> and the packages that start a node compile this file.
-/// </remarks>
+/// be renamed, deleted or opened for writing. The supervisor of the local node compiles this file too.</remarks>
 internal static class HeldFiles
 {
     /// <summary>The most time that one operation pauses. After that, the caller gets the error.</summary>

@@ -129,7 +129,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
         _parsed.CommandResult.Command.Options.OfType<Field>().FirstOrDefault(option => option.JsonName == field)?.Name;
 
     /// <summary>Returns a command for a message, with the options by which this one has chosen its cluster.</summary>
-    /// <inheritdoc cref="ShellCommand.Of(FormattableString)"/>
+    /// <remarks>It quotes the arguments as <c>ShellCommand.Of</c> does.</remarks>
     public string Suggest(FormattableString command)
     {
         var urls = Given.Urls.Count > 0 ? string.Join(',', Given.Urls) : null;

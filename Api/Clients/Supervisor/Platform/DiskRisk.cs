@@ -3,7 +3,6 @@ namespace TimeMachine.Local;
 /// <summary>The reason why a directory is no safe place for jobs.</summary>
 /// <param name="Place">Where the directory is, such as "on a network share (nfs4)".</param>
 /// <param name="IsTemporary">True if its files can vanish. Otherwise, its locks and syncs are unreliable.</param>
-/// <remarks>The node compiles this file and <see cref="Mount"/> too.</remarks>
 internal sealed record DiskRisk(string Place, bool IsTemporary)
 {
     /// <summary>The node's setting that accepts the risk.</summary>

@@ -5,8 +5,8 @@ using System.Text;
 namespace TimeMachine.Local;
 
 /// <summary>The layout and the settings of nodes that keep everything in one directory.</summary>
-/// <remarks>A local node, <c>tm dev</c> and the Aspire package compile this file, so each can open the directory of
-/// another.</remarks>
+/// <remarks>A local node, <c>tm dev</c> and the Aspire package share it, so each can open the directory of another.
+/// </remarks>
 internal static class NodeFolder
 {
     public const string Loopback = "127.0.0.1";
