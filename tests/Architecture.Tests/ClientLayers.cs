@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -51,7 +52,7 @@ internal static class ClientLayers
     }
 
     /// <summary>A call that has a generated member as an argument may have only candidates.</summary>
-    private static IEnumerable<ISymbol> SymbolsOf(SymbolInfo found) =>
+    private static ImmutableArray<ISymbol> SymbolsOf(SymbolInfo found) =>
         found.Symbol is { } symbol ? [symbol] : found.CandidateSymbols;
 
     private static string NameOf(ISymbol symbol) =>
