@@ -76,6 +76,13 @@ public sealed class BackupFolder(string folder, string note)
     private static string WithSeparator(string path) =>
         Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
 
+    /// <summary>Linux escapes these characters in its lists of mounts, and .NET does not undo that.</summary>
+    private static string Unescape(string mountPoint) => mountPoint
+        .Replace(@"\040", " ", StringComparison.Ordinal)
+        .Replace(@"\011", "\t", StringComparison.Ordinal)
+        .Replace(@"\012", "\n", StringComparison.Ordinal)
+        .Replace(@"\134", @"\", StringComparison.Ordinal);
+
     private string[] ReadNote() => File.Exists(note) ? File.ReadAllLines(note) : [];
 
     private string? FindProblem(string notedMountPoint)
@@ -103,7 +110,7 @@ public sealed class BackupFolder(string folder, string note)
                 .. from line in File.Exists(MountTable) ? File.ReadLines(MountTable) : []
                    let fields = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
                    where fields is [[not '#', ..], _, ..]
-                   select fields[1].Replace(@"\040", " ", StringComparison.Ordinal),
+                   select ResolveIfOnPath(Unescape(fields[1])),
             ];
         }
         catch (UnauthorizedAccessException)
@@ -113,7 +120,14 @@ public sealed class BackupFolder(string folder, string note)
         }
     }
 
-    private string FindMountPoint() => NearestOf(Directory.GetLogicalDrives());
+    /// <summary>A disk is mounted at the target of a link. Other disks are not touched, because a share can hang.
+    /// </summary>
+    private string ResolveIfOnPath(string mountPoint) =>
+        WithSeparator(folder).StartsWith(WithSeparator(mountPoint), StringComparison.Ordinal)
+            ? WithoutLinks(mountPoint)
+            : mountPoint;
+
+    private string FindMountPoint() => NearestOf(Directory.GetLogicalDrives().Select(Unescape));
 
     /// <summary>Returns the mount point that holds the directory, with a final separator; empty if there is none, as
     /// for a share that has no drive letter.</summary>
