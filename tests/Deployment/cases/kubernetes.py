@@ -15,7 +15,7 @@ with step("the manual leads to three pods and a delivered job"):
     chart.follow_manual("Secrets and PostgreSQL")
     chart.follow_manual("Three nodes")
     printed = chart.follow_manual("A first job")
-    assert re.search(r"state\W+delivered", printed), printed
+    assert re.search(r"state\W+succeeded", printed), printed
     assert "order-42" in run("kubectl exec tm-0 -- tm job list demo orders --state delivered --output csv")
 
 with step("a wrong setting, and its correction"):
