@@ -91,6 +91,13 @@ class Jobs:
             cursor = page["cursor"]
         assert self.waiting <= stored, f"lost: {self.waiting - stored}"
 
+    def check_metrics(self) -> None:
+        """A scrape works with and without the key, but only the key shows the names."""
+        wait_for("the route's metrics", lambda: 'db="test"' in self.send("GET", "/metrics"))
+        with urllib.request.urlopen(self.url + "/metrics", timeout=20, context=self.tls) as response:
+            metrics = response.read().decode()
+        assert "\ntimemachine_" in metrics and 'db="test"' not in metrics and 'route="hook"' not in metrics, metrics
+
     @contextmanager
     def load(self, name, may_refuse=False):
         """Creates up to 40 jobs a second during a step, and repeats no request. Then it checks all jobs so far."""

@@ -1,17 +1,14 @@
-"""The compose file, with Docker Compose on podman."""
+"""The compose file of three nodes, by the commands of the manual, with Docker Compose on podman."""
 
-import hashlib
 import os
+from pathlib import Path
 
 import images
 from commands import ROOT, run, step
 from engines import podman
 from jobs import Jobs
 
-jobs = Jobs("http://127.0.0.1:8001", "the-key-of-the-test")
-os.environ.update(
-    COMPOSE_FILE=str(ROOT / "deploy/container/compose.yaml"),
-    TIME_MACHINE_PASSWORD="test", TIME_MACHINE_KEY_SHA256=hashlib.sha256(jobs.key.encode()).hexdigest())
+Path("deploy").symlink_to(ROOT / "deploy")
 run("podman tag", podman.set_up(), images.full_name("time-machine"))
 images.add_postgres()
 podman.serve_docker()
@@ -21,10 +18,14 @@ def check_each_node():
     for port in [8001, 8002, 8003]:
         jobs.url = f"http://127.0.0.1:{port}"
         jobs.create_and_check()
+        jobs.check_metrics()
 
 
-with step("three nodes deliver jobs"):
-    run("docker-compose up --detach --no-build --pull never")
+with step("the manual leads to three nodes that deliver jobs"):
+    variables = podman.follow_manual("Three nodes with Compose", then="env | grep ^TIME_MACHINE_")
+    os.environ.update(line.split("=") for line in variables.splitlines())
+    os.environ["COMPOSE_FILE"] = "deploy/container/compose.yaml"
+    jobs = Jobs("http://127.0.0.1:8001", os.environ["TIME_MACHINE_KEY"])
     jobs.add_route(podman.inspect("time-machine_outside", "network")["subnets"][0]["gateway"])
     check_each_node()
     assert "libgssapi" not in run("docker-compose logs")

@@ -17,6 +17,7 @@ with step("it delivers jobs, and keeps them in a new pod"):
     jobs = chart.new_user()
     jobs.add_route()
     jobs.create_and_check()
+    jobs.check_metrics()
     run("kubectl delete pod tm-0")
     chart.check_complete()
     jobs.create_and_check()

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import damage
 import images
-from commands import ROOT, manual, run, shell, step, wait_for
+from commands import ROOT, run, step, wait_for
 from engines import podman
 from jobs import Jobs
 
@@ -19,10 +19,6 @@ services:
 """
 
 
-def follow_manual(heading):
-    return shell(manual("container.md", heading)[0].replace("docker compose", "docker-compose"))
-
-
 def volume(name):
     return Path(podman.inspect(f"shop_{name}", "volume")["Mountpoint"])
 
@@ -33,7 +29,7 @@ podman.serve_docker()
 podman.run_health_checks()
 
 with step("the manual leads to a healthy node, which tm reaches from inside"):
-    follow_manual("One node with Compose")
+    podman.follow_manual("One node with Compose")
     jobs = Jobs("http://127.0.0.1:8001", Path("keys/api").read_text().strip())
     os.environ.update(TIME_MACHINE_KEY=jobs.key, TIME_MACHINE_ENCRYPTION_KEY_FILE=str(Path.cwd() / "keys/encryption"))
     single = "docker-compose --file deploy/container/compose.single.yaml"
@@ -48,6 +44,7 @@ with step("included in another file, it delivers jobs and writes a backup"):
     run("docker-compose up --detach --wait")
     jobs.add_route(podman.inspect("shop_default", "network")["subnets"][0]["gateway"])
     jobs.create_and_check()
+    jobs.check_metrics()
     wait_for("a backup", lambda: list(volume("backups").glob("*.backup")))
 
 with step("a new container keeps the jobs after a kill"):
@@ -59,4 +56,4 @@ with step("the manual's repair brings a damaged node back"):
     wait_for("a checkpoint", lambda: damage.segments_in(volume("data")))
     run("docker-compose stop")
     damage.flip_a_bit(volume("data"))
-    damage.check_repaired(follow_manual("Repair the node"), jobs)
+    damage.check_repaired(podman.follow_manual("Repair the node"), jobs)

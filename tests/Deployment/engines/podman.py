@@ -3,7 +3,7 @@ import os
 import resource
 from pathlib import Path
 
-from commands import built, run, start, wait_for
+from commands import built, manual, run, shell, start, wait_for
 from images import VERSION
 
 
@@ -27,6 +27,11 @@ def serve_docker():
     os.environ["DOCKER_HOST"] = "unix:///run/podman.sock"
     start("podman system service --time 0", os.environ["DOCKER_HOST"])
     wait_for("podman", lambda: os.path.exists("/run/podman.sock"))
+
+
+def follow_manual(heading: str, then: str = "") -> str:
+    """Runs the first commands of a section, and then more commands in the same shell."""
+    return shell(manual("container.md", heading)[0].replace("docker compose", "docker-compose") + then)
 
 
 def run_health_checks():
