@@ -52,8 +52,8 @@ public sealed class ApiOptions
     public int? BodiesMibMaxIfSet() => _bodiesMibMax;
 
     /// <summary>The limit of connections: 0 to 1,000,000. Default 0: a quarter of the file descriptors, at most 10,000,
-    /// and at most 24 for each MiB of <see cref="BodiesMibMax"/>. At the limit, a new connection replaces an idle one,
-    /// or is closed.</summary>
+    /// and at most 24 for each MiB of <see cref="BodiesMibMax"/>, or 8 with HTTPS. At the limit, a new connection
+    /// replaces an idle one, or is closed.</summary>
     public int ConnectionsMax { get; set; }
 
     /// <summary>The limit of connections per client address: 1 to 1,000,000. Default 0: a quarter of all, or up to
@@ -84,8 +84,12 @@ public sealed class ApiOptions
     {
         get
         {
-            var limits = ConnectionLimits.Of(ConnectionsMax, DescriptorPart, ConnectionsMaxDefault);
-            limits = ConnectionsMax > 0 ? limits : limits.AtMost(ConnectionMemory.CountMax(BodiesBytesMax));
+            var limits = ConnectionLimits.Of(ConnectionsMax, DescriptorPart, ConnectionsMaxDefault) with
+            {
+                EachBytes = ConnectionMemory.EachBytes(usesTls: HasCertificate()),
+                BudgetBytes = ConnectionMemory.RestPartOf(BodiesBytesMax),
+            };
+            limits = ConnectionsMax > 0 ? limits : limits.WithinBudget();
             return limits with
             {
                 PerAddressMax = ConnectionsPerAddressMax > 0 ? ConnectionsPerAddressMax : limits.PerAddressMax,

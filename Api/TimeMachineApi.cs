@@ -29,11 +29,6 @@ namespace TimeMachine.Api;
 /// <summary>The REST interface, for a web application that has an <see cref="IGrainFactory"/>.</summary>
 public static class TimeMachineApi
 {
-    /// <summary>Room for three percent-encoded names of 256 code points, and a query.</summary>
-    private const int RequestLineBytesMax = 32 * 1024;
-
-    private const int HeaderBytesMax = 64 * 1024;
-
     /// <summary>Makes Kestrel refuse header lines that end with LF alone.</summary>
     private const string StrictLines = "Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators";
 
@@ -57,8 +52,8 @@ public static class TimeMachineApi
             kestrel.AddServerHeader = false;
             kestrel.RequestHeaderEncodingSelector = static name =>
                 name.Equals(HeaderNames.ContentLength, StringComparison.OrdinalIgnoreCase) ? DigitsOnly.Instance : null;
-            kestrel.Limits.MaxRequestLineSize = RequestLineBytesMax;
-            kestrel.Limits.MaxRequestHeadersTotalSize = HeaderBytesMax;
+            kestrel.Limits.MaxRequestLineSize = ConnectionMemory.RequestLineBytesMax;
+            kestrel.Limits.MaxRequestHeadersTotalSize = ConnectionMemory.HeaderBytesMax;
         });
         services.AddRouting();
         services.AddLogging();
@@ -72,8 +67,9 @@ public static class TimeMachineApi
         services.TryAddSingleton<AuditLog>();
         services.TryAddSingleton(provider =>
         {
-            var gate = provider.GetRequiredService<ConnectionGate>();
-            return new BodyBudget(options.BodiesBytesMax, () => gate.Count);
+            var rest = provider.GetRequiredService<ConnectionGate>();
+            var gateway = provider.GetKeyedService<ConnectionGate>(ConnectionGate.Gateway);
+            return new BodyBudget(options.BodiesBytesMax, () => rest.Bytes + (gateway?.Bytes ?? 0));
         });
         services.TryAddSingleton(new ApiMemoryOptions());
         services.TryAddSingleton<ResponseBudget>();

@@ -5,9 +5,13 @@ using Microsoft.AspNetCore.Connections;
 namespace TimeMachine.Api.Connections;
 
 /// <summary>Limits the inbound connections of a port. At a limit, a new connection replaces the one that has been idle
-/// longest, or is closed if none is idle. So idle connections cannot lock others out.</summary>
+/// longest, or is closed if none is idle. So idle connections cannot lock others out. The same holds for a connection
+/// that needs more memory.</summary>
 public sealed class ConnectionGate
 {
+    /// <summary>The name of the port for Orleans clients, and the key of its gate among the services.</summary>
+    public const string Gateway = "gateway";
+
     /// <summary>A response may still be in transit for this long after its request ended.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
 
@@ -15,7 +19,7 @@ public sealed class ConnectionGate
     private readonly TimeProvider _clock;
     private readonly Lock _lock = new();
     private readonly ConnectionShare _all;
-    private readonly ConnectionShare _unlimited = new(int.MaxValue);
+    private readonly ConnectionShare _unlimited = new(int.MaxValue, long.MaxValue);
     private readonly Dictionary<IPAddress, ConnectionShare> _addresses = [];
     private readonly Counter<long> _refused;
     private readonly Counter<long> _closed;
@@ -26,7 +30,7 @@ public sealed class ConnectionGate
     {
         ArgumentNullException.ThrowIfNull(limits);
         ArgumentNullException.ThrowIfNull(meters);
-        (_limits, _clock, _all) = (limits, clock, new ConnectionShare(limits.Max));
+        (_limits, _clock, _all) = (limits, clock, new ConnectionShare(limits.Max, limits.BytesMax));
         _port = new KeyValuePair<string, object?>("port", port);
         var meter = meters.Create(ApiMeter.Name);
         _refused = meter.CreateCounter<long>(
@@ -54,6 +58,18 @@ public sealed class ConnectionGate
         }
     }
 
+    /// <summary>The memory that the connections take from their budget.</summary>
+    internal long Bytes
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Math.Min(_all.Bytes, _limits.BudgetBytes);
+            }
+        }
+    }
+
     /// <summary>Admits a connection, or closes it and returns null.</summary>
     internal InboundConnection? TryEnter(ConnectionContext link)
     {
@@ -62,8 +78,8 @@ public sealed class ConnectionGate
         lock (_lock)
         {
             var address = ShareOf(link.RemoteEndPoint);
-            idle = address.IsFull ? TakeIdle(address) : _all.IsFull ? TakeIdle(_all) : null;
-            if (!address.IsFull && !_all.IsFull)
+            idle = FindFull(address, count: 1, _limits.EachBytes) is { } full ? TakeIdle(full) : null;
+            if (FindFull(address, count: 1, _limits.EachBytes) is null)
             {
                 entered = Add(link, address);
             }
@@ -82,6 +98,17 @@ public sealed class ConnectionGate
         }
 
         return entered;
+    }
+
+    /// <summary>Sets the memory that a connection takes beyond the usual. At the limit, it replaces idle connections,
+    /// or is closed.</summary>
+    internal void Resize(InboundConnection connection, int extraBytes)
+    {
+        while (ResizeOrTake(connection, extraBytes) is { } taken)
+        {
+            (taken == connection ? _refused : _closed).Add(1, _port);
+            taken.GiveWay();
+        }
     }
 
     internal void OnBusy(InboundConnection connection)
@@ -112,6 +139,51 @@ public sealed class ConnectionGate
         }
     }
 
+    /// <returns>A connection that must close first; null if nothing is left to do.</returns>
+    private InboundConnection? ResizeOrTake(InboundConnection connection, int extraBytes)
+    {
+        lock (_lock)
+        {
+            if (connection.HasLeft)
+            {
+                return null;
+            }
+
+            var addedBytes = extraBytes - connection.ExtraBytes;
+            if (FindFull(connection.Address, count: 0, addedBytes) is not { } full)
+            {
+                AddBytes(connection, addedBytes);
+                connection.ExtraBytes = extraBytes;
+                return null;
+            }
+
+            // The connection counts as idle until its head is complete, but the others go first.
+            if (connection.PlaceInAll.List is not null)
+            {
+                RemoveIdle(connection);
+                AddIdle(connection);
+            }
+
+            if (TakeIdle(full) is { } idle)
+            {
+                return idle;
+            }
+
+            Remove(connection);
+            return connection;
+        }
+    }
+
+    /// <summary>Returns the share that has no room for further connections or bytes; null if both have.</summary>
+    private ConnectionShare? FindFull(ConnectionShare address, int count, int bytes) =>
+        !address.HasRoom(count, bytes) ? address : !_all.HasRoom(count, bytes) ? _all : null;
+
+    private static void AddBytes(InboundConnection connection, int bytes)
+    {
+        connection.All.Bytes += bytes;
+        connection.Address.Bytes += bytes;
+    }
+
     private void Remove(InboundConnection connection)
     {
         if (connection.HasLeft)
@@ -121,6 +193,7 @@ public sealed class ConnectionGate
 
         connection.HasLeft = true;
         RemoveIdle(connection);
+        AddBytes(connection, -_limits.EachBytes - connection.ExtraBytes);
         connection.All.Count--;
         if (--connection.Address.Count == 0 && connection.Address.Address is { } address)
         {
@@ -138,6 +211,7 @@ public sealed class ConnectionGate
         address.Count++;
         _all.Count++;
         var added = new InboundConnection(this, link, _all, address);
+        AddBytes(added, _limits.EachBytes);
         AddIdle(added);
         return added;
     }
@@ -173,7 +247,7 @@ public sealed class ConnectionGate
     private ConnectionShare ShareOf(EndPoint? remote) =>
         KeyOf(remote) is not { } key ? _unlimited
         : _addresses.TryGetValue(key, out var share) ? share
-        : new ConnectionShare(_limits.PerAddressMax, key);
+        : new ConnectionShare(_limits.PerAddressMax, _limits.PerAddressBytesMax, key);
 
     /// <summary>Returns the key by which an address is counted; null if it has no individual limit.</summary>
     private IPAddress? KeyOf(EndPoint? remote)

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace TimeMachine.Api.Connections;
 
@@ -16,6 +17,15 @@ public static class ConnectionGuard
         pipe.Use(next => link =>
             gate.TryEnter(link) is { } place ? ServeAsync(place, next, link) : Task.CompletedTask);
     }
+
+    /// <summary>For HTTP ports, after the gate: counts the memory of long request heads.</summary>
+    internal static void UseHeadMeter(this IConnectionBuilder pipe) => pipe.Use(next => link =>
+    {
+        var meter = new HeadMeter(link.Transport, link.Features.GetRequiredFeature<InboundConnection>());
+        link.Features.Set(meter);
+        link.Transport = meter;
+        return next(link);
+    });
 
     /// <summary>For Orleans ports, after TLS if there is any: a connection is idle until its first byte, and is closed
     /// if that byte is late.</summary>

@@ -14,6 +14,16 @@ public sealed record ConnectionLimits(int Max, int PerAddressMax, IReadOnlyList<
     /// <summary>One address may use this fraction of all connections.</summary>
     private const int AddressPart = 4;
 
+    /// <summary>The memory of a connection without a long head; 0 if it is not counted.</summary>
+    internal int EachBytes { get; init; }
+
+    /// <summary>The port's part of the memory budget. A setting may allow more connections than fit.</summary>
+    internal long BudgetBytes { get; init; }
+
+    internal long BytesMax => Math.Max(BudgetBytes, (long)Max * EachBytes);
+
+    internal long PerAddressBytesMax => Math.Max(BytesMax - (BytesMax / AddressPart), (long)PerAddressMax * EachBytes);
+
     /// <summary>Derives limits from the file descriptors of this process.</summary>
     /// <param name="max">The limit; 0 for a fraction of the descriptors.</param>
     /// <param name="descriptorPart">The fraction: 4 for a quarter.</param>
@@ -26,11 +36,22 @@ public sealed record ConnectionLimits(int Max, int PerAddressMax, IReadOnlyList<
         return new ConnectionLimits(all, Math.Max(1, all / AddressPart), []);
     }
 
-    /// <summary>Lowers the limits to a count. One address may use three quarters of it, because a small node must
-    /// still serve many workers behind one address.</summary>
-    internal ConnectionLimits AtMost(int count) => this with
+    /// <summary>Counts the connections of Orleans clients in their part of the budget for bodies.</summary>
+    public ConnectionLimits ForGateway(long bodiesBytes, bool usesTls) => this with
     {
-        Max = Math.Min(Max, count),
-        PerAddressMax = Math.Min(PerAddressMax, count - (count / AddressPart)),
+        EachBytes = ConnectionMemory.EachBytes(usesTls),
+        BudgetBytes = ConnectionMemory.GatewayPartOf(bodiesBytes),
     };
+
+    /// <summary>Lowers the limits to the connections that fit into the budget. One address may use three quarters of
+    /// them, because a small node must still serve many workers behind one address.</summary>
+    public ConnectionLimits WithinBudget()
+    {
+        var count = (int)(BudgetBytes / EachBytes);
+        return this with
+        {
+            Max = Math.Min(Max, count),
+            PerAddressMax = Math.Min(PerAddressMax, count - (count / AddressPart)),
+        };
+    }
 }

@@ -41,6 +41,7 @@ public static class ConnectionServices
                 port.Protocols = HttpProtocols.Http1;
                 port.ApplicationServices.GetRequiredService<DescriptorMeter>();
                 port.UseGate(port.ApplicationServices.GetRequiredService<ConnectionGate>());
+                port.UseHeadMeter();
             });
         });
         return services;

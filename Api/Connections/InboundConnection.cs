@@ -27,6 +27,17 @@ internal sealed class InboundConnection : IDisposable
     /// <summary>When its last request ended; null before the first.</summary>
     public long? ServedAt { get; set; }
 
+    /// <summary>The memory of its long head. Only the gate sets it.</summary>
+    public int ExtraBytes { get; set; }
+
+    public void SetExtraBytes(int bytes)
+    {
+        if (bytes != ExtraBytes)
+        {
+            _gate.Resize(this, bytes);
+        }
+    }
+
     public void BeginRequest()
     {
         if (Interlocked.Increment(ref _requests) == 1)

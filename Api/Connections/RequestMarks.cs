@@ -12,13 +12,16 @@ internal sealed class RequestMarks : IStartupFilter
     private static async Task PassAsync(HttpContext http, RequestDelegate next)
     {
         var connection = http.Features.Get<InboundConnection>();
+        var heads = http.Features.Get<HeadMeter>();
         connection?.BeginRequest();
+        heads?.BeginRequest(http);
         try
         {
             await next(http);
         }
         finally
         {
+            heads?.EndRequest();
             connection?.EndRequest();
         }
     }

@@ -1,11 +1,10 @@
-using TimeMachine.Api.Connections;
 using TimeMachine.Core.Budgets;
 
 namespace TimeMachine.Api.Http;
 
 /// <summary>The memory for the bodies of all requests in progress. Each database gets its
 /// <see cref="FairShare"/> of what the connections leave. Thread-safe.</summary>
-internal sealed class BodyBudget(long bytesMax, Func<int>? countConnections = null)
+internal sealed class BodyBudget(long bytesMax, Func<long>? countConnectionBytes = null)
 {
     public const int SmallBytesMax = 64 * 1024;
 
@@ -22,7 +21,7 @@ internal sealed class BodyBudget(long bytesMax, Func<int>? countConnections = nu
 
     public long BytesMax => bytesMax;
 
-    public long ConnectionBytes => ConnectionMemory.BytesOf(countConnections?.Invoke() ?? 0, bytesMax);
+    public long ConnectionBytes => countConnectionBytes?.Invoke() ?? 0;
 
     public long TakenBytes
     {

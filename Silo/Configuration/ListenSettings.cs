@@ -39,7 +39,8 @@ public sealed class ListenSettings
     public int RestPort { get; set; } = 8001;
 
     /// <summary>The maximum number of connections to the silo port, and separately to the gateway port: 0 to 1,000,000.
-    /// With 0, each gets a sixteenth of the process's file descriptors, at most 4,000.</summary>
+    /// With 0, each gets a sixteenth of the process's file descriptors, at most 4,000. The memory also limits the
+    /// gateway port.</summary>
     [Range(0, 1_000_000)]
     public int ConnectionsMax { get; set; }
 }

@@ -62,7 +62,7 @@ internal static class OrleansSetup
         silo.Configure<StatelessWorkerOptions>(workers => workers.IdleWorkersInspectionPeriod = IdleWorkersEvery);
         StallDetection.AddTo(silo.Services);
         SilentConnections.AddTo(silo.Services);
-        PeerLimits.AddBeforeTls(silo.Services, settings.Listen);
+        PeerLimits.AddBeforeTls(silo.Services, settings);
         var links = new PeerLinkOptions { Port = settings.Listen.LinkPort };
         if (settings.Tls.HasFiles())
         {

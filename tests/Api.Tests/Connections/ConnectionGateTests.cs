@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
+using System.IO.Pipelines;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.Api.Connections;
 using TimeMachine.Api.Tests.Hosting;
@@ -12,6 +14,7 @@ public sealed class ConnectionGateTests
 {
     private const int Max = 16;
     private const int PerAddressMax = 8;
+    private const int EachBytes = 32 * 1024;
 
     private readonly FixedClock _clock = new();
 
@@ -87,6 +90,60 @@ public sealed class ConnectionGateTests
     }
 
     [Fact]
+    public void A_connection_that_needs_more_memory_replaces_idle_ones()
+    {
+        var gate = Gate();
+        var links = Enumerable.Range(1, Max).Select(host => From($"10.0.0.{host}")).ToList();
+        var places = links.ConvertAll(gate.TryEnter);
+
+        places[0]!.SetExtraBytes(2 * EachBytes);
+
+        Assert.Equal([false, true, true, false], links.Take(4).Select(link => link.IsClosed));
+        Assert.Equal((Max - 2, (long)Max * EachBytes), (gate.Count, gate.Bytes));
+    }
+
+    [Fact]
+    public void One_address_cannot_take_the_memory_of_the_others()
+    {
+        var gate = Gate();
+        var (first, second) = (From("192.0.2.7"), From("192.0.2.7"));
+        var busy = gate.TryEnter(first)!;
+        busy.SetExtraBytes(10 * EachBytes);
+        busy.BeginRequest();
+
+        gate.TryEnter(second)!.SetExtraBytes(1);
+
+        Assert.Equal((false, true), (first.IsClosed, second.IsClosed));
+        Assert.NotNull(gate.TryEnter(From("192.0.2.8")));
+        busy.Dispose();
+        Assert.Equal(EachBytes, gate.Bytes);
+    }
+
+    [Fact]
+    public async Task A_body_that_is_skipped_after_its_request_does_not_count_as_a_head()
+    {
+        var gate = Gate();
+        var pipe = new Pipe();
+        var meter = new HeadMeter(new Ends(pipe.Reader, pipe.Writer), gate.TryEnter(From("192.0.2.7"))!);
+        var body = new byte[16 * 1024];
+
+        meter.BeginRequest(new DefaultHttpContext { Request = { ContentLength = body.Length } });
+        meter.EndRequest();
+        await PassAsync();
+        var afterBody = gate.Bytes;
+        await PassAsync();
+
+        Assert.Equal(EachBytes, afterBody);
+        Assert.Equal(EachBytes + ConnectionMemory.ExtraBytesOf(body.Length), gate.Bytes);
+
+        async Task PassAsync()
+        {
+            await pipe.Writer.WriteAsync(body, TestContext.Current.CancellationToken);
+            meter.AdvanceTo((await meter.ReadAsync(TestContext.Current.CancellationToken)).Buffer.End);
+        }
+    }
+
+    [Fact]
     public void The_limit_of_descriptors_is_read_as_the_system_writes_it()
     {
         const string Line = "Max open files            1500                 65536                files     ";
@@ -102,9 +159,15 @@ public sealed class ConnectionGateTests
     private ConnectionGate Gate(params string[] proxies)
     {
         var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-        var limits = new ConnectionLimits(Max, PerAddressMax, [.. proxies.Select(IPNetwork.Parse)]);
+        var limits = new ConnectionLimits(Max, PerAddressMax, [.. proxies.Select(IPNetwork.Parse)])
+        {
+            EachBytes = EachBytes,
+            BudgetBytes = Max * EachBytes,
+        };
         return new ConnectionGate("test", limits, _clock, services.GetRequiredService<IMeterFactory>());
     }
+
+    private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     private sealed class SeenLink : DefaultConnectionContext
     {

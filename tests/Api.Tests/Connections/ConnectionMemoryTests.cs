@@ -30,6 +30,40 @@ public sealed class ConnectionMemoryTests
     }
 
     [Fact]
+    public void Fewer_connections_fit_with_TLS()
+    {
+        var byDescriptors = ConnectionLimits.Of(max: 0, descriptorPart: 4, partMax: 10_000).Max;
+
+        var limits = new ApiOptions { BodiesMibMax = 64, CertificateFile = "node.pem" }.ConnectionLimits;
+
+        Assert.Equal((Math.Min(byDescriptors, 512), 96 * Kib), (limits.Max, limits.EachBytes));
+    }
+
+    [Fact]
+    public async Task A_long_head_counts_from_its_arrival_until_a_short_one_replaces_it()
+    {
+        ApiMemory? memory = null;
+        await using var host = await ApiHost.StartEmptyAsync(
+            configure: (app, _) => memory = app.Services.GetRequiredService<ApiMemory>());
+        const int WithStrings = ConnectionMemory.PlainBytes + (2 * 40 * Kib);
+        var begun = $"{Probe}Cookie: {new string('a', 40 * Kib)}";
+
+        using var socket = await RawClient.BeginAsync(host.Address, Encoding.ASCII.GetBytes(begun));
+        for (var poll = new Poll(); memory!.BodyBytes < WithStrings;)
+        {
+            await poll.PauseAsync("The incomplete head is not counted.");
+        }
+
+        var first = await RawClient.SendAsync(socket, "\r\n\r\n"u8.ToArray());
+        var afterLong = memory.BodyBytes;
+        var second = await RawClient.SendAsync(socket, Encoding.ASCII.GetBytes(Probe + "\r\n"));
+
+        Assert.Equal((200, 200), (first.Status, second.Status));
+        Assert.InRange(afterLong, WithStrings, 3 * WithStrings);
+        Assert.Equal(ConnectionMemory.PlainBytes, memory.BodyBytes);
+    }
+
+    [Fact]
     public async Task Bodies_get_only_the_memory_that_connections_leave()
     {
         BodyBudget? bodies = null;
@@ -44,13 +78,13 @@ public sealed class ConnectionMemoryTests
             Assert.InRange(bodies.TakenBytes, Kib, 64 * Mib);
         }
 
-        Assert.Equal(64 * Mib, bodies.TakenBytes + ConnectionMemory.EachBytes);
+        Assert.Equal(64 * Mib, bodies.TakenBytes + ConnectionMemory.PlainBytes);
     }
 
     [Fact]
     public void Beside_a_thousand_workers_the_largest_batch_fits_and_databases_share_the_rest()
     {
-        var bodies = new BodyBudget(64 * Mib, countConnections: static () => 1_000);
+        var bodies = new BodyBudget(64 * Mib, countConnectionBytes: static () => 1_000 * ConnectionMemory.PlainBytes);
 
         Assert.True(bodies.TryTake("shop", 32 * Mib, isSmall: true));
         bodies.Give("shop", 32 * Mib);
@@ -71,7 +105,7 @@ public sealed class ConnectionMemoryTests
         var responses = await RawClient.SendAllAsync(host.Address, Encoding.ASCII.GetBytes(requests));
 
         Assert.Equal(201, responses.AsSpan().Count("HTTP/1.1 200"));
-        Assert.InRange(pool.PeakBytes, 1, ConnectionMemory.EachBytes);
+        Assert.InRange(pool.PeakBytes, 1, ConnectionMemory.PlainBytes);
     }
 
     [Fact]

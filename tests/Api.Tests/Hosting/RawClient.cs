@@ -45,6 +45,14 @@ internal static class RawClient
         return await ReadAsync(socket, patience.Token);
     }
 
+    /// <summary>Sends bytes on an open connection, and reads one answer.</summary>
+    public static async Task<RawAnswer> SendAsync(Socket socket, ReadOnlyMemory<byte> bytes)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        await socket.SendAsync(bytes, patience.Token);
+        return await ReadAsync(socket, patience.Token);
+    }
+
     /// <summary>Sends requests of which the last one closes the connection, and reads all that comes back.</summary>
     public static async Task<string> SendAllAsync(Uri address, ReadOnlyMemory<byte> bytes)
     {
