@@ -58,6 +58,7 @@ public sealed partial class NodeCore
         var waitRewinds = new WaitRewinds(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitRewinds);
         _tenants = new TenantMemory(_node);
+        var longOperations = new LongOperations(_node);
         _systemCalls = new SystemCalls(_node, _systemLeader, deletions, _tenants);
 
         // The duties get each event in this order.
@@ -79,7 +80,8 @@ public sealed partial class NodeCore
             routeWaits,
             _memoryWaits,
             new BulkOperations(_node),
-            new Leftovers(_node),
+            longOperations,
+            new Leftovers(_node, longOperations),
             new MarkRenewals(_node),
             _quotas,
             _tenants,

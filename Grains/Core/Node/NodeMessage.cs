@@ -43,6 +43,9 @@ public enum NodeMessageKind : byte
 
     /// <summary>The voter's hashes; see ContentMarks.</summary>
     HashResponse = 13,
+
+    /// <summary>A node lists the bulk operations that all vnodes must still keep; see LongOperations.</summary>
+    LongOperations = 14,
 }
 
 /// <summary>A message between nodes outside Raft. It may be lost or duplicated. For permits, <paramref name="Group"/>
@@ -95,7 +98,7 @@ public readonly record struct NodeMessage(
         }
 
         message = new NodeMessage(kind, from, group, replica, bytes.Slice(start, length)) { Level = level };
-        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.HashResponse;
+        var isKnown = kind is >= NodeMessageKind.PermitRequest and <= NodeMessageKind.LongOperations;
         return isKnown ? ErrorCode.None : ErrorCode.MalformedFormat;
     }
 }

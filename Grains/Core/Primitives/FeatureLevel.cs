@@ -36,6 +36,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A job shows that its lane waits after a refusal. Below this level that is left out.</summary>
     public static readonly FeatureLevel LaneWaitViews = new(7);
 
+    /// <summary>Nodes report their long bulk operations to each other. Below this level a node knows only its own.
+    /// </summary>
+    public static readonly FeatureLevel LongOperations = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(7);
 

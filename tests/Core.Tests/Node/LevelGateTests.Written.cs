@@ -188,7 +188,7 @@ public sealed partial class LevelGateTests
         ApiKey: Id Name Revision Sha256 Scopes CreatedAt ExpiresAt
         NodeRecord: Node Name Incarnation IsRetired AdmittedAt
         NodeMessageKind: PermitRequest PermitResponse ForwardOutcomes FenceRequest FenceResponse DatabaseUsage
-          OpenAttempts UsageCheck PullDemand PullSupply Contacts HashRequest HashResponse
+          OpenAttempts UsageCheck PullDemand PullSupply Contacts HashRequest HashResponse LongOperations=7
         NodeMessage: Kind From Group Replica Body Level
         PermitRequest: Node Incarnation Session Sequence AdoptedTerm AdoptedNumber LevelMax RouteRevision
           Demands

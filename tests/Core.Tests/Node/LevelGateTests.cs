@@ -1,6 +1,7 @@
 using System.Reflection;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs.Search;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.SystemGroup;
 
 namespace TimeMachine.Core.Tests.Node;
@@ -14,6 +15,7 @@ public sealed partial class LevelGateTests
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
         ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
+        ["NodeMessageKind.LongOperations"] = LongOperations.LevelNeeded,
         ["QueryKind.Undecided"] = new SearchVNode(new(QueryKind.Undecided, new() { Database = "d" })).LevelNeeded,
         ["Route.IsPausedByRestore"] =
             new RestoreRoute { Route = NodeWorld.ARoute() with { IsPausedByRestore = true } }.LevelNeeded,

@@ -8,7 +8,7 @@ namespace TimeMachine.Core.Node;
 /// of deleted routes, and the counters of jobs whose retention has ended.</summary>
 /// <remarks>Each replica deletes some of those counters with each entry, so an empty command is enough for them.
 /// </remarks>
-internal sealed class Leftovers(NodeContext node) : VNodeDuty<Leftovers.Work>(node)
+internal sealed class Leftovers(NodeContext node, LongOperations longOperations) : VNodeDuty<Leftovers.Work>(node)
 {
     /// <summary>The longest pause between two steps of a vnode, in ms.</summary>
     private const int CheckEveryMs = 600_000;
@@ -68,7 +68,7 @@ internal sealed class Leftovers(NodeContext node) : VNodeDuty<Leftovers.Work>(no
         long waitMs = HasOldCounters(work.Jobs) ? work.CountersAt - now : CheckEveryMs;
         foreach (var operation in work.Jobs.Operations.All)
         {
-            var leftMs = expiry.LeftMsOf(operation);
+            var leftMs = Math.Max(expiry.LeftMsOf(operation), longOperations.LeftMsOf(operation.Spec, now));
             waitMs = Math.Min(waitMs, leftMs);
             if (leftMs <= 0 && expired.Count < ForgetLeftovers.OperationsMax)
             {
