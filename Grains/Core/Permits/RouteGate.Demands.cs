@@ -189,7 +189,7 @@ public sealed partial class RouteGate
             ? More(use.PeakInUse, use.Slots, route.Concurrency)
             : Enough(use.PeakInUse, use.InUse, route.Concurrency);
         var rate = isWaiting && use.LacksRate
-            ? More(use.PeakRate, use.Rate, route.RatePerSecond)
+            ? MoreRate(use, route.RatePerSecond)
             : Enough(use.PeakRate, use.Unwritten, route.RatePerSecond);
         return new PermitDemand(route.Key, use.HeldSlots, use.HeldRate, slots, rate);
     }
@@ -197,6 +197,13 @@ public sealed partial class RouteGate
     /// <summary>A holder with waiting jobs asks for twice its share, and for at least an eighth of the limit.</summary>
     private static int More(int used, int share, int limit) =>
         (int)Math.Min(Math.Max(Math.Max(used, share) * 2L, limit / 8) + 1, limit);
+
+    /// <summary>For a small rate, a holder asks only for a unit for each waiting job, and for a quarter more than it
+    /// has, because a lane shows only its next jobs. If each node asked for twice its share, most of the rate would lie
+    /// unused on nodes that had a single job.</summary>
+    private static int MoreRate(RouteUse use, int limit) => limit < SmallLimit
+        ? Math.Min((Math.Max(use.PeakRate, use.Rate) * 5 / 4) + use.WaitingCount, limit)
+        : More(use.PeakRate, use.Rate, limit);
 
     /// <summary>A holder without waiting jobs asks for its peak use plus a reserve. For a small limit it asks only for
     /// its current use, and keeps the rest until another node needs it.</summary>

@@ -30,9 +30,10 @@ public sealed partial class RouteGate
     public ulong Session { get; }
 
     /// <summary>Reserves a slot for one attempt, before its claim. Pass the route as it is in the table, and release
-    /// the slot with <see cref="Unreserve(RouteKey, MonoMs, bool)"/>.</summary>
+    /// the slot with <see cref="Unreserve(RouteKey, MonoMs, bool)"/>. <paramref name="waitingCount"/> is the number
+    /// of the route's due jobs on this node, including this one.</summary>
     /// <returns>False if nothing may be claimed for the route now.</returns>
-    public bool TryReserve(Route route, MonoMs now)
+    public bool TryReserve(Route route, MonoMs now, int waitingCount = 1)
     {
         if (!IsConfirmed(now) || route.IsPaused)
         {
@@ -40,6 +41,7 @@ public sealed partial class RouteGate
         }
 
         var use = Touch(route, now);
+        use.WaitingCount = waitingCount;
         if (!HasSlot(route, use, now) || !HasWriteSlotSoon(route, use, now))
         {
             OnRefused(route, use, now);

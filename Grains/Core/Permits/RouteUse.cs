@@ -67,6 +67,9 @@ internal sealed class RouteUse(RouteKey key)
     /// <summary>Whether a job waits for a larger share of the rate, as far as is known.</summary>
     public bool LacksRate { get; set; }
 
+    /// <summary>The number of due jobs at the last request for a slot, including the job of that request.</summary>
+    public int WaitingCount { get; set; } = 1;
+
     /// <summary>When the first of the waiting jobs was refused.</summary>
     public MonoMs StarvedAt { get; set; }
 

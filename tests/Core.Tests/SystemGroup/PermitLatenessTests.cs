@@ -87,19 +87,51 @@ public sealed class PermitLatenessTests
             Rate = rate,
             HasHangs = false,
         });
-        world.RunFor(3_000);
-        var draws = new SplitMix64(7);
 
-        for (var job = 0; job < 30 * perSecond; job++)
-        {
-            world.Nodes[(int)draws.Below(nodes)].Jobs.Enqueue(world.NowUs);
-            world.RunFor(draws.Between(0, 2_000 / perSecond));
-        }
+        RunRandomJobs(world, perSecond);
 
-        world.RunFor(3_000);
         var late = world.Lateness.Order().ToList();
         Assert.Equal(30 * perSecond, late.Count);
         Assert.True(late[^1] <= 750, $"{late[late.Count / 2]}, {late[late.Count * 99 / 100]}, {late[^1]}");
+    }
+
+    [Theory]
+    [InlineData(5, 40, 24, 2_000)]
+    [InlineData(9, 20, 13, 2_000)]
+    [InlineData(9, 20, 16, 4_000)]
+    [InlineData(27, 40, 32, 4_000)]
+    public void No_node_starves_while_most_of_a_small_rate_is_used(int nodes, int rate, int perSecond, int lateMsMax)
+    {
+        var world = new PermitWorld(new PermitWorldOptions { Nodes = nodes, Rate = rate, HasHangs = false });
+
+        RunRandomJobs(world, perSecond);
+
+        Assert.Equal(30 * perSecond, world.Lateness.Count);
+        Assert.InRange(world.Lateness.Max(), 0, lateMsMax);
+    }
+
+    [Fact]
+    public void A_single_job_takes_one_unit_of_a_small_rate()
+    {
+        var world = new PermitWorld(new PermitWorldOptions { Rate = 40 });
+        world.RunFor(3_000);
+
+        world.Nodes[1].Jobs.Enqueue(world.NowUs);
+
+        Assert.Equal(1, world.WrittenIn(300));
+        Assert.Equal(1, world.Nodes[1].Gate.HeldOf(PermitWorld.Key).Rate);
+    }
+
+    [Fact]
+    public void A_burst_gets_the_whole_of_a_small_rate_at_once()
+    {
+        var world = new PermitWorld(new PermitWorldOptions { Rate = 40 });
+        world.RunFor(3_000);
+
+        world.Nodes[1].Demand = 40;
+        world.RunFor(75);
+
+        Assert.Equal(40, world.Nodes[1].Gate.HeldOf(PermitWorld.Key).Rate);
     }
 
     [Fact]
@@ -128,5 +160,19 @@ public sealed class PermitLatenessTests
         world.RunFor(8_000);
 
         Assert.All(world.Nodes, node => Assert.True(node.Written > before[node.Id.Value - 1], $"{node.Id} starves"));
+    }
+
+    /// <summary>Runs 30 s of jobs at random times and nodes, with 3 s before and after them.</summary>
+    private static void RunRandomJobs(PermitWorld world, int perSecond)
+    {
+        world.RunFor(3_000);
+        var draws = new SplitMix64(7);
+        for (var job = 0; job < 30 * perSecond; job++)
+        {
+            world.Nodes[(int)draws.Below(world.Nodes.Count)].Jobs.Enqueue(world.NowUs);
+            world.RunFor(draws.Between(0, 2_000 / perSecond));
+        }
+
+        world.RunFor(3_000);
     }
 }

@@ -35,13 +35,14 @@ internal sealed partial class PermitWorld
     private void Claim(PermitNode node)
     {
         node.Machine.Routes.TryGet(Key, out var route);
-        while (node.Jobs.TryPeek(out var dueUs) && dueUs <= NowUs && node.Gate.TryReserve(route, Clock(node)))
+        while (node.Jobs.TryPeek(out var dueUs) && dueUs <= NowUs
+            && node.Gate.TryReserve(route, Clock(node), node.Jobs.Count))
         {
             node.Jobs.Dequeue();
             Begin(node, route, dueUs);
         }
 
-        for (var job = 0; job < node.Demand && node.Gate.TryReserve(route, Clock(node)); job++)
+        for (var job = 0; job < node.Demand && node.Gate.TryReserve(route, Clock(node), node.Demand); job++)
         {
             Begin(node, route, dueUs: 0);
         }

@@ -142,7 +142,7 @@ public sealed partial class PermitGranter
         var free = Lower(permits, limit, isPull, now);
         RecordCooldown(permits, limit, now);
         var leaseRoom = isPull ? permits.Unrecorded(limit).Slots : 0;
-        foreach (var share in permits.Shares)
+        foreach (var share in permits.ListNeediestFirst())
         {
             Raise(share, ref free, share.SlotsToRecord(ref leaseRoom, now), now);
             QueueAnnouncement(share);

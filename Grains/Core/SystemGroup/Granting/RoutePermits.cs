@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Core.SystemGroup;
@@ -33,6 +34,13 @@ internal sealed class RoutePermits(RouteKey key)
 
         return Shares[place];
     }
+
+    /// <summary>Returns the shares in the order in which they get free units: the smallest first, then the oldest.
+    /// </summary>
+    /// <remarks>Near the limit, units become free one at a time. In a fixed order, the first nodes would take each of
+    /// them for their next job, and the last ones would wait for as long as the load lasts.</remarks>
+    public List<PermitShare> ListNeediestFirst() =>
+        [.. Shares.OrderBy(static share => (share.Record.Rate, share.Record.Slots, share.Since.Value))];
 
     /// <summary>Returns a limit without the slots that absent holders may still use for their requests or leases.
     /// </summary>

@@ -191,7 +191,7 @@ internal sealed class Admission(
             reason = LateReason.Herd;
         }
 
-        if (reason == LateReason.None && context.Gate.TryReserve(route, context.Now))
+        if (reason == LateReason.None && context.Gate.TryReserve(route, context.Now, queue.Jobs.Count))
         {
             OnAdmitted(queue, isOvertaking);
             queues.Pace.OnAdmitted(queue, lateMs);
