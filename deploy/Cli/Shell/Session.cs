@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using TimeMachine.Cli.Access;
 
 namespace TimeMachine.Cli.Shell;
@@ -8,6 +9,10 @@ internal sealed class Session(Terminal terminal) : IDisposable
 {
     public const string DefaultUrl = "http://127.0.0.1:8001";
     private const int PageItemsMax = 1_000;
+
+    /// <summary>Later pages are asked for in about this size. The parser's pooled buffers are as large as a page, and
+    /// each thread keeps its own.</summary>
+    private const long PageBytes = 1 << 20;
 
     private readonly Option<string[]> _urls = Global<string[]>(
         "--url", "url", $"Addresses of nodes, with commas between. Default: $TIME_MACHINE_URLS, then {DefaultUrl}");
@@ -216,11 +221,12 @@ internal sealed class Session(Terminal terminal) : IDisposable
     public async IAsyncEnumerable<JsonElement> ListAsync(
         string path, string itemsName, int itemsNeeded, IReadOnlyList<(string, string?)> filter)
     {
-        var limit = $"{Math.Min(itemsNeeded, PageItemsMax)}";
+        var limitMax = Math.Min(itemsNeeded, PageItemsMax);
+        var limit = limitMax;
         string? cursor = null;
         do
         {
-            var query = RestPath.QueryOf([.. filter, ("limit", limit), ("cursor", cursor)]);
+            var query = RestPath.QueryOf([.. filter, ("limit", $"{limit}"), ("cursor", cursor)]);
             var page = await SendAsync(new RestRequest(HttpMethod.Get, path + query));
             foreach (var item in page.GetProperty(itemsName).EnumerateArray())
             {
@@ -228,6 +234,10 @@ internal sealed class Session(Terminal terminal) : IDisposable
             }
 
             cursor = page.GetProperty("cursor").GetString();
+            if (page.GetProperty(itemsName).GetArrayLength() is > 0 and var count)
+            {
+                limit = (int)Math.Clamp(count * PageBytes / JsonMarshal.GetRawUtf8Value(page).Length, 1, limitMax);
+            }
         }
         while (cursor is not null);
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Client;
@@ -8,6 +9,8 @@ namespace TimeMachine.Client;
 /// <param name="Url">The address of the node that responded.</param>
 public sealed record RestResponse(int Status, string Body, string Url)
 {
+    private const int PooledCharsMax = 64 * 1024;
+
     /// <summary>Whether the request was a change.</summary>
     internal bool IsOfChange { get; init; }
 
@@ -21,7 +24,11 @@ public sealed record RestResponse(int Status, string Body, string Url)
     {
         try
         {
-            return JsonSerializer.Deserialize(Body, type) ?? throw new JsonException("The body is null.");
+            // For a text, the serializer takes three times its length from a pool, and each thread keeps its buffer.
+            var value = Body.Length > PooledCharsMax
+                ? JsonSerializer.Deserialize(Encoding.UTF8.GetBytes(Body), type)
+                : JsonSerializer.Deserialize(Body, type);
+            return value ?? throw new JsonException("The body is null.");
         }
         catch (JsonException error)
         {
