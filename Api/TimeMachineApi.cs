@@ -7,10 +7,12 @@ using TimeMachine.Api.Connections;
 using TimeMachine.Api.Documents;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Endpoints.Activities;
+using TimeMachine.Api.Endpoints.Applications;
 using TimeMachine.Api.Endpoints.Backups;
 using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Cluster;
 using TimeMachine.Api.Endpoints.Databases;
+using TimeMachine.Api.Endpoints.Declarations;
 using TimeMachine.Api.Endpoints.Health;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Keys;
@@ -77,6 +79,7 @@ public static class TimeMachineApi
             provider.GetRequiredService<BodyBudget>(), provider.GetRequiredService<ResponseBudget>()));
         services.AddHostedService<BodyLimits>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, FramingGuard>());
+        services.TryAddSingleton<DeclaredFields>();
         services.TryAddSingleton<OperationPipeline>();
         services.TryAddSingleton<UnmatchedRequests>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, RawPathPolicy>());
@@ -125,6 +128,7 @@ public static class TimeMachineApi
         Create<BulkEndpoints>().Map(api.MapGroup("").WithTags("Bulk operations"));
         Create<ScheduleEndpoints>().Map(api.MapGroup("").WithTags("Schedules"));
         Create<RouteEndpoints>().Map(api.MapGroup("").WithTags("Routes"));
+        Create<ApplicationEndpoints>().Map(api.MapGroup("").WithTags("Applications"));
         Create<WorkerEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
         Create<WatchEndpoints>().Map(api.MapGroup("").WithTags("Workers"));
         Create<ActivityEndpoints>().Map(api.MapGroup("").WithTags("Activity"));

@@ -27,6 +27,9 @@ public static class Limits
     /// <summary>The maximum number of jobs, routes or databases in a page.</summary>
     public const int PageItemsMax = 1_000;
 
+    /// <summary>The most routes, and the most schedules, that an application declares.</summary>
+    public const int DeclarationsMax = 5_000;
+
     /// <summary>The maximum length of an idempotency key, in characters.</summary>
     public const int IdempotencyKeyCharsMax = 256;
 

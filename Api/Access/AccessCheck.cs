@@ -72,7 +72,8 @@ internal sealed class AccessCheck(Credentials credentials, WrongKeys wrongKeys, 
     private static KeyScope? FindMissing(Caller caller, RequiredScope required, string? database)
     {
         var needed = KeyScope.Of(required.Scope, database);
-        if (required.Scope != ApiScope.AnyKey && !caller.Allows(needed))
+        if (required.Scope != ApiScope.AnyKey && !caller.Allows(needed)
+            && !(required.Alternative is { } other && caller.Allows(KeyScope.Of(other, database))))
         {
             return needed;
         }

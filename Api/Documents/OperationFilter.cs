@@ -23,7 +23,7 @@ internal static class OperationFilter
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rules = metadata.OfType<Operation>().Single();
         var tag = metadata.OfType<ITagsMetadata>().Last().Tags[0];
-        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys")
+        var takesKey = rules.IsChange && tag is not ("Cluster" or "Keys" or "Applications")
             && rules.Id is not ("putLane" or "deleteLane");
         operation.Description = SchemaFilter.Unwrap(operation.Description);
         operation.Parameters ??= [];
@@ -87,6 +87,7 @@ internal static class OperationFilter
                 ("id", "Jobs") when rules.Id == "giveUpJob" => ("The job. It must have failed.", "swagger-failed"),
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
+                ("id", "Applications") => ("The application. Its name has no braces, and at most 200 code points.", id),
                 ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
                 ("id", "Workers") => ("The route. Create it first, with the type `pull`.", "swagger-work"),
                 ("id", "Bulk operations") => ("The id of the operation.", "5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f"),
@@ -95,7 +96,7 @@ internal static class OperationFilter
                 _ => throw new InvalidOperationException($"The path parameter {parameter.Name} has no description."),
             };
             parameter.Example = example;
-            if (tag != "Keys" && (parameter.Name, tag) != ("id", "Schedules"))
+            if (tag != "Keys" && (parameter.Name, tag) is not ("id", "Schedules" or "Applications"))
             {
                 SchemaFilter.DescribeName(schema);
             }

@@ -122,6 +122,7 @@ internal static class SwaggerSetup
             new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
             new() { Name = "Schedules", Description = "Create jobs again and again." },
             new() { Name = "Routes", Description = "Define where jobs are sent." },
+            new() { Name = "Applications", Description = "Let routes and schedules follow an application's code." },
             new() { Name = "Workers", Description = "Fetch the jobs of a pull route, and report how they have ended." },
             new() { Name = "Activity", Description = "See what happens in a database." },
             new() { Name = "Databases", Description = "Limit what each database may use." },

@@ -1,4 +1,5 @@
 using TimeMachine.Api.Endpoints.Activities;
+using TimeMachine.Api.Endpoints.Applications;
 using TimeMachine.Api.Endpoints.Backups;
 using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Cluster;
@@ -21,6 +22,9 @@ namespace TimeMachine.Api.Endpoints;
 /// <summary>The JSON contract. List the request and response types of each handler here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ActivityResponse))]
+[JsonSerializable(typeof(ApplicationPageResponse))]
+[JsonSerializable(typeof(ApplicationRequest))]
+[JsonSerializable(typeof(DeclarationResultResponse))]
 [JsonSerializable(typeof(HistoryResponse))]
 [JsonSerializable(typeof(BackfillRequest))]
 [JsonSerializable(typeof(BackfillResultResponse))]

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
+using TimeMachine.Api.Endpoints.Applications;
 using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Lanes;
@@ -45,7 +46,7 @@ internal static class StrictJson
         refusal = CheckEncoding(json)
             ?? (type == typeof(JobSpecRequest)
                 ? JsonLengths.CheckJob(json)
-                : CheckLists(json) ?? JsonLengths.CheckTokens(json));
+                : CheckLists(json, type) ?? JsonLengths.CheckTokens(json));
         if (refusal is not null)
         {
             return null;
@@ -59,7 +60,7 @@ internal static class StrictJson
                 owner.Meta = owner.Meta.CopyFrom(json);
             }
 
-            (value as IHasProgress)?.CopyProgress(json);
+            (value as IHasRawValues)?.CopyRawValues(json);
             refusal = value is null ? NoObject(type) : null;
             return value;
         }
@@ -80,13 +81,14 @@ internal static class StrictJson
     /// <summary>The serializer would create all entries of a list before they are counted, and the body's budget does
     /// not cover that memory. A meta is not a list, and a job has none. Syntax errors are left to the serializer.
     /// </summary>
-    private static ErrorReply? CheckLists(ReadOnlySpan<byte> json)
+    private static ErrorReply? CheckLists(ReadOnlySpan<byte> json, Type type)
     {
+        var tokensMax = type == typeof(ApplicationRequest) ? ApplicationRequest.ListTokensMax : ListTokensMax;
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = StrictOptions.DepthMax });
         try
         {
             var tokens = 0;
-            while (tokens <= ListTokensMax && reader.Read())
+            while (tokens <= tokensMax && reader.Read())
             {
                 tokens = reader.CurrentDepth > 1 ? tokens + 1 : 0;
                 if (reader.TokenType == JsonTokenType.PropertyName && HasRawValue(reader))
@@ -95,7 +97,7 @@ internal static class StrictJson
                 }
             }
 
-            return tokens > ListTokensMax ? InvalidField.Because("body", "has a list with too many entries") : null;
+            return tokens > tokensMax ? InvalidField.Because("body", "has a list with too many entries") : null;
         }
         catch (JsonException)
         {
@@ -103,11 +105,13 @@ internal static class StrictJson
         }
     }
 
-    /// <summary>Returns whether the present property is a meta, or a progress in a worker's list.</summary>
+    /// <summary>Returns whether the present property is a meta, a progress, or a part of a declaration.</summary>
     private static bool HasRawValue(in Utf8JsonReader reader) => reader.CurrentDepth switch
     {
         1 => reader.ValueSpan.SequenceEqual("meta"u8),
-        3 => reader.ValueSpan.SequenceEqual("progress"u8) || reader.ValueSpan.SequenceEqual("value"u8),
+        3 => reader.ValueSpan.SequenceEqual("progress"u8) || reader.ValueSpan.SequenceEqual("value"u8)
+            || reader.ValueSpan.SequenceEqual("fields"u8) || reader.ValueSpan.SequenceEqual("defaults"u8)
+            || reader.ValueSpan.SequenceEqual("meta"u8),
         _ => false,
     };
 

@@ -46,8 +46,8 @@ internal interface IHasMeta
     public RawJson Meta { get; set; }
 }
 
-/// <summary>A request with values of progress, which <c>StrictJson</c> copies from the body.</summary>
-internal interface IHasProgress
+/// <summary>A request with raw values in a list, which <c>StrictJson</c> copies from the body.</summary>
+internal interface IHasRawValues
 {
-    public void CopyProgress(ReadOnlySpan<byte> body);
+    public void CopyRawValues(ReadOnlySpan<byte> body);
 }

@@ -9,6 +9,9 @@ public static class ScheduleRules
     /// <summary>The most units of a calendar interval.</summary>
     public const int IntervalMax = 1_000;
 
+    /// <summary>The reason for which a new schedule is refused if all of its times have passed.</summary>
+    public const string NoFutureTime = "must leave the schedule a time in the future";
+
     /// <summary>The start of the year 2400, in ms since 1970.</summary>
     private const long TimeMsMax = 13_569_465_600_000;
 

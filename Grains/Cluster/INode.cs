@@ -15,6 +15,10 @@ public interface INode
     /// <param name="reason">The reason if it cannot; otherwise empty.</param>
     public bool IsReady(out string reason);
 
+    /// <summary>Returns whether it is certain that the application with this lock file has ended. Only a local node
+    /// can know that.</summary>
+    public bool HasProcessEnded(ulong process) => false;
+
     /// <summary>Returns the node's current copy of the stored API keys.</summary>
     /// <returns>Null if the system group has not confirmed the copy for 10 s: it may hold a deleted key.</returns>
     public StoredKeys? ReadKeys();

@@ -287,7 +287,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             var field = spec.Timing.EndMs is not null ? "end_at"
                 : spec.Timing.Interval is not null ? "interval"
                 : spec.Timing.Dates.IsDefaultOrEmpty ? "cron" : "dates";
-            var ended = InvalidField.Because(field, "must leave the schedule a time in the future");
+            var ended = InvalidField.Because(field, ScheduleRules.NoFutureTime);
             return new ScheduleReply { Error = missing.Code == ErrorCode.ScheduleNotFound ? ended : ErrorOf(missing) };
         }
 

@@ -52,6 +52,8 @@ internal sealed partial class NodeOpener(
     /// </summary>
     public NodeHost? Host { get; private set; }
 
+    public bool HasProcessEnded(ulong process) => _processes?.HasEnded(process) == true;
+
     public void Dispose() => _processes?.Dispose();
 
     /// <summary>Waits until no other process is active under this node's name. After a node was moved to another

@@ -31,6 +31,8 @@ internal sealed partial class NodeService(
 
     public bool IsReady(out string reason) => readiness.IsReady(out reason);
 
+    public bool HasProcessEnded(ulong process) => opener.HasProcessEnded(process);
+
     public long? ClusterTimeMs => keys.ClusterTimeMs;
 
     public StoredKeys? ReadKeys() => keys.Read();

@@ -59,6 +59,15 @@ internal sealed partial class WorkerProcessFiles : IWorkerProcesses, IDisposable
         return watched.Take();
     }
 
+    /// <summary>Reads a file at once. A missing file proves nothing.</summary>
+    public bool HasEnded(ulong process)
+    {
+        lock (_reading)
+        {
+            return ReadFile(process) is { HasEnded: true };
+        }
+    }
+
     public void Dispose()
     {
         _rounds.Dispose();

@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Declarations;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints.Routes;
 
 /// <summary>The operations on routes.</summary>
-internal sealed class RouteEndpoints(IGrainFactory grains)
+internal sealed class RouteEndpoints(IGrainFactory grains, DeclaredFields declared)
 {
     private const string Routes = "/route/{db}";
     private const string Route = Routes + "/{id}";
@@ -87,7 +88,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     private async Task<ApiResult<RouteChangeResponse>> PutAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.Check(route, isNew: false))
-            ?? Changed(Shown(await grains.Routes(db).PutAsync(route, call.Options), db, call));
+            ?? await EditedAsync(await grains.Routes(db).PutAsync(route, call.Options), db, call);
 
     /// <summary>Change some fields of a route</summary>
     /// <remarks>Only the fields in the body change; <c>null</c> resets a field to its default. If two requests change
@@ -100,7 +101,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     private async Task<ApiResult<RouteChangeResponse>> PatchAsync(
         string db, string id, RoutePatchRequest body, ApiCall call) =>
         (body.Check(id, out var route) ?? RouteRules.CheckPatch(route, body.Given))
-            ?? Changed(Shown(await grains.Routes(db).PatchAsync(route, body.Given, call.Options), db, call));
+            ?? await EditedAsync(await grains.Routes(db).PatchAsync(route, body.Given, call.Options), db, call);
 
     /// <summary>Delete a route</summary>
     /// <remarks>A route with unfinished jobs is deleted only if <c>force</c> is true. Each of these jobs becomes
@@ -139,6 +140,9 @@ internal sealed class RouteEndpoints(IGrainFactory grains)
     [Errors(ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted)]
     private async Task<ApiResult<RouteChangeResponse>> ResumeAsync(string db, string id, ApiCall call) =>
         Changed(Shown(await grains.Routes(db).ResumeAsync(id, call.Options), db, call), mayCreate: false);
+
+    private async Task<ApiResult<RouteChangeResponse>> EditedAsync(RouteReply reply, string db, ApiCall call) =>
+        Changed(await declared.WarnAsync(db, Shown(reply, db, call), call.MayRead(db)));
 
     private static RouteReply Shown(RouteReply reply, string db, ApiCall call) =>
         call.MayRead(db) ? reply : StoredWarnings.Hide(reply);

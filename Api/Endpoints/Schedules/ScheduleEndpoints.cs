@@ -1,12 +1,13 @@
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Declarations;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints.Schedules;
 
 /// <summary>The operations on schedules. The XML comments of handlers appear in the OpenAPI document.</summary>
-internal sealed class ScheduleEndpoints(IGrainFactory grains)
+internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields declared)
 {
     private const string Collection = "/schedule/{db}/{collection}";
     private const string Schedule = Collection + "/{id}";
@@ -136,7 +137,10 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
             ?? await ShowAsync(
                 db,
                 collection,
-                async all => body.WarnOfState(await all.PutAsync(schedule, call.Options)),
+                async all => await declared.WarnAsync(
+                    new CollectionName(db, collection),
+                    body.WarnOfState(await all.PutAsync(schedule, call.Options)),
+                    isAsked: call.MayRead(db) && call.Options?.IfVersion is not null),
                 call.MayRead(db) ? null : schedule);
 
     /// <summary>Change some fields of a schedule</summary>
@@ -150,8 +154,10 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains)
     private async Task<ApiResult<ScheduleResponse>> PatchAsync(
         string db, string collection, string id, SchedulePatchRequest body, ApiCall call) =>
         body.Check(id, out var schedule)
-            ?? await ShowAsync(db, collection, async all =>
-                body.WarnOfState(await all.PatchAsync(schedule, body.Given, call.Options)));
+            ?? await ShowAsync(db, collection, async all => await declared.WarnAsync(
+                new CollectionName(db, collection),
+                body.WarnOfState(await all.PatchAsync(schedule, body.Given, call.Options)),
+                isAsked: call.MayRead(db)));
 
     /// <summary>Read a schedule</summary>
     /// <remarks>Shows the definition, the next times, the newest jobs, and the times that were skipped.</remarks>

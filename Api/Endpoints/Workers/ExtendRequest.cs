@@ -4,7 +4,7 @@ namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The leases to extend.</summary>
 [DisplayName("an extend")]
-internal sealed class ExtendRequest : IJsonBody<ExtendRequest>, IHasProgress
+internal sealed class ExtendRequest : IJsonBody<ExtendRequest>, IHasRawValues
 {
     private readonly List<LeaseProgress> _progress = [];
 
@@ -32,7 +32,7 @@ internal sealed class ExtendRequest : IJsonBody<ExtendRequest>, IHasProgress
         Progress = [.. _progress],
     };
 
-    public void CopyProgress(ReadOnlySpan<byte> body)
+    public void CopyRawValues(ReadOnlySpan<byte> body)
     {
         foreach (var progress in Progress ?? [])
         {

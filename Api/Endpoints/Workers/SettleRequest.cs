@@ -5,7 +5,7 @@ namespace TimeMachine.Api.Endpoints.Workers;
 
 /// <summary>The jobs that have ended.</summary>
 [DisplayName("a settle")]
-internal sealed class SettleRequest : IJsonBody<SettleRequest>, IHasProgress
+internal sealed class SettleRequest : IJsonBody<SettleRequest>, IHasRawValues
 {
     /// <summary>One report for each job.</summary>
     [Required, MaxLength(Limits.LeasesMax)]
@@ -15,7 +15,7 @@ internal sealed class SettleRequest : IJsonBody<SettleRequest>, IHasProgress
     [Name]
     public string? Worker { get; set; }
 
-    public void CopyProgress(ReadOnlySpan<byte> body)
+    public void CopyRawValues(ReadOnlySpan<byte> body)
     {
         foreach (var job in Jobs ?? [])
         {

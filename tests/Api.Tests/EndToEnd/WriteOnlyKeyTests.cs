@@ -47,6 +47,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["putSchedule"] = OwnSchedule,
         ["runSchedule"] = JobChange,
         ["backfillSchedule"] = "created_count",
+        ["declareApplication"] = "changes refused warnings former_routes settled next_in_ms seen",
         ["testRoute"] = "ms",
         ["watchRoutes"] = "ready missing",
         ["extendLeases"] = "results",

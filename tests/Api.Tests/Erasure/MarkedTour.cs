@@ -31,6 +31,7 @@ internal sealed class MarkedTour(MarkedApi api)
         await SendWebhooksAsync();
         await WorkAsync();
         await RunSchedulesAsync();
+        await DeclareAsync();
         await RestoreAsync();
         await RunOperationsAsync();
     }
@@ -40,6 +41,8 @@ internal sealed class MarkedTour(MarkedApi api)
     {
         await api.OkAsync($"DELETE {Schedules}/~schedule");
         await api.OkAsync($"DELETE {Schedules}/~second-schedule");
+        await api.OkAsync($"DELETE {Schedules}/~declared");
+        await api.OkAsync("DELETE /schedule/~db/timemachine-declarations/~application");
         await RunOperationAsync("""{"action":"delete","filter":{"id_prefix":"~batch"}}""");
         await RunOperationAsync("""{"action":"cancel","all":true}""");
         await api.OkAsync($"DELETE {Lane}");
@@ -176,6 +179,18 @@ internal sealed class MarkedTour(MarkedApi api)
         await api.OkAsync($"POST {Schedules}/~schedule/run");
         await api.OkAsync($"POST {Schedules}/~schedule/backfill", $$"""{"from":{{nowMs - 9000}},"to":{{nowMs}}}""");
         await api.OkAsync($"POST {Schedules}/~schedule/resume");
+    }
+
+    private async Task DeclareAsync()
+    {
+        var result = await api.OkAsync("POST /application/~db/~application", """
+            {"instance":"~instance","version":"~build","put_schedules":["/~collection/~schedule"],"seen":"~seen",
+             "routes":[{"id":"~work","job_type":"~class","fields":{"type":"pull","on_dead":"~notices"},
+                        "defaults":{"on_dead":"~notices"}}],
+             "schedules":[{"collection":"~collection","id":"~declared","meta":"~declared-meta",
+                           "fields":{"route":"~work","cron":"@yearly"}}]}
+            """);
+        Assert.Empty(result["refused"]!.AsArray());
     }
 
     private async Task RestoreAsync()

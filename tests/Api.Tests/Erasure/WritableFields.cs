@@ -23,7 +23,7 @@ internal sealed class WritableFields
         "If-Match", "If-None-Match", "Time-Machine-Receipts", "Time-Machine-Worker-Busy",
         "cron", "anchor_local", "dates", "exclude_dates", "time_zone", "closed_dates", "days",
         "OpeningRangeSpec.from", "OpeningRangeSpec.to", "FilterSpec.states", "DatabaseSpec.allow_networks",
-        "RestorePage.expire_before", "FillPage.begun_at",
+        "RestorePage.expire_before", "FillPage.begun_at", "relative",
 
         // The node has issued these values.
         "lease", "leases", "data",

@@ -9,6 +9,7 @@ namespace TimeMachine.Api.Tests.Faults;
 internal sealed class WatchedGrains
 {
     private readonly ConcurrentQueue<(string Method, object?[] Arguments)> _calls = new();
+    private int _safeCallCount;
 
     /// <param name="grainOf">Returns the grain for a call of the factory.</param>
     public WatchedGrains(Func<MethodInfo, object?[], object> grainOf) => Factory = (IGrainFactory)Proxy.Of(
@@ -31,6 +32,13 @@ internal sealed class WatchedGrains
     /// <summary>Sees each reply with the hashes of keys; null for none.</summary>
     public Action<StoredKeys>? OnKeys { get; set; }
 
+    /// <summary>Sets <see cref="Fault"/> for the calls that come after some more.</summary>
+    public void FailAfter(int callCount, Exception fault)
+    {
+        _safeCallCount = _calls.Count + callCount;
+        Fault = fault;
+    }
+
     public int CountOf(string method) => _calls.Count(call => call.Method == method);
 
     /// <summary>Returns all arguments of a type that grains have received, in order.</summary>
@@ -39,7 +47,7 @@ internal sealed class WatchedGrains
     private object Watch(Type type, object grain) => Proxy.Of(type, (method, arguments) =>
     {
         _calls.Enqueue((method.Name, arguments));
-        if (Fault is { } fault && (FaultyMethod ?? method.Name) == method.Name)
+        if (Fault is { } fault && (FaultyMethod ?? method.Name) == method.Name && _calls.Count > _safeCallCount)
         {
             throw fault;
         }

@@ -53,6 +53,46 @@ class AlertSpec(TypedDict):
     Default: false."""
 
 
+class Application(TypedDict):
+    """An instance of an application, and all that its code declares."""
+    instance: 'str'
+    """A random id that this process keeps while it runs. 1 to 256 code points, no control characters, not one or
+    two dots alone."""
+    version: NotRequired['str | None']
+    """Identifies the program's files. With `default_name`, instances of one version that declare different things
+    are roles. 1 to 256 code points, no control characters, not one or two dots alone."""
+    default_name: NotRequired['bool | None']
+    """True if nobody has chosen the application's name, so that other roles or programs may have it too. Default:
+    false."""
+    phase: NotRequired['Literal["routes", "starting", "started", "running", "stopped"] | None']
+    """`routes` applies only the routes, and `starting` applies everything. `started` also removes what no running
+    version declares. `running` keeps the declarations in force. `stopped` says that the instance has ended, and
+    needs no declarations. Default: `started`."""
+    routes: NotRequired['list[DeclaredRoute] | None']
+    """The routes."""
+    schedules: NotRequired['list[DeclaredSchedule] | None']
+    """The schedules."""
+    put_schedules: NotRequired['list[str] | None']
+    """The schedules that the instance has put by other requests, as `/COLLECTION/ID`, percent-encoded. They stay,
+    and no longer count as declared."""
+    seen: NotRequired['str | None']
+    """The `seen` of the instance's previous response."""
+    waited_ms: NotRequired['int | None']
+    """The milliseconds since the previous response. Send 0 after a failed request, so that an outage does not count
+    as the silence of other instances. Default: 0."""
+    began_at: NotRequired['int | None']
+    """When the instance began its start, in milliseconds since 1970. A local node that has started since then
+    cancels the waiting jobs that it has created for a removed schedule. Other nodes ignore it."""
+
+
+class ApplicationPage(TypedDict):
+    """A page of the applications of a database."""
+    applications: 'list[ListedApplication]'
+    """In a stable order."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
 class Attempt(TypedDict):
     """An attempt."""
     n: 'int'
@@ -368,6 +408,82 @@ class DatabaseSpec(TypedDict):
     keep_delivered: NotRequired['bool | None']
     """True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that
     they can be replayed."""
+
+
+class DeclarationResult(TypedDict):
+    """What a node has done for an instance."""
+    changes: 'list[str]'
+    """One sentence for each route or schedule that was created, changed or removed."""
+    refused: 'list[RefusedDeclaration]'
+    """The declarations that were refused. After a refused route, a start applies no schedule."""
+    warnings: 'list[DeclarationWarning]'
+    """The problems that the application should log."""
+    former_routes: 'list[str]'
+    """The routes that only earlier versions have declared. They may still have jobs. Empty for a key that may not
+    read."""
+    settled: 'bool'
+    """True if the phase `started` would change nothing now, so the instance may leave it out."""
+    next_in_ms: 'int'
+    """When to send the phase `running`, in milliseconds from now. A version that sends nothing for 90 s counts as
+    gone."""
+    seen: 'str'
+    """Send it with the instance's next request."""
+
+
+class DeclarationWarning(TypedDict):
+    """A probable mistake."""
+    subject: 'str'
+    """What it is about."""
+    text: 'str'
+    """The problem and its remedy."""
+
+
+class DeclaredFields(TypedDict):
+    """A route or a schedule that an application declares."""
+    id: 'str'
+    """Its id."""
+    collection: NotRequired['str | None']
+    """The collection of a schedule."""
+    fields: 'list[str]'
+    """The fields that each start of the application sets."""
+    job_type: NotRequired['str | None']
+    """The class of the job type whose route it is."""
+
+
+class DeclaredRoute(TypedDict):
+    """A route that an application declares."""
+    id: 'str'
+    """The id. 1 to 256 code points, no control characters, not one or two dots alone."""
+    fields: 'Any'
+    """An object with the fields that each start sets, as in a PUT. A field that a later version leaves out returns
+    to its default, unless an operator has changed it."""
+    defaults: NotRequired['Any']
+    """An object with further fields that only a new route gets, such as `paused`."""
+    job_type: NotRequired['str | None']
+    """The class of the job type whose route it is. The route is refused if another application has it for another
+    class, unless both are `named`. 1 to 256 code points, no control characters, not one or two dots alone."""
+    named: NotRequired['bool | None']
+    """True if the code has chosen the id, and not derived it from the class. Default: false."""
+
+
+class DeclaredSchedule(TypedDict):
+    """A schedule that an application declares."""
+    id: 'str'
+    """The id. 1 to 256 code points, no control characters, not one or two dots alone."""
+    fields: 'Any'
+    """An object with the fields that each start sets, as in a PUT. A field that a later version leaves out returns
+    to its default, unless an operator has changed it."""
+    collection: 'str'
+    """The collection of the schedule and its jobs. 1 to 256 code points, no control characters, not one or two dots
+    alone."""
+    meta: 'Any'
+    """The data of each job, byte for byte."""
+    own: NotRequired['bool | None']
+    """True if it is the one schedule of its collection's job type. If its id changes, it is created only after the
+    former one has been deleted. Default: false."""
+    relative: NotRequired['list[str] | None']
+    """Those of `start_at`, `anchor_at` and `anchor_local` that the code computes from its clock. Such a time never
+    replaces an earlier one, so restarts do not postpone the next run."""
 
 
 class DelayEstimate(TypedDict):
@@ -1110,6 +1226,16 @@ class Links(TypedDict):
     """The address of its logs. Empty if none is set."""
 
 
+class ListedApplication(TypedDict):
+    """An application that has declared itself."""
+    id: 'str'
+    """The name of the application."""
+    routes: 'list[DeclaredFields]'
+    """The routes that it declares."""
+    schedules: 'list[DeclaredFields]'
+    """The schedules that it declares."""
+
+
 class ListedWorker(TypedDict):
     """All workers that have one name. By default, these are the workers of one process."""
     name: 'str'
@@ -1473,6 +1599,14 @@ class RecoveryReport(TypedDict):
     """The vnodes without a majority, ordered by number, after the system group if it has none."""
     risks: 'list[str]'
     """What may be lost or repeated, in sentences."""
+
+
+class RefusedDeclaration(TypedDict):
+    """A declaration that was refused."""
+    code: 'str'
+    """The code of the error."""
+    error: 'str'
+    """Names the declaration and the reason."""
 
 
 class RemovedNode(TypedDict):
@@ -3409,6 +3543,35 @@ class Api:
             {"Idempotency-Key": idempotency_key},
             None))
 
+    def declare_application(
+        self,
+        db: str,
+        id: str,
+        body: Application,
+    ) -> DeclarationResult:
+        """Declare an application's routes and schedules"""
+        return cast("DeclarationResult", self._send(
+            "POST", "/application/{db}/{id}",
+            {"db": db, "id": id},
+            {},
+            {},
+            body))
+
+    def list_applications(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> ApplicationPage:
+        """List the applications of a database"""
+        return cast("ApplicationPage", self._send(
+            "GET", "/application/{db}",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
     def pull_jobs(
         self,
         db: str,
@@ -3934,6 +4097,8 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/test": ["error", "message", "ms"],
     "POST /route/{db}/{id}/pause": ["version", "warning"],
     "POST /route/{db}/{id}/resume": ["version", "warning"],
+    "POST /application/{db}/{id}": ["changes", "former_routes", "next_in_ms", "refused", "seen", "settled", "warnings"],
+    "GET /application/{db}": ["applications", "cursor"],
     "POST /route/{db}/{id}/pull": ["accepts_trace_ids", "awaits_receipts", "jobs", "protocol", "warning"],
     "POST /route/{db}/{id}/extend": ["results", "warning"],
     "POST /route/{db}/{id}/settle": ["results", "warning"],

@@ -50,6 +50,8 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /route/{db}/{id}/test": ["error","message","ms"],
   "POST /route/{db}/{id}/pause": ["version","warning"],
   "POST /route/{db}/{id}/resume": ["version","warning"],
+  "POST /application/{db}/{id}": ["changes","former_routes","next_in_ms","refused","seen","settled","warnings"],
+  "GET /application/{db}": ["applications","cursor"],
   "POST /route/{db}/{id}/pull": ["accepts_trace_ids","awaits_receipts","jobs","protocol","warning"],
   "POST /route/{db}/{id}/extend": ["results","warning"],
   "POST /route/{db}/{id}/settle": ["results","warning"],

@@ -760,6 +760,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/application/{db}/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Declare an application's routes and schedules
+         * @description Compares the declarations with those of the application's earlier versions, and applies the difference. An operator's changes of other fields stay. Repeating the request is safe, also after an error, which may have left a part applied. Changing a route needs the scope `admin`, which is enough if there are no schedules.
+         */
+        post: operations["declareApplication"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/application/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the applications of a database
+         * @description Shows which application declares which fields of routes and schedules. A page can be shorter than `limit`, or empty. Only the last page has no `cursor`.
+         */
+        get: operations["listApplications"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/route/{db}/{id}/pull": {
         parameters: {
             query?: never;
@@ -1500,6 +1540,48 @@ export interface components {
             /** @description True to send the route a second job, with the state `recovered`, when the schedule is no longer overdue. Default: false. */
             on_recovery?: boolean | null;
         };
+        /** @description An instance of an application, and all that its code declares. */
+        Application: {
+            /**
+             * @description A random id that this process keeps while it runs. 1 to 256 code points, no control characters, not one or two dots alone.
+             * @example swagger
+             */
+            instance: string;
+            /** @description Identifies the program's files. With `default_name`, instances of one version that declare different things are roles. 1 to 256 code points, no control characters, not one or two dots alone. */
+            version?: string | null;
+            /** @description True if nobody has chosen the application's name, so that other roles or programs may have it too. Default: false. */
+            default_name?: boolean | null;
+            /**
+             * @description `routes` applies only the routes, and `starting` applies everything. `started` also removes what no running version declares. `running` keeps the declarations in force. `stopped` says that the instance has ended, and needs no declarations. Default: `started`.
+             * @enum {string|null}
+             */
+            phase?: "routes" | "starting" | "started" | "running" | "stopped" | null;
+            /** @description The routes. */
+            routes?: components["schemas"]["DeclaredRoute"][] | null;
+            /** @description The schedules. */
+            schedules?: components["schemas"]["DeclaredSchedule"][] | null;
+            /** @description The schedules that the instance has put by other requests, as `/COLLECTION/ID`, percent-encoded. They stay, and no longer count as declared. */
+            put_schedules?: string[] | null;
+            /** @description The `seen` of the instance's previous response. */
+            seen?: string | null;
+            /**
+             * Format: int64
+             * @description The milliseconds since the previous response. Send 0 after a failed request, so that an outage does not count as the silence of other instances. Default: 0.
+             */
+            waited_ms?: number | null;
+            /**
+             * Format: int64
+             * @description When the instance began its start, in milliseconds since 1970. A local node that has started since then cancels the waiting jobs that it has created for a removed schedule. Other nodes ignore it.
+             */
+            began_at?: number | null;
+        };
+        /** @description A page of the applications of a database. */
+        ApplicationPage: {
+            /** @description In a stable order. */
+            applications: components["schemas"]["ListedApplication"][];
+            /** @description Send it as `cursor` to get the next page. `null` on the last page. */
+            cursor: string | null;
+        };
         /** @description An attempt. */
         Attempt: {
             /**
@@ -2035,6 +2117,72 @@ export interface components {
             dead_retention_ms?: number | null;
             /** @description True if the delivered jobs of all routes keep their meta and attempts until their retention ends, so that they can be replayed. */
             keep_delivered?: boolean | null;
+        };
+        /** @description What a node has done for an instance. */
+        DeclarationResult: {
+            /** @description One sentence for each route or schedule that was created, changed or removed. */
+            changes: string[];
+            /** @description The declarations that were refused. After a refused route, a start applies no schedule. */
+            refused: components["schemas"]["RefusedDeclaration"][];
+            /** @description The problems that the application should log. */
+            warnings: components["schemas"]["DeclarationWarning"][];
+            /** @description The routes that only earlier versions have declared. They may still have jobs. Empty for a key that may not read. */
+            former_routes: string[];
+            /** @description True if the phase `started` would change nothing now, so the instance may leave it out. */
+            settled: boolean;
+            /**
+             * Format: int64
+             * @description When to send the phase `running`, in milliseconds from now. A version that sends nothing for 90 s counts as gone.
+             */
+            next_in_ms: number;
+            /** @description Send it with the instance's next request. */
+            seen: string;
+        };
+        /** @description A probable mistake. */
+        DeclarationWarning: {
+            /** @description What it is about. */
+            subject: string;
+            /** @description The problem and its remedy. */
+            text: string;
+        };
+        /** @description A route or a schedule that an application declares. */
+        DeclaredFields: {
+            /** @description Its id. */
+            id: string;
+            /** @description The collection of a schedule. */
+            collection?: string | null;
+            /** @description The fields that each start of the application sets. */
+            fields: string[];
+            /** @description The class of the job type whose route it is. */
+            job_type?: string | null;
+        };
+        /** @description A route that an application declares. */
+        DeclaredRoute: {
+            /** @description The id. 1 to 256 code points, no control characters, not one or two dots alone. */
+            id: string;
+            /** @description An object with the fields that each start sets, as in a PUT. A field that a later version leaves out returns to its default, unless an operator has changed it. */
+            fields: unknown;
+            /** @description An object with further fields that only a new route gets, such as `paused`. */
+            defaults?: unknown;
+            /** @description The class of the job type whose route it is. The route is refused if another application has it for another class, unless both are `named`. 1 to 256 code points, no control characters, not one or two dots alone. */
+            job_type?: string | null;
+            /** @description True if the code has chosen the id, and not derived it from the class. Default: false. */
+            named?: boolean | null;
+        };
+        /** @description A schedule that an application declares. */
+        DeclaredSchedule: {
+            /** @description The id. 1 to 256 code points, no control characters, not one or two dots alone. */
+            id: string;
+            /** @description An object with the fields that each start sets, as in a PUT. A field that a later version leaves out returns to its default, unless an operator has changed it. */
+            fields: unknown;
+            /** @description The collection of the schedule and its jobs. 1 to 256 code points, no control characters, not one or two dots alone. */
+            collection: string;
+            /** @description The data of each job, byte for byte. */
+            meta: unknown;
+            /** @description True if it is the one schedule of its collection's job type. If its id changes, it is created only after the former one has been deleted. Default: false. */
+            own?: boolean | null;
+            /** @description Those of `start_at`, `anchor_at` and `anchor_local` that the code computes from its clock. Such a time never replaces an earlier one, so restarts do not postpone the next run. */
+            relative?: string[] | null;
         };
         /** @description Estimates the delay that a route's rate and hours cause, if each job needs one attempt. Times are in milliseconds since 1970. */
         DelayEstimate: {
@@ -3182,6 +3330,18 @@ export interface components {
              */
             logs: string;
         };
+        /** @description An application that has declared itself. */
+        ListedApplication: {
+            /**
+             * @description The name of the application.
+             * @example shop
+             */
+            id: string;
+            /** @description The routes that it declares. */
+            routes: components["schemas"]["DeclaredFields"][];
+            /** @description The schedules that it declares. */
+            schedules: components["schemas"]["DeclaredFields"][];
+        };
         /** @description All workers that have one name. By default, these are the workers of one process. */
         ListedWorker: {
             /**
@@ -3781,6 +3941,16 @@ export interface components {
              *     ]
              */
             risks: string[];
+        };
+        /** @description A declaration that was refused. */
+        RefusedDeclaration: {
+            /**
+             * @description The code of the error.
+             * @example E001
+             */
+            code: string;
+            /** @description Names the declaration and the reason. */
+            error: string;
         };
         /** @description A node. */
         RemovedNode: {
@@ -9194,6 +9364,127 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    declareApplication: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The application. Its name has no braces, and at most 200 code points.
+                 * @example swagger-1
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 8192 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "instance": "swagger",
+                 *       "phase": "starting",
+                 *       "routes": []
+                 *     }
+                 */
+                "application/json": components["schemas"]["Application"];
+            };
+        };
+        responses: {
+            /** @description The request was carried out, apart from the declarations in `refused`. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeclarationResult"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E011 Route deleted */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listApplications: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApplicationPage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;
