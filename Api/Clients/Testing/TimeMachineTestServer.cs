@@ -159,20 +159,16 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
     /// <summary>Creates the routes that an application declares, and returns their ids. A put would reset their
     /// settings.</summary>
-    private async Task<HashSet<string?>> DeclareAsync(IServiceProvider services)
+    private async Task<HashSet<string>> DeclareAsync(IServiceProvider services)
     {
         if (services.GetService<Declarations>() is { } declarations)
         {
-            foreach (var earlier in _connected)
-            {
-                declarations.Succeed(earlier);
-            }
-
+            await declarations.SucceedAsync(_connected).ConfigureAwait(false);
             _connected.Enqueue(declarations);
             await declarations.WaitForRoutesAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        return [.. services.GetServices<Declaration>().Select(static declaration => declaration.RouteId)];
+        return [.. services.GetServices<Declaration>().OfType<RouteDeclaration>().Select(static route => route.Id)];
     }
 
     /// <summary>A report has only the text of an exception, but a test may need the exception itself.</summary>

@@ -99,6 +99,16 @@ public sealed class DeclarationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_older_shared_node_fails_the_start_and_names_the_step()
+    {
+        using var nodes = new ScriptedNodes(ScriptedNodes.Responds(404, """{"error":"No such path.","code":"E026"}"""));
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => Build(Hook, nodes).StartAsync());
+
+        Assert.EndsWith("Upgrade all nodes first.", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_refusal_after_the_start_ends_the_application_with_the_status_1()
     {
         await Routes.PutAsync("shop", Hook);
@@ -204,7 +214,7 @@ public sealed class DeclarationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_start_skips_an_ended_schedule_resets_the_zone_of_a_cron_and_uses_no_keys_of_schedules()
+    public async Task A_start_skips_an_ended_schedule_resets_the_zone_of_a_cron_and_uses_no_keys()
     {
         var (job, keyedPaths) = (new PaymentTimeout(1), new List<string>());
         await JobsOf(Build(Hook)).RepeatAsync(job, new() { Cron = "@daily", TimeZone = "Asia/Tokyo" }, "daily");
@@ -221,7 +231,7 @@ public sealed class DeclarationTests : IAsyncLifetime
 
         Assert.Null(await Schedules.GetAsync("ended"));
         Assert.Equal("UTC", (await Schedules.GetAsync("daily"))!.TimeZone);
-        Assert.Equal(["/route/default/shop"], keyedPaths.Distinct());
+        Assert.Empty(keyedPaths);
     }
 
     private static IJobScheduler JobsOf(IHost host) => host.Services.GetRequiredService<IJobScheduler>();

@@ -95,8 +95,8 @@ public sealed class WarningTests : IDisposable
 
         Assert.Collection(
             _log,
-            line => Assert.Matches("^/route/default/work: .*on_dead", line),
-            line => Assert.Matches("^/schedule/default/notes/daily: .*EST", line));
+            line => Assert.Matches("^The route 'work': .*on_dead", line),
+            line => Assert.Matches("^The schedule 'daily' of the collection 'notes': .*EST", line));
     }
 
     [Fact]

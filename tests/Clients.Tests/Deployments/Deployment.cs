@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using TimeMachine.Clients.Tests.Client;
 
@@ -11,6 +12,8 @@ internal sealed class Deployment : IAsyncDisposable
 {
     /// <summary>Code that is silent for this time has gone.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(90);
+
+    private static int _buildCount;
 
     public Deployment(
         TimeMachineTestServer cluster, Action<TimeMachineBuilder> code, Action<TimeMachineOptions>? settings = null)
@@ -32,7 +35,9 @@ internal sealed class Deployment : IAsyncDisposable
         };
         code(registration);
         Log.AddTo(registration);
+        Notes.AddTo(registration);
         App = builder.Build();
+        Declarations.Identity.Build = $"build-{Interlocked.Increment(ref _buildCount)}";
     }
 
     public IHost App { get; }
@@ -43,9 +48,19 @@ internal sealed class Deployment : IAsyncDisposable
 
     public LogLines Log { get; } = new();
 
+    /// <summary>Like <see cref="Log"/>, but with the level Information.</summary>
+    public LogLines Notes { get; } = new() { LevelMin = LogLevel.Information };
+
     public ConcurrentQueue<string> Requests { get; } = [];
 
     public Declarations Declarations => App.Services.GetRequiredService<Declarations>();
+
+    /// <summary>Each deployment is a build of its own, unless it is a role of this one.</summary>
+    public Deployment OfBuild(string build)
+    {
+        Declarations.Identity.Build = build;
+        return this;
+    }
 
     public async Task<Deployment> StartAsync()
     {

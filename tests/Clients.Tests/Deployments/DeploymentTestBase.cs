@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
-
 namespace TimeMachine.Clients.Tests.Deployments;
 
 /// <summary>A cluster, and versions of an application with the job type <see cref="Report"/>.</summary>
 public abstract class DeploymentTestBase : IAsyncLifetime
 {
+    private protected const string Records = "timemachine-declarations";
     private protected static readonly Recurrence Daily = new() { Cron = "@daily" };
     private protected static readonly RouteSpec Hook = new() { WebhookUrl = "https://shop.example/hook" };
     private readonly List<Deployment> _all = [];
@@ -55,14 +54,6 @@ public abstract class DeploymentTestBase : IAsyncLifetime
 
     private protected static List<string> WarningsOf(Deployment deployment) =>
         [.. deployment.Log.Where(static line => line.Contains("declarations", StringComparison.OrdinalIgnoreCase))];
-
-    /// <summary>All versions run in this process and build, so a test edits the record to have others.</summary>
-    private protected async Task SetInRecordAsync(string field, string json)
-    {
-        var records = Cluster.Client.Schedules(RecordStore.Collection);
-        var meta = Regex.Replace((await records.GetAsync("shop"))!.Meta, $"(?<=\"{field}\":)[^,}}]+", json);
-        await records.PatchAsync("shop", new SchedulePatch { Meta = meta });
-    }
 
     private protected async Task<ServiceProvider> ConnectAsync(Action<TimeMachineBuilder> code)
     {

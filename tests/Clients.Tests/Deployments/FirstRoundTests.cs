@@ -17,6 +17,7 @@ public sealed class FirstRoundTests : DeploymentTestBase
         await old.RunRoundAsync(Deployment.Silence);
         Assert.Equal(1, (await RouteAsync()).Concurrency);
 
+        slow.Clock.Advance(Deployment.Silence);
         await slow.RunRoundAsync();
         await old.RunRoundAsync();
 
@@ -41,7 +42,7 @@ public sealed class FirstRoundTests : DeploymentTestBase
             {
                 pull.TrySetResult();
             }
-            else if (started.IsCancellationRequested && path.Contains(RecordStore.Collection, StringComparison.Ordinal))
+            else if (started.IsCancellationRequested && path.StartsWith("/application/", StringComparison.Ordinal))
             {
                 round.TrySetResult();
                 await answer.Task.WaitAsync(Patience);

@@ -3,10 +3,8 @@ namespace TimeMachine.Clients.Tests.Deployments;
 /// <summary>A schedule only looks as if nobody wanted it any more.</summary>
 public sealed class MistakenRemovalTests : DeploymentTestBase
 {
-    [Theory]
-    [InlineData("PUT")]
-    [InlineData("DELETE")]
-    public async Task A_call_that_takes_a_schedule_over_during_its_removal_keeps_it(string methodOfRound)
+    [Fact]
+    public async Task A_call_that_takes_a_schedule_over_during_its_removal_keeps_it()
     {
         await DeployAsync(Code(Daily));
         var old = await StartAsync(Code(Daily));
@@ -14,17 +12,14 @@ public sealed class MistakenRemovalTests : DeploymentTestBase
         await old.StopAsync();
         var scheduler = next.App.Services.GetRequiredService<IJobScheduler>();
         Task? repeat = null;
-        next.Network.Before = async request =>
+        next.Network.Before = async _ =>
         {
-            if (request.Method.Method == methodOfRound)
-            {
-                var isSent = false;
-                next.Network.Before = _ => Task.FromResult(isSent = true);
-                repeat = scheduler.RepeatAsync(new Report(), Daily, "report");
+            var isSent = false;
+            next.Network.Before = _ => Task.FromResult(isSent = true);
+            repeat = scheduler.RepeatAsync(new Report(), Daily, "report");
 
-                // A put that does not wait overtakes the request of the round.
-                await (isSent ? repeat : Task.CompletedTask);
-            }
+            // A put that does not wait overtakes the request of the round.
+            await (isSent ? repeat : Task.CompletedTask);
         };
 
         await next.RunRoundAsync();
@@ -48,62 +43,6 @@ public sealed class MistakenRemovalTests : DeploymentTestBase
 
         Assert.NotNull(await ScheduleAsync());
         Assert.Equal(TimeSpan.FromSeconds(5), pause);
-    }
-
-    [Fact]
-    public async Task A_process_of_another_machine_with_the_same_name_is_not_looked_for_here()
-    {
-        var space = OperatingSystem.IsLinux() ? new FileInfo("/proc/self/ns/pid").LinkTarget : null;
-        await StartAsync(Code(Daily));
-        await SetInRecordAsync("process", "2000000000");
-        await SetInRecordAsync("machine", $"\"{JsonFields.HashOf(Environment.MachineName + space)}\"");
-
-        await StartAsync(Code());
-
-        Assert.NotNull(await ScheduleAsync());
-    }
-
-    [Fact]
-    public async Task A_role_without_declarations_is_recognized_at_once_and_still_in_the_next_build()
-    {
-        var worker = await StartAsync(Code(Daily));
-        var web = await StartAsync(_ => { });
-
-        await worker.StopAsync();
-        await web.StopAsync();
-        await SetInRecordAsync("build", "\"earlier\"");
-        var warnings = await DeployAsync(_ => { });
-
-        Assert.NotNull(await ScheduleAsync());
-        Assert.Contains("Several programs or roles", Assert.Single(warnings));
-    }
-
-    [Fact]
-    public async Task An_instance_without_declarations_deletes_a_schedule_of_its_build_only_under_a_chosen_name()
-    {
-        var web = await StartAsync(_ => { });
-        await DeployAsync(Code(Daily));
-
-        await web.RunRoundAsync();
-
-        Assert.NotNull(await ScheduleAsync());
-        Assert.Contains("TimeMachine:Application", Assert.Single(WarningsOf(web)));
-
-        await DeployAsync(_ => { }, "shop");
-
-        Assert.Null(await ScheduleAsync());
-    }
-
-    [Fact]
-    public async Task Roles_that_have_only_the_route_of_locks_in_common_are_recognized()
-    {
-        var worker = await StartAsync(Code(Daily) + RouteOf(ClusterLock.Home));
-        var other = await StartAsync(RouteOf("mail") + RouteOf(ClusterLock.Home));
-
-        await worker.StopAsync();
-        await other.RunRoundAsync();
-
-        Assert.NotNull(await ScheduleAsync());
     }
 
     [Theory]

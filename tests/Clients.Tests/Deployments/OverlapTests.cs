@@ -42,19 +42,6 @@ public sealed class OverlapTests : DeploymentTestBase
     }
 
     [Fact]
-    [Extended]
-    public async Task A_start_need_not_wait_for_an_instance_whose_process_has_ended()
-    {
-        Suite.Require(OperatingSystem.IsLinux(), "Only Linux identifies the machine.");
-        await StartAsync(Old);
-        await SetInRecordAsync("process", "2000000000");
-
-        await StartAsync(New);
-
-        Assert.Null(await ScheduleAsync());
-    }
-
-    [Fact]
     public async Task A_rollback_needs_no_restart_of_the_old_instances()
     {
         var old = await StartAsync(Old);
@@ -103,26 +90,6 @@ public sealed class OverlapTests : DeploymentTestBase
         var warnings = await DeployAsync(Code());
 
         Assert.Contains("the application 'billing' declares it too", Assert.Single(warnings));
-        Assert.Equal(1, (await RouteAsync()).AttemptsMax);
-        Assert.NotNull(await ScheduleAsync());
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Roles_with_one_name_keep_each_others_schedules_even_while_one_is_down(bool isUnrelated)
-    {
-        Action<TimeMachineBuilder> web = isUnrelated ? builder => builder.AddRoute("mail", Hook) : Code();
-        var worker = await StartAsync(Old);
-        var other = await StartAsync(web);
-        await RunBesideAsync(worker, other, roundCount: isUnrelated ? 0 : 21);
-
-        await worker.StopAsync();
-        await other.RunRoundAsync();
-        await other.StopAsync();
-        var warnings = await DeployAsync(web);
-
-        Assert.Contains("TimeMachine:Application", Assert.Single(warnings));
         Assert.Equal(1, (await RouteAsync()).AttemptsMax);
         Assert.NotNull(await ScheduleAsync());
     }

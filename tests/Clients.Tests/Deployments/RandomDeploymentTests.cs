@@ -65,7 +65,7 @@ public sealed class RandomDeploymentTests : DeploymentTestBase
         var earlier = trouble == 0 ? await StartAsync(other.Register, "shop") : null;
         if (trouble == 1)
         {
-            await Build(other.Register, options => options.Application = "shop").CrashAsync(random.Next(1, 20));
+            await Build(other.Register, options => options.Application = "shop").CrashAsync(random.Next(1, 3));
         }
 
         var survivor = await StartAsync(code.Register, "shop");
@@ -95,7 +95,7 @@ public sealed class RandomDeploymentTests : DeploymentTestBase
             return stored[field]?.ToJsonString() == json;
         }
 
-        var record = JsonNode.Parse((await Cluster.Client.Schedules(RecordStore.Collection).GetAsync("shop"))!.Meta);
+        var record = JsonNode.Parse((await Cluster.Client.Schedules(Records).GetAsync("shop"))!.Meta);
         return (string?)record!["entries"]![$"/{name}/{name}"]?["kept"]?[field] == json;
     }
 

@@ -50,11 +50,11 @@ public sealed class RedeploymentTests : DeploymentTestBase
     {
         var secret = TestApplication.Secret;
         await DeployAsync(Code(route: Hook with { Headers = [new("X-Key", "hunter2")], Secrets = [secret] }));
-        var record = (await Cluster.Client.Schedules(RecordStore.Collection).GetAsync("shop"))!.Meta;
+        var record = (await Cluster.Client.Schedules(Records).GetAsync("shop"))!.Meta;
 
         await DeployAsync(Code());
 
-        Assert.DoesNotMatch($"hunter2|whsec_|{JsonFields.HashOf("hunter2")}", record);
+        Assert.DoesNotMatch($"hunter2|whsec_|{ApplicationIdentity.HashOf("hunter2")}", record);
         Assert.Null((await RouteAsync()).Headers);
         Assert.Equal(1, (await Routes.GetAsync("report"))!.SecretCount);
     }
@@ -66,7 +66,6 @@ public sealed class RedeploymentTests : DeploymentTestBase
     {
         await DeployAsync(Code(Daily));
         await Cluster.Client.Jobs("report").CreateAsync(new JobSpec { Route = "report", Meta = "{}", Delay = Hour });
-        await SetInRecordAsync("build", "\"earlier\"");
 
         await DeployAsync(keepsType ? Code() : _ => { });
         await Cluster.AdvanceAsync(72 * Hour);
@@ -153,7 +152,7 @@ public sealed class RedeploymentTests : DeploymentTestBase
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_client_knows_each_default_of_the_node(bool isPull)
+    public async Task A_default_of_the_node_is_not_taken_for_an_earlier_value(bool isPull)
     {
         var route = isPull ? RouteSpec.ForWorkers : Hook;
         await DeployReleaseAsync(route, Daily);
@@ -195,9 +194,10 @@ public sealed class RedeploymentTests : DeploymentTestBase
     [Theory]
     [InlineData("""{"format":2}""", "newer format")]
     [InlineData("[]", "cannot be read")]
+    [InlineData("""{"entries":{"/report":{"intended":[null]}}}""", "cannot be read")]
     public async Task A_record_that_is_not_understood_is_left_alone(string meta, string warning)
     {
-        var records = Cluster.Client.Schedules(RecordStore.Collection);
+        var records = Cluster.Client.Schedules(Records);
         await Routes.PutAsync("report", Hook);
         await records.PutAsync(new ScheduleSpec(Daily) { Id = "shop", Route = "report", Meta = meta });
 
@@ -253,19 +253,6 @@ public sealed class RedeploymentTests : DeploymentTestBase
     }
 
     [Fact]
-    public async Task A_key_that_may_not_read_still_declares()
-    {
-        await DeployReleaseAsync(Hook, Quartz);
-        using var network = new NoReading();
-        var code = Code(new() { Cron = "0 9 * * MON" }, Hook with { Concurrency = 2 });
-
-        var blind = await Build(code, options => options.Handler = network).StartAsync();
-
-        Assert.Equal((2, "0 9 * * MON"), ((await RouteAsync()).Concurrency, (await ScheduleAsync())!.Cron));
-        Assert.Contains("scopes read and write", Assert.Single(WarningsOf(blind)));
-    }
-
-    [Fact]
     public async Task A_route_for_notifications_or_alerts_may_be_declared_last()
     {
         var app = await StartAsync(builder => builder
@@ -278,32 +265,75 @@ public sealed class RedeploymentTests : DeploymentTestBase
     }
 
     [Fact]
-    public async Task A_restart_writes_no_route_and_an_idle_round_is_one_read()
+    public async Task A_start_of_any_size_is_one_request_and_so_is_a_round()
     {
-        await DeployAsync(Large);
+        var first = await StartAsync(Large);
+        var ofFirst = first.Requests.ToList();
+        await first.StopAsync();
         var app = await StartAsync(Large);
-        var ofStart = app.Requests.ToList();
+        var ofRestart = app.Requests.ToList();
         app.Requests.Clear();
 
         await app.RunRoundAsync(Hour);
-        await app.RunRoundAsync(Hour);
 
-        Assert.Equal(["GET /route/default"], ofStart.Where(request => request.Contains(" /route/")));
-        Assert.Equal(Enumerable.Repeat("GET /schedule/default/timemachine-declarations/shop", 2), app.Requests);
+        Assert.All([ofFirst, ofRestart, [.. app.Requests]], requests =>
+            Assert.Equal(["POST /application/default/shop"], requests.Where(one => one.Contains("/shop"))));
+        Assert.DoesNotContain(ofFirst, request => request.Contains("/route/") || request.Contains("/schedule/"));
+        Assert.Equal(100, await Cluster.Client.ListSchedulesAsync().CountAsync());
 
         static void Large(TimeMachineBuilder builder)
         {
             builder.AddJob<int>("numbers", "route-0");
-            for (var i = 0; i < 30; i++)
+            for (var i = 0; i < 100; i++)
             {
-                builder.AddRoute($"route-{i}", RouteSpec.ForWorkers with { AttemptsMax = 3, KeepResponses = false });
-            }
-
-            for (var i = 0; i < 20; i++)
-            {
-                builder.AddSchedule(i, "@daily", $"schedule-{i}");
+                builder.AddRoute($"route-{i}", RouteSpec.ForWorkers with { AttemptsMax = 3, KeepResponses = false })
+                    .AddSchedule(i, "@daily", $"schedule-{i}");
             }
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restart_connects_a_schedule_to_a_route_that_was_created_again(bool isByOperator)
+    {
+        await DeployAsync(Code(Daily));
+        await Routes.DeleteAsync("report", force: true);
+        await Cluster.AdvanceAsync(Hour);
+        await (isByOperator ? Routes.PutAsync("report", Hook) : Task.CompletedTask);
+
+        await DeployAsync(Code(Daily));
+        await Cluster.AdvanceAsync(24 * Hour);
+
+        Assert.Single(Cluster.Deliveries);
+    }
+
+    [Fact]
+    public async Task So_it_does_if_the_code_does_not_declare_the_route()
+    {
+        Action<TimeMachineBuilder> code = builder => builder.AddJob<int>("numbers", "hook").AddSchedule(1, Daily, "a");
+        await Routes.PutAsync("hook", Hook);
+        await DeployAsync(code);
+        await Routes.DeleteAsync("hook", force: true);
+        await Cluster.AdvanceAsync(Hour);
+        await Routes.PutAsync("hook", Hook);
+
+        await DeployAsync(code);
+        await Cluster.AdvanceAsync(24 * Hour);
+
+        Assert.Single(Cluster.Deliveries);
+    }
+
+    [Fact]
+    public async Task Nothing_is_removed_beside_a_record_that_is_not_understood()
+    {
+        await DeployAsync(Code(Daily));
+        await Cluster.Client.Schedules(Records)
+            .PutAsync(new ScheduleSpec(Daily) { Id = "newer", Route = "report", Meta = """{"format":2}""" });
+
+        Assert.Contains("newer format", Assert.Single(await DeployAsync(Code())));
+
+        Assert.NotNull(await ScheduleAsync());
     }
 
     [Fact]
@@ -343,14 +373,6 @@ public sealed class RedeploymentTests : DeploymentTestBase
     {
         await Routes.PutAsync("report", route with { KeepDelivered = true });
         await Schedules.PutAsync(new ScheduleSpec(schedule) { Id = "report", Route = "report", Meta = "{}" });
-    }
-
-    private sealed class NoReading() : DelegatingHandler(new SocketsHttpHandler())
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken) => request.Method == HttpMethod.Get
-            ? new(HttpStatusCode.Forbidden) { Content = JsonContent.Create(new { error = "No scope.", code = "E025" }) }
-            : await base.SendAsync(request, cancellationToken);
     }
 
     private sealed class LateFailure : IHostedLifecycleService

@@ -7,6 +7,8 @@ namespace TimeMachine.Silo.Tests.Local;
 [Extended]
 public sealed class LocalLeaseTests : IDisposable
 {
+    private const string Pull = "/route/default/r/pull";
+    private const string Extend = "/route/default/r/extend";
     private static readonly RouteSpec Route = RouteSpec.ForWorkers with { Lease = TimeSpan.FromHours(1) };
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-local-").FullName;
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -63,6 +65,28 @@ public sealed class LocalLeaseTests : IDisposable
         Assert.Empty(Directory.GetFiles(Workers));
     }
 
+    [Fact]
+    public async Task A_start_deletes_only_the_schedule_of_a_version_whose_process_has_ended()
+    {
+        await using var first = new LocalApplication(Data, "Application=shop");
+        await first.StartAsync();
+        using var living = await DeclareAsync(first, "living", process: 1);
+        using var killed = await DeclareAsync(first, "killed", process: 2);
+        await first.StopAsync();
+        killed.Dispose();
+
+        await using var second = new LocalApplication(Data, "Application=shop");
+        await second.StartAsync();
+
+        for (var poll = new Poll(); await second.Client.Schedules("c").GetAsync("killed", Token) is not null;)
+        {
+            await poll.PauseAsync("The schedule of the killed version stays.");
+        }
+
+        Assert.NotNull(await second.Client.Schedules("c").GetAsync("living", Token));
+        await second.StopAsync();
+    }
+
     public void Dispose()
     {
         _http.Dispose();
@@ -94,13 +118,13 @@ public sealed class LocalLeaseTests : IDisposable
         for (var poll = new Poll(); lease is null;)
         {
             await poll.PauseAsync($"The job {id} was not pulled.");
-            lease = (await PostAsync(application, "pull", new { }, process))["jobs"]?.AsArray().FirstOrDefault();
+            lease = (await PostAsync(application, Pull, new { }, process))["jobs"]?.AsArray().FirstOrDefault();
         }
 
         var extend = new { leases = new[] { (string?)lease["lease"] }, worker = "same-name" };
         for (var poll = new Poll(); ;)
         {
-            if ((string?)(await PostAsync(application, "extend", extend, process))["results"]?[0]?["status"] == "held")
+            if ((string?)(await PostAsync(application, Extend, extend, process))["results"]?[0]?["status"] == "held")
             {
                 return held;
             }
@@ -109,10 +133,23 @@ public sealed class LocalLeaseTests : IDisposable
         }
     }
 
-    private async Task<JsonNode> PostAsync(LocalApplication application, string action, object body, int process)
+    /// <summary>Declares a schedule as another version of the application, and returns that version's lock.</summary>
+    private async Task<IDisposable> DeclareAsync(LocalApplication application, string id, int process)
+    {
+        await application.Client.Routes().PutAsync("r", Route, cancellationToken: Token);
+        var path = Path.Combine(Directory.CreateDirectory(Workers).FullName, $"{process}");
+        var held = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);
+        var schedule = new { collection = "c", id, meta = 1, fields = new { route = "r", cron = "@yearly" } };
+        var version = new { instance = id, schedules = new[] { schedule } };
+        var result = await PostAsync(application, "/application/default/shop", version, process);
+        Assert.Contains("was created", $"{result}", StringComparison.Ordinal);
+        return held;
+    }
+
+    private async Task<JsonNode> PostAsync(LocalApplication application, string path, object body, int process)
     {
         var key = (await File.ReadAllTextAsync(Path.Combine(Data, "key"), Token)).Trim().Split(' ')[^1];
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"{application.Url}/route/default/r/{action}");
+        using var request = new HttpRequestMessage(HttpMethod.Post, application.Url + path);
         request.Headers.Authorization = new("Bearer", key);
         request.Headers.Add("Time-Machine-Worker-Process", $"{process}");
         request.Content = JsonContent.Create(body);

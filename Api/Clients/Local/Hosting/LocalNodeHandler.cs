@@ -19,14 +19,16 @@ internal sealed class LocalNodeHandler(Func<NodeStatus> start) : DelegatingHandl
         // The path keeps the escapes that the client has chosen.
         request.RequestUri = new Uri(access.Url + request.RequestUri!.OriginalString[Url.Length..]);
         request.Headers.Authorization = new("Bearer", access.Key);
-        if (request.RequestUri.AbsolutePath.EndsWith("/extend", StringComparison.Ordinal)
-            && access.NameProcess() is { } process)
+        if (NamesProcess(request.RequestUri.AbsolutePath) && access.NameProcess() is { } process)
         {
             request.Headers.Add("Time-Machine-Worker-Process", process);
         }
 
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
+
+    private static bool NamesProcess(string path) => path.EndsWith("/extend", StringComparison.Ordinal)
+        || path.StartsWith("/application/", StringComparison.Ordinal);
 
     private static SocketsHttpHandler CreateConnections(Func<NodeStatus> start) => new()
     {

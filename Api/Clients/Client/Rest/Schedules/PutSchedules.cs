@@ -9,13 +9,12 @@ internal sealed class PutSchedules
 
     private readonly Lock _gate = new();
     private readonly HashSet<string> _paths = [];
-    private (string Path, Task End)? _deletion;
+    private (HashSet<string> Spared, Task End)? _removal;
 
-    /// <summary>Notes a put, and waits if that schedule is being deleted. An equal put keeps the version, so a deletion
-    /// that it has overtaken would still succeed.</summary>
+    /// <summary>Notes a put, and waits for a removal that does not know of it. An equal put keeps the version, so a
+    /// deletion that it has overtaken would still succeed.</summary>
     public Task NoteAsync(RestRequest request, CancellationToken token)
     {
-        // The requests of declarations do not wait for routes.
         if (!request.NeedsRoute || !request.Path.StartsWith("/schedule/", StringComparison.Ordinal))
         {
             return Task.CompletedTask;
@@ -28,41 +27,33 @@ internal sealed class PutSchedules
                 _paths.Add(request.Path);
             }
 
-            return _deletion is var (path, end) && path == request.Path ? end.WaitAsync(token) : Task.CompletedTask;
+            return _removal is var (spared, end) && _paths.Contains(request.Path) && !spared.Contains(request.Path)
+                ? end.WaitAsync(token)
+                : Task.CompletedTask;
         }
     }
 
-    /// <summary>Runs a deletion unless a call has put the schedule. Only one may run at a time.</summary>
-    /// <returns>Whether it has run.</returns>
-    public async Task<bool> TryDeleteAsync(string path, Func<Task> delete)
+    /// <summary>Runs a request that may delete schedules. It gets the paths to spare. Only one may run at a time.
+    /// </summary>
+    /// <param name="remove">The request.</param>
+    /// <param name="holdsPuts">False if no schedule is waiting for its removal, so that a put need not wait.</param>
+    public async Task<T> RemoveOthersAsync<T>(Func<IEnumerable<string>, Task<T>> remove, bool holdsPuts)
     {
         var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        HashSet<string> spared;
         lock (_gate)
         {
-            if (_paths.Contains(path))
-            {
-                return false;
-            }
-
-            _deletion = (path, end.Task);
+            spared = [.. _paths];
+            _removal = holdsPuts ? (spared, end.Task) : null;
         }
 
         try
         {
-            await delete().ConfigureAwait(false);
-            return true;
+            return await remove(spared).ConfigureAwait(false);
         }
         finally
         {
             end.SetResult();
-        }
-    }
-
-    public bool Has(string path)
-    {
-        lock (_gate)
-        {
-            return _paths.Contains(path);
         }
     }
 }

@@ -9,9 +9,12 @@ namespace TimeMachine.Client;
 /// </summary>
 internal sealed partial class DeclarationWatch(IServiceProvider services) : IHostedLifecycleService, IDisposable
 {
-    /// <summary>The start and the workers wait this long for the first round, which resets removed options.
+    /// <summary>The start waits this long for the first round, which resets removed options.</summary>
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>The workers wait this long once a node responds. A vnode that stays down must not stop all jobs.
     /// </summary>
-    private static readonly TimeSpan FirstRoundWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WorkersWait = TimeSpan.FromSeconds(30);
 
     /// <summary>An unreachable cluster delays a start without declarations by at most this time.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(1);
@@ -43,8 +46,9 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
 #pragma warning disable VSTHRD011 // The task needs no particular thread.
             var begun = new Lazy<Task>(() => BeginAsync(declarations, time));
 #pragma warning restore VSTHRD011
-            services.GetRequiredService<ApplicationStart>().WaitForFirstRound =
-                () => started.IsCancellationRequested ? begun.Value : Task.CompletedTask;
+            var start = services.GetRequiredService<ApplicationStart>();
+            start.WaitForFirstRound = () => started.IsCancellationRequested ? begun.Value : Task.CompletedTask;
+            start.FindObstacle = () => declarations.Failure?.Message;
             started.Register(() => HoldStart(begun.Value, declarations));
         }
 
@@ -70,11 +74,17 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     /// <summary>Begins the rounds. The task completes when the workers may begin.</summary>
     private async Task BeginAsync(Declarations declarations, TimeProvider time)
     {
-        var isApplied = declarations.Applied.IsCompleted;
         _rounds = Task.Run(() => RunAsync(declarations, time));
-        if (isApplied && declarations.HasAny)
+        if (!declarations.HasAny)
         {
-            await _firstRound.Task.WaitAsync(FirstRoundWait, time, _stop.Token)
+            return;
+        }
+
+        // Until then, the jobs may belong to another application, or to a schedule that this code has removed.
+        await declarations.WaitForAnswerAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (declarations.Failure is not { } failure || !ApplicationCalls.IsOfOlderLocalNode(failure))
+        {
+            await _firstRound.Task.WaitAsync(WorkersWait, time, _stop.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -82,7 +92,9 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     private void HoldStart(Task begun, Declarations declarations)
     {
 #pragma warning disable VSTHRD002 // The host has no asynchronous step after a successful start. The wait has a limit.
-        _ = declarations.HasAny ? begun.Wait(FirstRoundWait) : _firstRound.Task.Wait(ShortWait);
+        _ = declarations.HasAny
+            ? declarations.Applied.IsCompleted && begun.Wait(StartWait)
+            : _firstRound.Task.Wait(ShortWait);
 #pragma warning restore VSTHRD002
     }
 
@@ -106,7 +118,8 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     {
         try
         {
-            return await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
+            await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
+            return true;
         }
 #pragma warning disable CA1031 // The application must go on, and the next round tries again.
         catch (Exception failure)
@@ -120,6 +133,6 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         }
     }
 
-    [LoggerMessage("The record of the declarations could not be read or changed.")]
+    [LoggerMessage("The application could not repeat its declarations.")]
     internal static partial void LogFailed(ILogger logger, LogLevel level, Exception failure);
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -7,63 +6,89 @@ using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
-/// <summary>Applies the declarations of an application, and keeps them in force. It is thread-safe.</summary>
-/// <remarks>The model is in docs/adr/0070-a-record-of-declarations.md.</remarks>
-internal sealed class Declarations(
-    IEnumerable<Declaration> all,
-    TimeMachineClient client,
-    JobTypes types,
-    IOptions<TimeMachineOptions> options,
-    IServiceProvider services) : IAsyncDisposable, IDisposable
+/// <summary>Declares an application at its start, repeats that while it runs, and says when it stops. The node decides
+/// what to change. It is thread-safe.</summary>
+internal sealed partial class Declarations : IAsyncDisposable, IDisposable
 {
     /// <summary>An unreachable cluster delays a stop by at most this time.</summary>
     private static readonly TimeSpan LeaveWait = TimeSpan.FromSeconds(2);
 
-    private readonly string _hostName = services.GetService<IHostEnvironment>()?.ApplicationName
-        ?? Assembly.GetEntryAssembly()?.GetName().Name ?? "";
+    /// <summary>After a longer start, another version may have started meanwhile, and must be outranked.</summary>
+    private static readonly TimeSpan SettledFor = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _disposed = new();
     private readonly SemaphoreSlim _turn = new(1);
     private readonly Lock _gate = new();
-    private DeclarationContext? _context;
-    private Rounds? _rounds;
-    private Task? _routes;
+    private readonly List<RouteDeclaration> _routes;
+    private readonly List<ScheduleDeclaration> _schedules;
+    private readonly TimeMachineClient _client;
+    private readonly JobTypes _types;
+    private readonly TimeMachineOptions _options;
+    private readonly ApplicationCalls _calls;
+    private readonly DateTimeOffset _registeredAt;
+    private volatile DeclarationResult? _last;
+    private Task? _routesApplied;
+    private long? _settledAt;
+    private bool _hasStarted;
     private volatile bool _hasLeft;
 
+    /// <param name="services">The application's services.</param>
+    /// <param name="registeredAt">The machine's time before a local node starts.</param>
+    public Declarations(IServiceProvider services, DateTimeOffset registeredAt)
+    {
+        _routes = [.. services.GetServices<Declaration>().OfType<RouteDeclaration>()];
+        _schedules = [.. services.GetServices<Declaration>().OfType<ScheduleDeclaration>()];
+        _client = services.GetRequiredService<TimeMachineClient>();
+        _types = services.GetRequiredService<JobTypes>();
+        _options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+        _registeredAt = registeredAt;
+        Log = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
+        Identity = new(_options.Application, services.GetService<IHostEnvironment>()?.ApplicationName);
+        _calls = new(_client, Identity, change => LogChange(Log, change));
+    }
+
+    public ApplicationIdentity Identity { get; }
+
+    public IReadOnlyList<RouteDeclaration> Routes => _routes;
+
     /// <summary>Whether the application declares anything.</summary>
-    public bool HasAny => all.Any();
+    public bool HasAny => _routes.Count + _schedules.Count > 0;
 
     /// <summary>Completes when all declarations have been applied once.</summary>
     public Task Applied => HasAny ? _applied.Task : Task.CompletedTask;
 
+    /// <summary>Why the last try to apply them has failed; null once they are applied.</summary>
+    public TimeMachineException? Failure { get; private set; }
+
     /// <summary>Whether this instance declares and removes anything.</summary>
-    public bool IsOn => options.Value.RunsJobs;
+    public bool IsOn => _options.RunsJobs;
 
     /// <summary>The time from one round to the next.</summary>
-    public TimeSpan Pause => _rounds?.Pause ?? Rounds.UsualPause;
+    public TimeSpan Pause => TimeSpan.FromMilliseconds(_last?.NextInMs ?? 30_000);
 
-    /// <inheritdoc cref="DeclarationContext.FormerRoutes"/>
-    public IReadOnlyList<string> FormerRoutes => _context?.FormerRoutes ?? [];
+    /// <summary>The recorded routes that no running code has declared at the last round.</summary>
+    public IReadOnlyList<string> FormerRoutes => _last?.FormerRoutes ?? [];
 
     public bool IsDisposed => _disposed.IsCancellationRequested;
 
-    public ILogger Log { get; } = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
+    public ILogger Log { get; }
 
-    private IEnumerable<DeclaredKey> TypesAndSchedules =>
-        all.Where(static one => one.IsOfJobType || !one.Key.IsRoute).Select(static one => one.Key);
+    private IEnumerable<string> TypesAndSchedules => _routes.Where(static route => route.JobType is not null)
+        .Concat<Declaration>(_schedules).Select(static one => one.Name);
 
-    private DeclarationContext Context
+    private ApplicationBody Body => field ??= new(Identity.Instance, "starting")
     {
-        get
-        {
-            lock (_gate)
-            {
-                return _context ??= new(
-                    client, WantedState.AllOf(all, types, options.Value), options.Value.Application, _hostName);
-            }
-        }
-    }
+        Version = Identity.Build,
+        DefaultName = Identity.HasDefaultName,
+        BeganAt = _registeredAt.ToUnixTimeMilliseconds(),
+        Routes = _routes.ConvertAll(route => route.ToBody(_options)),
+        Schedules = _schedules.ConvertAll(schedule => schedule.ToBody(_types)),
+    };
+
+    /// <summary>Waits until a node has applied all declarations, or has said why it cannot do so now.</summary>
+    public Task WaitForAnswerAsync(CancellationToken token) => _answered.Task.WaitAsync(token);
 
     /// <summary>Waits until the routes exist. Concurrent callers share one try. After a failure, the next caller starts
     /// another one, so a job need not wait for the host or for a pause.</summary>
@@ -71,12 +96,12 @@ internal sealed class Declarations(
     {
         lock (_gate)
         {
-            if (_routes is null or { IsFaulted: true })
+            if (_routesApplied is null or { IsFaulted: true })
             {
-                _routes = ApplyAsync(routes: true, _disposed.Token);
+                _routesApplied = InTurnAsync(() => ApplyRoutesAsync(_disposed.Token), _disposed.Token);
             }
 
-            return _routes.WaitAsync(token);
+            return _routesApplied.WaitAsync(token);
         }
     }
 
@@ -110,64 +135,69 @@ internal sealed class Declarations(
     /// <exception cref="InvalidOperationException">The cluster has refused a declaration.</exception>
     public async Task ApplyAllAsync(CancellationToken token)
     {
-        await WaitForRoutesAsync(token).ConfigureAwait(false);
-        await ApplyAsync(routes: false, token).ConfigureAwait(false);
-        _applied.TrySetResult();
-    }
-
-    /// <summary>Reads the record. Then it removes what no running code declares, and applies again what code that has
-    /// gone has changed. Only a started application may call this.</summary>
-    /// <param name="pause">The time since the previous round, or since the last failed one.</param>
-    /// <param name="token">Cancels the round.</param>
-    /// <returns>False if the record cannot be kept.</returns>
-    /// <exception cref="TimeMachineException">A later round may succeed.</exception>
-    public async Task<bool> RunRoundAsync(TimeSpan pause, CancellationToken token)
-    {
-        var hasSucceeded = true;
-        await InTurnAsync(RunAsync, token).ConfigureAwait(false);
-        return hasSucceeded;
-
-        async Task RunAsync(DeclarationContext context)
+        try
         {
-            _rounds ??= new(context, Log);
-            hasSucceeded = _hasLeft || await _rounds.TryRunAsync(pause, token).ConfigureAwait(false);
+            await InTurnAsync(() => CheckAndStartAsync(token), token).ConfigureAwait(false);
+            Failure = null;
+            _applied.TrySetResult();
+            _answered.TrySetResult();
+        }
+        catch (TimeMachineException failure)
+        {
+            Failure = failure;
+            if (failure.Code is not null)
+            {
+                _answered.TrySetResult();
+            }
+
+            throw;
         }
     }
 
-    /// <summary>Returns whether the record of another application in the database declares a route.</summary>
-    /// <exception cref="NoRecordException">The records cannot be read.</exception>
-    public async Task<bool> IsDeclaredByOthersAsync(string route, CancellationToken token)
-    {
-        var others = await Context.Store.ReadOthersAsync(token).ConfigureAwait(false);
-        return others.Values.Any(other => other.Find(DeclaredKey.OfRoute(route)) is { State: EntryState.Declared });
-    }
+    /// <summary>Lets the node remove what no running code declares, and apply again what code that has gone has
+    /// changed. Only a started application may call this.</summary>
+    /// <param name="pause">The time since the previous round; zero if that has failed.</param>
+    /// <param name="token">Cancels the round.</param>
+    /// <exception cref="TimeMachineException">A later round may succeed.</exception>
+    public Task RunRoundAsync(TimeSpan pause, CancellationToken token) => InTurnAsync(
+        async () =>
+        {
+            var isNeedless = !_hasStarted && _settledAt is { } at && _client.Time.GetElapsedTime(at) < SettledFor;
+            if (!isNeedless && !_hasLeft)
+            {
+                var body = Body with
+                {
+                    Phase = _hasStarted ? "running" : "started",
+                    Seen = _last?.Seen,
+                    WaitedMs = (int)pause.TotalMilliseconds,
+                };
+                _last = await _calls.RenewAsync(body, wasSettled: _last?.Settled == true, token).ConfigureAwait(false);
+            }
 
-    /// <summary>Tells the other instances that this one has stopped. If that fails, they find it out later.</summary>
+            _hasStarted = true;
+        },
+        token);
+
+    /// <inheritdoc cref="ApplicationCalls.IsDeclaredByOthersAsync"/>
+    public ValueTask<bool> IsDeclaredByOthersAsync(string route, CancellationToken token) =>
+        _calls.IsDeclaredByOthersAsync(route, token);
+
+    /// <summary>Tells the node that this instance has stopped. If that fails, the node finds it out later.</summary>
     public async Task LeaveAsync(CancellationToken token)
     {
         var hasLeft = _hasLeft;
         _hasLeft = true;
         try
         {
-            if (!hasLeft && _context is { HasJoined: true })
+            if (!hasLeft && _last is not null)
             {
-                await InTurnAsync(UnlistAsync, token).ConfigureAwait(false);
+                await InTurnAsync(() => _calls.LeaveAsync(Identity.Instance, token), token).ConfigureAwait(false);
             }
         }
         catch (Exception error)
-            when (error is TimeMachineException or NoRecordException or OperationCanceledException
-                or ObjectDisposedException)
+            when (error is TimeMachineException or OperationCanceledException or ObjectDisposedException)
         {
             DeclarationWatch.LogFailed(Log, LogLevel.Debug, error);
-        }
-
-        async Task UnlistAsync(DeclarationContext context)
-        {
-            await context.Store.ReadAsync(token).ConfigureAwait(false);
-            if (context.Store.Exists)
-            {
-                await context.Store.UpdateAsync(context.Presence.Leave, token).ConfigureAwait(false);
-            }
         }
     }
 
@@ -179,12 +209,15 @@ internal sealed class Declarations(
 
     /// <summary>A test server runs no rounds, so it says which of its earlier applications this one replaces. One that
     /// still exists and has no job type or schedule in common is another application.</summary>
-    public void Succeed(Declarations earlier)
+    public async Task SucceedAsync(IEnumerable<Declarations> earlier)
     {
-        if (IsOn && earlier != this && earlier._context?.Presence is { } presence
-            && (earlier.IsDisposed || earlier.TypesAndSchedules.Intersect(TypesAndSchedules).Any()))
+        Identity.HasDefaultName = false;
+        foreach (var other in earlier.Where(other => IsOn && other != this && other._last is not null))
         {
-            Context.Presence.Ended.Add(presence.InstanceId);
+            if (other.IsDisposed || other.TypesAndSchedules.Intersect(TypesAndSchedules).Any())
+            {
+                await _calls.LeaveAsync(other.Identity.Instance, CancellationToken.None).ConfigureAwait(false);
+            }
         }
     }
 
@@ -198,75 +231,62 @@ internal sealed class Declarations(
     /// <summary>The source and the semaphore have no timers or handles, and a call may still use them.</summary>
     public void Dispose() => _disposed.Cancel();
 
-    private async Task InTurnAsync(Func<DeclarationContext, Task> work, CancellationToken token)
+    [LoggerMessage(LogLevel.Information, "{Change}")]
+    private static partial void LogChange(ILogger logger, string change);
+
+    private async Task CheckAndStartAsync(CancellationToken token)
+    {
+        foreach (var schedule in _schedules)
+        {
+            _client.Warnings.Note($"The {schedule.Name}", schedule.FindWarning());
+            await schedule.CheckAsync(_client, _types, token).ConfigureAwait(false);
+        }
+
+        if (HasAny)
+        {
+            var result = await StartAsync("starting", token).ConfigureAwait(false);
+            _settledAt = result.Settled ? _client.Time.GetTimestamp() : null;
+        }
+    }
+
+    private async Task ApplyRoutesAsync(CancellationToken token)
+    {
+        try
+        {
+            await (_routes.Count == 0 || Applied.IsCompleted ? Task.CompletedTask : StartAsync("routes", token))
+                .ConfigureAwait(false);
+        }
+        catch (TimeMachineException failure) when (ApplicationCalls.IsOfOlderLocalNode(failure))
+        {
+            await _calls.CreateRoutesAsync(Body.Routes!, token).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<DeclarationResult> StartAsync(string phase, CancellationToken token)
+    {
+        var all = _routes.Concat<Declaration>(_schedules).ToList();
+        var subject = all[0].Name + (all.Count > 1 ? " and the other declarations" : "");
+        var result = await _calls.StartAsync(Body with { Phase = phase }, subject, token).ConfigureAwait(false);
+        _last = result;
+        return result.Refused is [] ? result : throw ApplicationCalls.RefusalOf(result.Refused);
+    }
+
+    private async Task InTurnAsync(Func<Task> work, CancellationToken token)
     {
         if (!IsOn)
         {
             return;
         }
 
-        client.Connection.Gate?.BeginDeclaring();
+        _client.Connection.Gate?.BeginDeclaring();
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            await work(Context).ConfigureAwait(false);
+            await work().ConfigureAwait(false);
         }
         finally
         {
             _turn.Release();
-        }
-    }
-
-    private Task ApplyAsync(bool routes, CancellationToken token) => InTurnAsync(
-        async context =>
-        {
-            foreach (var declared in all.Where(one => one.Key.IsRoute == routes))
-            {
-                foreach (var warning in declared.WarningsOf())
-                {
-                    client.Warnings.Note($"The {declared.Name}", warning);
-                }
-            }
-
-            var wanted = context.Wanted.FindAll(one => one.Key.IsRoute == routes);
-            foreach (var one in wanted.Where(static one => one.Declaration.CheckAsync is not null))
-            {
-                await ExplainAsync(one, () => one.Declaration.CheckAsync!(client, token)).ConfigureAwait(false);
-            }
-
-            if (wanted.Count > 0)
-            {
-                await ExplainAsync(wanted[0], () => ApplyAsync(wanted, token)).ConfigureAwait(false);
-            }
-        },
-        token);
-
-    private async Task ApplyAsync(List<WantedState> wanted, CancellationToken token)
-    {
-        try
-        {
-            await new DeclarationPass(Context, hasStarted: false).RunAsync(wanted, token).ConfigureAwait(false);
-        }
-        catch (NoRecordException failure)
-        {
-            foreach (var one in wanted)
-            {
-                await ExplainAsync(one, () => Context.Requests.SetAsync(one, token)).ConfigureAwait(false);
-            }
-
-            Context.WarnOfNoRecord(failure);
-        }
-    }
-
-    private async Task ExplainAsync(WantedState wanted, Func<Task> call)
-    {
-        try
-        {
-            await call().ConfigureAwait(false);
-        }
-        catch (TimeMachineException failure) when (!DeclaredRequests.IsExplained(failure))
-        {
-            throw Context.Requests.Explain(wanted.Key, failure);
         }
     }
 }

@@ -71,7 +71,8 @@ internal sealed partial class HandlerStartup(IServiceProvider services) : IHoste
             return null;
         }
 
-        if (services.GetServices<Declaration>().Any(declared => declared.RouteId == route && declared.IsPullRoute))
+        if (services.GetServices<Declaration>().OfType<RouteDeclaration>()
+            .Any(declared => declared.Id == route && declared.Route.Type == "pull"))
         {
             return $"Call AddWorker(\"{route}\").";
         }

@@ -29,8 +29,13 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
             return [];
         }
 
-        return _start.IsReadyForJobs
-            ? _worker.FindProblems()
+        if (_start.IsReadyForJobs)
+        {
+            return _worker.FindProblems();
+        }
+
+        return _start.FindObstacle() is { } obstacle
+            ? [new(registered.Route, $"The worker cannot begin. {obstacle}", IsSevere: true)]
             : [new(registered.Route, "The worker waits for the application's start.", IsSevere: false)];
     }
 

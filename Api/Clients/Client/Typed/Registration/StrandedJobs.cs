@@ -62,7 +62,7 @@ internal sealed partial class StrandedJobs(IServiceProvider services) : Applicat
             {
                 await step(token).ConfigureAwait(false);
             }
-            catch (Exception failure) when (failure is TimeMachineException or NoRecordException)
+            catch (TimeMachineException failure)
             {
                 // The workers report an outage.
                 LogFailed(failure.Message);
@@ -107,7 +107,7 @@ internal sealed partial class StrandedJobs(IServiceProvider services) : Applicat
     /// <summary>The jobs of a job type are in a collection with the name of their route.</summary>
     private async Task SearchAsync(CancellationToken token)
     {
-        if (!services.GetServices<Declaration>().Any(static declared => declared.IsOfJobType))
+        if (!Declarations.Routes.Any(static declared => declared.JobType is not null))
         {
             return;
         }

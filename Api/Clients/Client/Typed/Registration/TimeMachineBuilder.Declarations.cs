@@ -23,18 +23,20 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddRoute(string id, RouteSpec route)
     {
         ArgumentNullException.ThrowIfNull(route);
-        return DeclareRoute(id, route, keepsDelivered: false);
+        return DeclareRoute(new(id, route));
     }
 
-    private TimeMachineBuilder DeclareRoute(string id, RouteSpec route, bool keepsDelivered)
+    private TimeMachineBuilder DeclareRoute(RouteDeclaration declaration)
     {
+        var route = declaration.Route;
+        _ = RestPath.Of(declaration.Id);
         if (route.Type != "pull")
         {
             ArgumentException.ThrowIfNullOrEmpty(route.WebhookUrl);
             Services.Configure<TimeMachineOptions>(static options => options.ReportExceptions ??= true);
         }
 
-        return Declare(Declaration.OfRoute(id, route, keepsDelivered));
+        return Declare(declaration);
     }
 
     private TimeMachineBuilder Declare(Declaration declaration)
@@ -52,7 +54,8 @@ public sealed partial class TimeMachineBuilder
     /// </summary>
     internal TimeMachineBuilder WithDeclarations()
     {
-        Services.AddHostedService<DeclarationWatch>().TryAddSingleton<Declarations>();
+        var now = TimeProvider.System.GetUtcNow();
+        Services.AddHostedService<DeclarationWatch>().TryAddSingleton(provider => new Declarations(provider, now));
         return this;
     }
 

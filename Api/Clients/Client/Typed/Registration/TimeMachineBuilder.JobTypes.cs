@@ -87,7 +87,7 @@ public sealed partial class TimeMachineBuilder
             throw new ArgumentException("The cluster creates notifications, so they take no Lane, Tags or Schedule.");
         }
 
-        DeclareRoute(name, route, keepsDelivered: true);
+        DeclareRoute(new(name, route) { JobType = typeof(TJob), IsNamed = options.Name is not null });
         handler.AddTo<TJob>(Services);
         Services.AddSingleton(new HandlerCheck(typeof(TJob), handler.FindProblems));
         NoteHandler<TJob>();
@@ -105,7 +105,7 @@ public sealed partial class TimeMachineBuilder
     {
         if (!Registered<ExclusiveRoute>().Any())
         {
-            DeclareRoute(ClusterLock.Home, RouteSpec.ForWorkers, keepsDelivered: false);
+            DeclareRoute(new(ClusterLock.Home, RouteSpec.ForWorkers));
         }
 
         Services.AddSingleton(new ExclusiveRoute(route, group));

@@ -28,30 +28,22 @@ public sealed partial class TimeMachineBuilder
         Services.AddSingleton(declared);
         var tags = spec.WithTags(recurrence.Tags).Tags;
         var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
-        return Declare(Declaration.OfSchedule(type.Collection, schedule) with
+        _ = RestPath.Of(type.Collection, id);
+        return Declare(new ScheduleDeclaration(type.Collection, id, WithFinalType)
         {
-            WithTypes = WithFinalType,
-            WarningsOf = FindWarnings,
+            IsOwn = isOwn,
+            FindWarning = () => Services.Any(static service => service.ServiceType == typeof(ISchedulingMiddleware))
+                ? ScheduleWarnings.NoMiddleware(typeof(T))
+                : null,
+            CheckAsync = (client, types, token) =>
+                new StoredJobs<T>(client, types.Of<T>()).RequireOwnScheduleAsync(id, token),
         });
 
-        IEnumerable<string> FindWarnings()
-        {
-            if (Services.Any(static service => service.ServiceType == typeof(ISchedulingMiddleware)))
-            {
-                yield return ScheduleWarnings.NoMiddleware(typeof(T));
-            }
-        }
-
-        Declaration WithFinalType(JobTypes types)
+        ScheduleSpec WithFinalType(JobTypes types)
         {
             var final = types.Of<T>();
             var meta = declared.MetaFor(final);
-            var lane = ScheduleLane.Checked(final.LaneOf?.Invoke(job), final, id);
-            return Declaration.OfSchedule(type.Collection, schedule with { Meta = meta, Lane = lane }) with
-            {
-                CheckAsync = (client, token) => new StoredJobs<T>(client, final).RequireOwnScheduleAsync(id, token),
-                IsOwnSchedule = isOwn,
-            };
+            return schedule with { Meta = meta, Lane = ScheduleLane.Checked(final.LaneOf?.Invoke(job), final, id) };
         }
     }
 }

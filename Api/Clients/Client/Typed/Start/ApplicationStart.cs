@@ -26,9 +26,12 @@ internal sealed partial class ApplicationStart(HostPurpose purpose, IServiceProv
     /// <summary>Whether the workers may take jobs.</summary>
     public bool IsReadyForJobs => HasStarted && WaitForFirstRound().IsCompleted;
 
-    /// <summary>After the start, waits for a limited time until the options that the code has removed are reset.
+    /// <summary>After the start, waits until a node has the declarations, and has reset the removed options.
     /// <see cref="DeclarationWatch"/> sets it if it runs rounds.</summary>
     public Func<Task> WaitForFirstRound { get; set; } = static () => Task.CompletedTask;
+
+    /// <summary>Returns why <see cref="WaitForFirstRound"/> does not end; null if nothing has failed.</summary>
+    public Func<string?> FindObstacle { get; set; } = static () => null;
 
     private bool HasStarted => !IsInspected && (!IsByHost || _lifetime!.ApplicationStarted.IsCancellationRequested);
 

@@ -1,0 +1,47 @@
+namespace TimeMachine.Client;
+
+/// <summary>A route that an application declares.</summary>
+/// <param name="Id">The route's id.</param>
+/// <param name="Route">The fields that each start sets.</param>
+internal sealed record RouteDeclaration(string Id, RouteSpec Route) : Declaration
+{
+    private const int SecretsMax = 2;
+
+    public override string Name => $"route '{Id}'";
+
+    /// <summary>The job type of <c>AddJobType</c>. Its new route keeps delivered jobs, unless it names that field.
+    /// </summary>
+    public Type? JobType { get; init; }
+
+    /// <summary>Whether the code has chosen the name of <see cref="JobType"/>.</summary>
+    public bool IsNamed { get; init; }
+
+    public DeclaredRoute ToBody(TimeMachineOptions options)
+    {
+        var takesSecrets = Route is { Secrets: null, Type: not "pull" } && options.WebhookSecrets.Count > 0;
+        var secrets = takesSecrets ? [.. options.WebhookSecrets.Take(SecretsMax)] : Route.Secrets;
+
+        // Several secrets in the settings announce a rotation. A single one may be outdated, and must not undo one.
+        var fields = Route with
+        {
+            Type = Route.Type ?? "REST",
+            IsPaused = null,
+            Secrets = options.WebhookSecrets.Count > 1 ? secrets : Route.Secrets,
+        };
+        var defaults = RouteSpec.Unchanged with
+        {
+            IsPaused = Route.IsPaused,
+            Secrets = secrets,
+            KeepDelivered = JobType is null ? null : true,
+        };
+        return new(Id, fields.ToJson(), defaults.ToJson(), JobType is null ? null : ClassOf(JobType), IsNamed);
+    }
+
+    /// <summary>Types of two programs can have the same full name, so this includes the assembly.</summary>
+    private static string ClassOf(Type type)
+    {
+        const int LengthMax = 256;
+        var name = $"{type}, {type.Assembly.GetName().Name}";
+        return name.Length <= LengthMax ? name : ApplicationIdentity.HashOf(name);
+    }
+}

@@ -1,0 +1,3 @@
+namespace TimeMachine.Clients.Tests.Deployments.Clinic;
+
+internal sealed record SendEmail;

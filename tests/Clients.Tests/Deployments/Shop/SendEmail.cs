@@ -1,0 +1,3 @@
+namespace TimeMachine.Clients.Tests.Deployments.Shop;
+
+internal sealed record SendEmail;
