@@ -182,6 +182,7 @@ internal sealed class Session(Terminal terminal) : IDisposable
             ("count", _) => ["exact", "cursor", "lanes"],
             ("lane", _) => ["fixed_limits"],
             ("operation", _) => ["action", "operations"],
+            ("application", _) => ["applications"],
             ("activity", _) => ["minutes", "points", "workers"],
             ("key" or "whoami", true) => ["scopes", "keys"],
             ("event", _) => ["events"],

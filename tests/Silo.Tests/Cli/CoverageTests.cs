@@ -31,12 +31,13 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
-    /// Only the console has links. A fill is completed only after a loss, as in <see cref="FillTests"/>.</summary>
+    /// Only the console has links, and only an application declares itself. A fill is completed only after a loss, as
+    /// in <see cref="FillTests"/>.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified",
-        "gatherCalls is never sent", "getLinks is never sent",
+        "gatherCalls is never sent", "getLinks is never sent", "declareApplication is never sent",
         "fillLosses offset_verified", "fillLosses complete",
     ];
 
@@ -45,7 +46,10 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     /// <summary>The script creates too few items for a second page of these lists.</summary>
     private static readonly string[] OnePage =
-        ["listRoutes", "listDatabases", "listSchedules", "listAllSchedules", "listCollections", "countByRoute"];
+    [
+        "listRoutes", "listDatabases", "listSchedules", "listAllSchedules", "listCollections", "countByRoute",
+        "listApplications",
+    ];
 
     private static readonly (int Status, string Line)[] Script =
     [
@@ -97,7 +101,7 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
             --keep-succeeded
             """),
         (0, "events shop --once --collection c --route hook --state dead --id-prefix a --tags a=1"),
-        (1, "events shop --cursor none"),
+        (1, "events shop --cursor none"), (0, "applications shop"),
         (0, "database get shop"), (0, "database list"), (0, "database list --undecided"),
         (1, "database delete shop --if-version 1"),
         (1, "database delete shop"), (0, "database delete empty"), (1, "cluster forget node1"),
