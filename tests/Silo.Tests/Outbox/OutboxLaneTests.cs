@@ -319,13 +319,19 @@ public class OutboxLaneTests(PostgresServer server) : IAsyncLifetime
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken token)
         {
+            // The host declares itself, which is no request of the outbox.
+            if (request.RequestUri!.Segments.Contains("application/"))
+            {
+                return await base.SendAsync(request, token);
+            }
+
             if (BeforeNext is { } before)
             {
                 BeforeNext = null;
                 await before();
             }
 
-            if (request.Content is not StringContent content || request.RequestUri!.Segments.Contains("timeouts"))
+            if (request.Content is not StringContent content || request.RequestUri.Segments.Contains("timeouts"))
             {
                 return await base.SendAsync(request, token);
             }

@@ -334,6 +334,12 @@ public class OutboxTests(PostgresServer server) : IAsyncLifetime
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken token)
         {
+            // The host declares itself, which is no request of the outbox.
+            if (request.RequestUri!.Segments.Contains("application/"))
+            {
+                return await base.SendAsync(request, token);
+            }
+
             if (Before.Count > 0 && Before.Remove(++_count, out var before))
             {
                 await before();
