@@ -119,7 +119,7 @@ internal sealed class DeclarationRun(DeclarationContext context)
 
     private void Show(DeclarationRecord record, List<WantedState> wanted)
     {
-        // An instance does not beat during its start, so after a long one the others have taken it for gone.
+        // An instance sends no heartbeat while it starts, so a long start may have removed it from the record.
         if (context.Instance.Phase == Phase.Started)
         {
             context.Codes.Join(record);

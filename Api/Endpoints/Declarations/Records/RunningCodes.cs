@@ -5,10 +5,10 @@ using TimeMachine.Api.Hosting;
 namespace TimeMachine.Api.Endpoints.Declarations;
 
 /// <summary>Keeps the record's list of the versions that run, on behalf of one instance.</summary>
-/// <remarks>While all instances have the same code, nothing is written. Otherwise each code raises its beat. A code is
-/// gone when its instances have stopped, a local node has seen their processes end, or its beat has stood still. The
-/// list of workers cannot tell that: it lacks the instances without workers, and a node forgets it at a restart.
-/// </remarks>
+/// <remarks>While all instances have the same code, nothing is written. Otherwise each version increases its heartbeat
+/// counter. A version has ended when its instances have stopped, a local node has seen their processes end, or its
+/// counter has not changed for 90 s. The list of workers cannot show that: it lacks the instances without workers, and
+/// a node forgets it at a restart.</remarks>
 internal sealed class RunningCodes
 {
     /// <summary>An instance beyond this limit is not listed. It lists its version again if all others leave.</summary>
@@ -55,7 +55,7 @@ internal sealed class RunningCodes
     public bool IsOnlyOneToDeclare(DeclarationRecord record, DeclaredKey key) =>
         !record.Codes.Exists(code => code.Id != Own.Id && code.Keys.Contains(key.Hash));
 
-    /// <summary>Lists a starting instance. Its code outranks all others.</summary>
+    /// <summary>Lists a starting instance. Its version gets the highest rank.</summary>
     public void Join(DeclarationRecord record)
     {
         Roles.Note(record, _instance, Own.Keys);
@@ -98,13 +98,13 @@ internal sealed class RunningCodes
 
     private RunningCode? OwnIn(DeclarationRecord record) => record.Codes.Find(code => code.Id == Own.Id);
 
-    /// <summary>A code that was wrongly taken for gone returns with the lowest rank, so two codes never take turns.
+    /// <summary>A version that was removed by mistake returns with the lowest rank, so two versions never alternate.
     /// </summary>
     private RunningCode Enlist(DeclarationRecord record)
     {
         if (OwnIn(record) is not { } own)
         {
-            // With the beat that the others have last seen, a code that returns would still look silent.
+            // With its previous counter, a version that returns would still look silent.
             var beat = RandomNumberGenerator.GetInt32(int.MaxValue);
             own = Own with { Build = _instance.Build, Beat = beat, Instances = [] };
             record.Codes.Insert(0, own);

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace TimeMachine.Api.Endpoints.Declarations;
 
-/// <summary>For how long one instance has seen the beat of each version stand still. The instance keeps this as a text
-/// between its requests, so any node can continue.</summary>
+/// <summary>How long the heartbeat counter of each version has been unchanged, as one instance has observed it. The
+/// instance keeps this as a text between its requests, so any node can continue.</summary>
 /// <remarks>Only the time between its successful requests counts. So neither a wrong clock nor an outage makes a
-/// running version look gone.</remarks>
+/// running version appear stopped.</remarks>
 internal sealed class Sightings(Dictionary<string, (long Beat, long SilentMs)> byCode)
 {
     /// <summary>Ignores what it cannot read, which only delays a removal.</summary>

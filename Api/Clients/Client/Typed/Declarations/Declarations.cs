@@ -13,7 +13,7 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
     /// <summary>An unreachable cluster delays a stop by at most this time.</summary>
     private static readonly TimeSpan LeaveWait = TimeSpan.FromSeconds(2);
 
-    /// <summary>After a longer start, another version may have started meanwhile, and must be outranked.</summary>
+    /// <summary>After a longer start, the instance declares again, because another version may have started.</summary>
     private static readonly TimeSpan SettledFor = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
