@@ -168,7 +168,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
             await declarations.WaitForRoutesAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        return [.. services.GetServices<Declaration>().OfType<RouteDeclaration>().Select(static route => route.Id)];
+        return [.. ImpliedRoute.AllOf(services.GetServices<Declaration>()).Select(static route => route.Id)];
     }
 
     /// <summary>A report has only the text of an exception, but a test may need the exception itself.</summary>

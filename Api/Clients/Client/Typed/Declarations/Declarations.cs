@@ -38,7 +38,7 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
     /// <param name="registeredAt">The machine's time before a local node starts.</param>
     public Declarations(IServiceProvider services, DateTimeOffset registeredAt)
     {
-        _routes = [.. services.GetServices<Declaration>().OfType<RouteDeclaration>()];
+        _routes = ImpliedRoute.AllOf(services.GetServices<Declaration>());
         _schedules = [.. services.GetServices<Declaration>().OfType<ScheduleDeclaration>()];
         _client = services.GetRequiredService<TimeMachineClient>();
         _types = services.GetRequiredService<JobTypes>();

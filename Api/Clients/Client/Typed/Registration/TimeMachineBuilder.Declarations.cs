@@ -26,6 +26,20 @@ public sealed partial class TimeMachineBuilder
         return DeclareRoute(new(id, route));
     }
 
+    /// <summary>Declares a pull route, unless the application does so before or after this call.</summary>
+    /// <param name="id">The route's id.</param>
+    /// <param name="takesDefaults">Whether the <see cref="JobDefaults"/> fill the fields that are left open.</param>
+    internal TimeMachineBuilder DeclareRouteIfUndeclared(string id, bool takesDefaults = false)
+    {
+        _ = RestPath.Of(id);
+        Services.AddSingleton<Declaration>(new ImpliedRoute(id, Complete)).AddHostedService<DeclarationService>();
+        return this;
+
+        RouteSpec Complete(RouteSpec route) => takesDefaults && Registered<JobDefaults>().FirstOrDefault() is { } all
+            ? all.ApplyTo(id, route)
+            : route;
+    }
+
     private TimeMachineBuilder DeclareRoute(RouteDeclaration declaration)
     {
         var route = declaration.Route;
