@@ -31,4 +31,8 @@ public sealed record Database([property: Id(0)] DatabaseSpec Record, [property: 
     /// <summary>The same for unknown jobs, including those in doubt.</summary>
     [Id(7)]
     public long? UnknownCount { get; init; }
+
+    /// <summary>The <see cref="ClusterView.Fingerprint"/> of its cluster; null in a list.</summary>
+    [Id(8)]
+    public string? Fingerprint { get; init; }
 }

@@ -4,6 +4,7 @@ using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.SystemGroup;
 using TimeMachine.Grains.Advice;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
@@ -19,6 +20,8 @@ namespace TimeMachine.Grains.Front;
 internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches, NodeServiceOptions node)
     : Grain, IDatabasesGrain
 {
+    private string Fingerprint => field ??= ClusterFingerprint.Of(node);
+
     public async Task<DatabaseReply> GetAsync(string name)
     {
         if (NameRules.Check("db", name) is { } error)
@@ -36,6 +39,7 @@ internal sealed class DatabasesGrain(ISystemGroup systemGroup, Searches searches
         {
             JobCount = use.Jobs,
             JobBytes = use.Bytes,
+            Fingerprint = Fingerprint,
         };
         return new DatabaseReply { Name = name, Version = database.Version, Database = database };
     }

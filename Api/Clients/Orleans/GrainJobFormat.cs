@@ -15,6 +15,7 @@ internal sealed class GrainJobFormat<T>(
     private const string BinaryMember = "orleans";
     private const string EnumsMember = "enums";
 
+    private readonly string? _deadlinePrefix = serviceId is null ? null : GrainNames.DeadlinePrefixOf(serviceId);
     private IReadOnlyList<string>? _jsonLosses;
 
     public override string? Owner => serviceId;
@@ -85,6 +86,23 @@ internal sealed class GrainJobFormat<T>(
         using var stored = JsonDocument.Parse(meta);
         var owner = Find(stored, ServiceMember)?.ToString();
         return string.IsNullOrEmpty(owner) || owner == serviceId ? null : owner;
+    }
+
+    public override bool MayBeOfOthers(string? id) => !IsDeadline(id);
+
+    /// <summary>Returns whether an id names this service and a grain, as those of <see cref="GrainDeadlines"/> do.
+    /// </summary>
+    public bool IsDeadline(string? id) =>
+        _deadlinePrefix is not null && id?.StartsWith(_deadlinePrefix, StringComparison.Ordinal) == true;
+
+    public override void RequireSameRecipient(string id, string storedMeta, string meta)
+    {
+        if (GrainOf(storedMeta) is { } other && other != GrainOf(meta))
+        {
+            throw new InvalidOperationException(
+                $"The id '{id}' belongs to the grain {other}, because all grains share the ids of a job type. "
+                + "Put the grain's key into the id, or call this.SetJobAsync, whose names are the grain's own.");
+        }
     }
 
     public override IEnumerable<string> FormsOf(string meta)
@@ -159,6 +177,12 @@ internal sealed class GrainJobFormat<T>(
         serviceId is null ? meta : With(meta, ServiceMember, JsonSerializer.Serialize(serviceId));
 
     private static string With(string meta, string name, string value) => $"{meta[..^1]},\"{name}\":{value}}}";
+
+    private static string? GrainOf(string meta)
+    {
+        using var stored = JsonDocument.Parse(meta);
+        return Find(stored, "grain")?.ToString();
+    }
 
     private static bool Has(string meta, string name)
     {

@@ -25,6 +25,7 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
         {
             NominalTime = context.NominalTime,
             Fence = context.Fence,
+            DeadlineCollection = IsDeadline(context.JobId) ? context.Collection : null,
             StoredTags = context.Tags.Count == 0 ? null : context.Tags.ToDictionary(),
             TraceParent = Activity.Current?.Id,
             TraceState = Activity.Current?.TraceStateString,
@@ -59,6 +60,9 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
         await ((Task)stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return stop.IsCompletedSuccessfully && await stop.ConfigureAwait(false);
     }
+
+    private bool IsDeadline(string id) =>
+        ((GrainJobFormat<T>)services.GetRequiredService<JobTypes>().Of<GrainJob<T>>().Format).IsDeadline(id);
 
     /// <summary>The grain's code decides, and not the job. So waiting jobs follow a grain that changes its interface.
     /// If only other silos have the grain's class, the known interfaces decide.</summary>

@@ -5,13 +5,11 @@ namespace TimeMachine.Orleans;
 /// <summary>Continues a job's trace in its grain, even if the application does not trace its grain calls.</summary>
 internal sealed class GrainJobTraces : IIncomingGrainCallFilter
 {
-    private const int AttemptIndex = 1;
     private static readonly ActivitySource Traces = new(JobWorker.TelemetryName);
 
     public Task Invoke(IIncomingGrainCallContext context) =>
         Traces.HasListeners()
-        && context.Request.GetArgumentCount() > AttemptIndex
-        && context.Request.GetArgument(AttemptIndex) is GrainJobAttempt attempt
+        && GrainJobAttempt.Of(context) is { } attempt
         && ActivityContext.TryParse(attempt.TraceParent, attempt.TraceState, isRemote: true, out var parent)
         && Activity.Current?.TraceId != parent.TraceId
             ? InvokeInTraceAsync(context, parent)

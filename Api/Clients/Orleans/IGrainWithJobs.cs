@@ -48,4 +48,15 @@ public sealed record GrainJobAttempt(string JobId, string WebhookId, int Number,
 
     [Id(3)]
     internal string? TraceState { get; init; }
+
+    /// <summary>The collection of a job that must not arrive once its grain has replaced it; otherwise null.</summary>
+    [Id(5)]
+    internal string? DeadlineCollection { get; init; }
+
+    /// <summary>Returns the attempt that a call passes to its grain; null if the call is no job.</summary>
+    internal static GrainJobAttempt? Of(IIncomingGrainCallContext call) =>
+        call.MethodName is nameof(IGrainJobHandler<>.HandleJobAsync) or nameof(IGrainWithJobs<>.ReceiveJobAsync)
+        && call.Request.GetArgumentCount() > 1
+            ? call.Request.GetArgument(1) as GrainJobAttempt
+            : null;
 }

@@ -6,14 +6,10 @@ namespace TimeMachine.Orleans;
 /// <summary>Knows the calls of jobs that the grains of a silo are running. Thread-safe.</summary>
 internal sealed class RunningGrainJobs : IIncomingGrainCallFilter
 {
-    private const int AttemptIndex = 1;
     private readonly ConcurrentDictionary<(string WebhookId, long Fence), IInvokable> _calls = new();
 
     public Task Invoke(IIncomingGrainCallContext context) =>
-        context.Request.GetArgumentCount() > AttemptIndex
-        && context.MethodName is nameof(IGrainJobHandler<>.HandleJobAsync) or nameof(IGrainWithJobs<>.ReceiveJobAsync)
-        && context.Request.GetArgument(AttemptIndex) is GrainJobAttempt attempt
-        && _calls.TryAdd((attempt.WebhookId, attempt.Fence), context.Request)
+        GrainJobAttempt.Of(context) is { } attempt && _calls.TryAdd((attempt.WebhookId, attempt.Fence), context.Request)
             ? InvokeAddedAsync(context, attempt)
             : context.Invoke();
 

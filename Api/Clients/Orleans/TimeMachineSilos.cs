@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Orleans;
 
@@ -7,10 +8,20 @@ namespace TimeMachine.Orleans;
 public static partial class TimeMachineSilos
 {
     /// <summary>A job mostly waits for its grain, so a silo runs more of them than other workers do.</summary>
-    private static readonly WorkerOptions Worker = new() { Slots = 128 };
+    private static readonly WorkerOptions Worker = new() { SlotsIfUnset = 128 };
 
-    /// <summary>Gives the grains an <see cref="IJobScheduler"/>, and runs a worker on <see cref="GrainJobs.Route"/>.
-    /// </summary>
+    /// <summary>Gives the grains an <see cref="IJobScheduler"/>, with the settings from the section <c>TimeMachine</c>.
+    /// It declares the route <see cref="GrainJobs.Route"/>, and runs a worker on it.</summary>
+    /// <remarks>The silo does not start if another silo of its cluster uses another store or database.</remarks>
+    /// <param name="silo">The application's silo.</param>
+    /// <param name="worker">The settings of the worker of each route. Default: 128 slots.</param>
+    public static TimeMachineBuilder AddTimeMachine(this ISiloBuilder silo, WorkerOptions? worker = null)
+    {
+        ArgumentNullException.ThrowIfNull(silo);
+        return AddTo(silo, worker, silo.Services.AddTimeMachine());
+    }
+
+    /// <inheritdoc cref="AddTimeMachine(ISiloBuilder, WorkerOptions)"/>
     /// <param name="silo">The application's silo.</param>
     /// <param name="section">The client's settings, such as <c>Urls</c> and <c>ApiKey</c>.</param>
     /// <param name="worker">The settings of the worker of each route. Default: 128 slots.</param>
@@ -18,10 +29,32 @@ public static partial class TimeMachineSilos
         this ISiloBuilder silo, IConfiguration section, WorkerOptions? worker = null)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().Services
+        return AddTo(silo, worker, silo.Services.AddTimeMachine(section));
+    }
+
+    private static TimeMachineBuilder AddTo(ISiloBuilder silo, WorkerOptions? worker, TimeMachineBuilder builder)
+    {
+        // These come first, so that all settings of the application replace them.
+        silo.Services.Insert(
+            0,
+            ServiceDescriptor.Singleton<IConfigureOptions<TimeMachineOptions>>(
+                new ConfigureOptions<TimeMachineOptions>(ShortenWaits)));
+        var workers = new SiloWorkers(worker is null ? Worker : worker with { SlotsIfUnset = Worker.Slots });
+        silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().AddGrainService<StoreService>().Services
+            .AddSingleton(workers)
             .AddSingleton<RunningGrainJobs>()
-            .AddSingleton<IIncomingGrainCallFilter>(static services => services.GetRequiredService<RunningGrainJobs>());
-        var workers = new SiloWorkers(worker ?? Worker);
-        return silo.Services.AddSingleton(workers).AddTimeMachine(section).AddWorker(GrainJobs.Route, workers.Options);
+            .AddSingleton<IIncomingGrainCallFilter>(static services => services.GetRequiredService<RunningGrainJobs>())
+            .AddSingleton<IIncomingGrainCallFilter, ReplacedDeadlines>()
+            .AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StoreCheck>();
+        return builder.DeclareRouteIfUndeclared(GrainJobs.Route, takesDefaults: true)
+            .AddWorker(GrainJobs.Route, workers.Options);
+    }
+
+    /// <summary>Orleans gives a grain 30 s. Its caller must get our error before that, even if three nodes hang.
+    /// </summary>
+    private static void ShortenWaits(TimeMachineOptions options)
+    {
+        options.RetryFor = TimeSpan.FromSeconds(10);
+        options.TryTimeout = TimeSpan.FromSeconds(5);
     }
 }

@@ -24,6 +24,12 @@ internal sealed class DatabaseResponse : DatabaseLimits, IVersioned
     /// <summary>The version of the limits. Each change increases it. 0 if no limits were set.</summary>
     [JsonPropertyOrder(1)]
     public long Version => _database.Version;
+
+    /// <summary>The same as the cluster's <c>fingerprint</c>, for a key that may only read this database. Absent in
+    /// lists.</summary>
+    /// <example>3fa85f64</example>
+    [JsonPropertyOrder(1)]
+    public string? Fingerprint => _database.Fingerprint;
 }
 
 /// <summary>The present usage.</summary>

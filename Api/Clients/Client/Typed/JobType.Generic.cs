@@ -132,6 +132,7 @@ public sealed class JobType<T> : JobType
         return new JobType<T>(Collection, Route, Json, _tags)
         {
             Losses = losses,
+            NewerTag = NewerTag,
             FormerCollections = [.. formers.Select(static former => former.Name)],
             Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
             LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,

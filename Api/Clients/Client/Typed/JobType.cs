@@ -21,6 +21,9 @@ public abstract class JobType
     /// <summary>The services of the application; null during the registration.</summary>
     internal IServiceProvider? Services { get; private protected init; }
 
+    /// <summary>A tag that each job gets, but that those of earlier releases lack; null for none.</summary>
+    internal string? NewerTag { get; init; }
+
     /// <summary>The collections that may still have waiting jobs of this type.</summary>
     internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
 

@@ -26,10 +26,13 @@ public sealed class JobTypes
 
     /// <summary>Returns the registration of a type.</summary>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
-    public JobType<T> Of<T>() => (JobType<T>?)_byType.GetValueOrDefault(typeof(T))
+    public JobType<T> Of<T>() => Find<T>()
         ?? throw new InvalidOperationException(
             $"{typeof(T).Name} is not a job type. After AddTimeMachine(...), call AddJobType with its handler, or "
             + $"AddJob<{typeof(T).Name}>(...).");
+
+    /// <summary>Returns the registration of a type; null if there is none.</summary>
+    internal JobType<T>? Find<T>() => (JobType<T>?)_byType.GetValueOrDefault(typeof(T));
 
     /// <summary>Returns the type of a current or former collection; null if there is none.</summary>
     internal JobType? Find(string collection) => _byCollection.GetValueOrDefault(collection);

@@ -29,7 +29,7 @@ public sealed record WorkerOptions
     private TimeSpan? _renewal;
 
     /// <summary>How many jobs run at once: 1 to 10,000. Default: 16.</summary>
-    public int Slots { get => _slots ?? SlotsDefault; init => _slots = value; }
+    public int Slots { get => _slots ?? SlotsIfUnset; init => _slots = value; }
 
     /// <summary>The name under which operators see the worker. Default: the machine's name and the process id.
     /// </summary>
@@ -60,6 +60,9 @@ public sealed record WorkerOptions
     /// <summary>Gets the same messages as <see cref="OnError"/>, and a scope around each job. A worker inside an
     /// application uses that application's log by default.</summary>
     public ILogger? Logger { get; init; }
+
+    /// <summary>A package's default, which the application's defaults replace.</summary>
+    internal int SlotsIfUnset { get; init; } = SlotsDefault;
 
     internal IMeterFactory? Meters { get; init; }
 

@@ -20,7 +20,7 @@ internal class LocalGrains : DispatchProxy
         TNode node, WorkerRoster workers, RecordingSender sender, RouteSeal seal, TimeProvider time)
         where TNode : IVNodes, ISystemGroup, IPolls, IWatches, INode, INodes
     {
-        var options = new NodeServiceOptions { Node = new NodeSettings() };
+        var options = new NodeServiceOptions { Node = new NodeSettings(), ClusterIdentity = $"{Guid.NewGuid()}" };
         options.Webhooks.Cluster = RecordingSender.Cluster;
         var jobs = new NodeJobs(node, options, time);
         var (tests, searches) = (new RouteTests(time), new Searches(node, time));

@@ -69,7 +69,11 @@ public sealed partial class JobsClient
     /// <remarks>During an attempt of the old job, it works like <see cref="DebounceAsync"/>, and fails with E005 only
     /// if the job has another route. A job that is set by its full id stays in its lane.</remarks>
     /// <exception cref="JsonException">The data is not JSON.</exception>
-    public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default)
+    public Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default) =>
+        SetAsync(job, condition: null, cancellationToken);
+
+    /// <summary>Sets a timer. With a condition, it makes only one try.</summary>
+    internal async Task<SetOutcome> SetAsync(JobSpec job, ChangeOptions? condition, CancellationToken cancellationToken)
     {
         job = await WithStoredLaneAsync(job, cancellationToken).ConfigureAwait(false);
         var request = PutOf(job, null) with { IsSet = true };
@@ -78,7 +82,8 @@ public sealed partial class JobsClient
         {
             try
             {
-                var put = await ChangeAsync(request with { Options = new() { IfVersion = version } }, cancellationToken)
+                var options = condition ?? new() { IfVersion = version };
+                var put = await ChangeAsync(request with { Options = options }, cancellationToken)
                     .ConfigureAwait(false);
                 return put.IsCreated ? SetOutcome.Created
                     : put.EarlierAttempts > 0 ? SetOutcome.ReplacedAfterAttempt
@@ -91,7 +96,8 @@ public sealed partial class JobsClient
                 return SetOutcome.ReplacedWhileRunning;
             }
             catch (TimeMachineException refusal)
-                when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch && tryCount < SetTriesMax)
+                when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch
+                    && condition is null && tryCount < SetTriesMax)
             {
                 version = refusal.Code == RequestError.TooLate ? refusal.Error.Details?.Version : null;
             }

@@ -69,6 +69,15 @@ internal class JobFormat<T>(JsonTypeInfo<T> json, JobDataReport report)
     /// <summary>Returns the service that owns a job, if it is not <see cref="Owner"/>; otherwise null.</summary>
     public virtual string? FindOtherOwner(string? meta) => null;
 
+    /// <summary>Returns whether the job with an id may belong to another service or recipient.</summary>
+    public virtual bool MayBeOfOthers(string? id) => false;
+
+    /// <summary>Checks that a job or a schedule may replace the stored one with its id.</summary>
+    /// <exception cref="InvalidOperationException">The stored one is for another recipient.</exception>
+    public virtual void RequireSameRecipient(string id, string storedMeta, string meta)
+    {
+    }
+
     /// <summary>Returns the metas with which other releases and processes store the same job. They may repeat.
     /// </summary>
     public virtual IEnumerable<string> FormsOf(string meta)

@@ -12,7 +12,7 @@ internal static class RepeatedCreate
     /// <exception cref="TimeMachineException">As for one create.</exception>
     public static async Task<JobChange> SendAsync(JobType? type, JobSpec job, Func<JobSpec, Task<JobChange>> create)
     {
-        using var otherForms = (type?.OtherFormsOf(job.Meta) ?? []).GetEnumerator();
+        using var otherForms = (type is null ? [] : OtherFormsOf(type, job)).GetEnumerator();
         while (true)
         {
             try
@@ -21,14 +21,27 @@ internal static class RepeatedCreate
             }
             catch (TimeMachineException refusal) when (HasOtherContent(refusal.Error) && otherForms.MoveNext())
             {
-                job = job with { Meta = otherForms.Current };
+                job = otherForms.Current;
             }
         }
     }
 
     /// <summary>Returns whether a refused job may be stored in another form.</summary>
     public static bool MayMatch(JobType type, JobSpec job, RequestError? error) =>
-        HasOtherContent(error) && type.OtherFormsOf(job.Meta).Any();
+        HasOtherContent(error) && OtherFormsOf(type, job).Any();
+
+    private static IEnumerable<JobSpec> OtherFormsOf(JobType type, JobSpec job)
+    {
+        var others = type.OtherFormsOf(job.Meta).Select(meta => job with { Meta = meta });
+        return type.NewerTag is null ? others : others.Concat(others.Prepend(job).Select(WithoutNewerTag));
+
+        JobSpec WithoutNewerTag(JobSpec form)
+        {
+            var tags = TagsConverter.Copy(form.Tags);
+            tags.Remove(type.NewerTag);
+            return form with { Tags = tags.Count == 0 ? null : tags };
+        }
+    }
 
     private static bool HasOtherContent(RequestError? error) =>
         error is { Code: RequestError.JobExists, Details.SameContent: false };

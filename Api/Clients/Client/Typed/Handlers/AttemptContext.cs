@@ -36,6 +36,9 @@ public sealed class AttemptContext
     /// handler that has read another value succeeds only by returning <c>Done</c>.</summary>
     public JobStopReason StopReason => Held?.NoticeStop() ?? JobStopReason.None;
 
+    /// <summary>The job's collection; null for a webhook.</summary>
+    internal string? Collection { get; init; }
+
     internal HeldJob? Held { get; init; }
 
     /// <inheritdoc cref="PulledJob.ReportProgress"/>

@@ -53,6 +53,7 @@ internal static class TypedHandlers
     private static AttemptContext ContextOf(PulledJob job) => new()
     {
         JobId = job.Id,
+        Collection = job.Collection,
         WebhookId = job.WebhookId,
         Attempt = job.Attempt,
         TriggerTime = job.TriggerTime,

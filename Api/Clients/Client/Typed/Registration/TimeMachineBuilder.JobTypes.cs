@@ -75,22 +75,29 @@ public sealed partial class TimeMachineBuilder
     private TimeMachineBuilder AddWithHandler<TJob>(HandlerMethod handler, JobTypeOptions<TJob> options)
     {
         var name = options.Name ?? JobTypeNames.Of(typeof(TJob));
-        var route = WithDefaults(name, options.ToRoute());
-        var group = options.Exclusive is { } exclusive ? GroupOf(exclusive, route) : null;
         RequireFreeName(name, typeof(TJob));
         if (typeof(TJob) != typeof(JobNotification))
         {
-            AddJobs(name, options);
+            var json = JsonOf<TJob>();
+            AddJobs(new JobType<TJob>(name, name, json, options.Tags) { Losses = TypeLosses.Find(json) }, options);
         }
         else if (options is not { Lane: null, Tags: null, Schedule: null })
         {
             throw new ArgumentException("The cluster creates notifications, so they take no Lane, Tags or Schedule.");
         }
 
-        DeclareRoute(new(name, route) { JobType = typeof(TJob), IsNamed = options.Name is not null });
         handler.AddTo<TJob>(Services);
         Services.AddSingleton(new HandlerCheck(typeof(TJob), handler.FindProblems));
         NoteHandler<TJob>();
+        return AddOwnRoute(name, options);
+    }
+
+    /// <summary>Declares the route of a job type, and runs its worker.</summary>
+    internal TimeMachineBuilder AddOwnRoute<TJob>(string name, JobTypeOptions<TJob> options)
+    {
+        var route = WithDefaults(name, options.ToRoute());
+        var group = options.Exclusive is { } exclusive ? GroupOf(exclusive, route) : null;
+        DeclareRoute(new(name, route) { JobType = typeof(TJob), IsNamed = options.Name is not null });
         var worker = options.Worker ?? new();
         if (group is not null)
         {
@@ -121,12 +128,10 @@ public sealed partial class TimeMachineBuilder
         return Registered<ExclusiveRoute>().FirstOrDefault(other => other.Group.Name == name)?.Group ?? new(name);
     }
 
-    [RequiresUnreferencedCode(HandlerMethod.UsesReflection)]
-    [RequiresDynamicCode(HandlerMethod.UsesReflection)]
-    private void AddJobs<TJob>(string name, JobTypeOptions<TJob> options)
+    /// <summary>Registers a job type with its lane and its schedule.</summary>
+    internal void AddJobs<TJob>(JobType<TJob> type, JobTypeOptions<TJob> options)
     {
-        var json = JsonOf<TJob>();
-        Add(new JobType<TJob>(name, name, json, options.Tags) { Losses = TypeLosses.Find(json) });
+        Add(type);
         if (options.Lane is { } lane)
         {
             AddLane(lane);
@@ -134,7 +139,7 @@ public sealed partial class TimeMachineBuilder
 
         if (options.Schedule is { } schedule)
         {
-            var id = options.Lane?.Invoke(schedule.Job)?.Key ?? name;
+            var id = options.Lane?.Invoke(schedule.Job)?.Key ?? type.Collection;
             DeclareSchedule(schedule.Job, schedule.Recurrence, id, isOwn: true);
         }
     }

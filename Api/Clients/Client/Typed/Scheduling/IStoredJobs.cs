@@ -7,8 +7,8 @@ internal interface IStoredJobs
 
     public BatchJob ToBatchJob(JobSpec job);
 
-    public Task<TResult> ChangeAsync<TResult>(
-        string? id, Func<JobsClient, Task<TResult>> change, CancellationToken token);
+    public Task<TResult> WriteAsync<TResult>(
+        JobSpec job, Func<JobsClient, ChangeOptions?, Task<TResult>> write, CancellationToken token);
 
     public Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token);
 }

@@ -40,7 +40,8 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
         var spec = specs.Create(job, options);
-        return Of(job).ChangeAsync(spec.Id, jobs => jobs.PutAsync(spec, null, cancellationToken), cancellationToken);
+        return Of(job).WriteAsync(
+            spec, (jobs, condition) => jobs.PutAsync(spec, condition, cancellationToken), cancellationToken);
     }
 
     public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -76,7 +77,8 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
         var spec = specs.Create(job, options);
-        return Of(job).ChangeAsync(spec.Id, jobs => jobs.SetAsync(spec, cancellationToken), cancellationToken);
+        return Of(job).WriteAsync(
+            spec, (jobs, condition) => jobs.SetAsync(spec, condition, cancellationToken), cancellationToken);
     }
 
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -109,8 +111,10 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     {
         ArgumentException.ThrowIfNullOrEmpty(options?.Id);
         var spec = specs.Create(job, options);
-        return Of(job).ChangeAsync(
-            spec.Id, jobs => jobs.DebounceAsync(spec, waitMax, null, cancellationToken), cancellationToken);
+        return Of(job).WriteAsync(
+            spec,
+            (jobs, condition) => jobs.DebounceAsync(spec, waitMax, condition, cancellationToken),
+            cancellationToken);
     }
 
     public Task<bool> EnqueueAsync<T>(T job, string id, CancellationToken cancellationToken) =>
@@ -127,9 +131,18 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
             return false;
         }
 
-        return await Stored(type)
-            .ChangeAsync(spec.Id, jobs => jobs.EnqueueAsync(spec, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        return await Stored(type).WriteAsync(spec, WriteAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task<bool> WriteAsync(JobsClient jobs, ChangeOptions? condition)
+        {
+            if (condition is null)
+            {
+                return await jobs.EnqueueAsync(spec, cancellationToken).ConfigureAwait(false);
+            }
+
+            await jobs.PutAsync(spec, condition, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
     }
 
     public Task<JobChange> GiveUpAsync<T>(string id, CancellationToken cancellationToken) =>

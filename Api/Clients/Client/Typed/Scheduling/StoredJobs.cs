@@ -5,6 +5,8 @@ namespace TimeMachine.Client;
 /// <remarks>A key without the scope <c>read</c> can still change jobs. Their owner is then not checked.</remarks>
 internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) : IStoredJobs
 {
+    private const int TriesMax = 8;
+
     private IEnumerable<JobsClient> OwnCollections =>
         type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name).ByFullId);
 
@@ -47,26 +49,65 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
     /// <summary>Changes a job in the collection that has it.</summary>
     /// <exception cref="InvalidOperationException">The job belongs to another service.</exception>
     public async Task<TResult> ChangeAsync<TResult>(
-        string? id, Func<JobsClient, Task<TResult>> change, CancellationToken token)
+        string id, Func<JobsClient, Task<TResult>> change, CancellationToken token)
     {
-        var (jobs, job) = await LocateAsync(id!, token).ConfigureAwait(false);
-        RequireOwn(id!, job?.Meta);
+        var (jobs, job) = await LocateAsync(id, token).ConfigureAwait(false);
+        RequireOwn(id, job?.Meta);
         try
         {
             return await change(jobs).ConfigureAwait(false);
         }
         catch (TimeMachineException miss) when (miss.Code is RequestError.JobNotFound or RequestError.Finished)
         {
-            await RequireNoneInLanesAsync(id!, miss.Code == RequestError.JobNotFound, token).ConfigureAwait(false);
+            await RequireNoneInLanesAsync(id, miss.Code == RequestError.JobNotFound, token).ConfigureAwait(false);
             throw;
         }
     }
 
-    /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
+    /// <summary>Stores a job that may replace another one. If others may use its id too, a free id is taken only on
+    /// the condition that it is still free.</summary>
+    /// <exception cref="InvalidOperationException">The id belongs to another service or recipient.</exception>
+    public async Task<TResult> WriteAsync<TResult>(
+        JobSpec job, Func<JobsClient, ChangeOptions?, Task<TResult>> write, CancellationToken token)
+    {
+        for (var tryCount = 1; ; tryCount++)
+        {
+            var (jobs, stored) = await LocateAsync(job.Id!, token).ConfigureAwait(false);
+            RequireOwn(job.Id!, stored?.Meta);
+            var condition = type.Format.MayBeOfOthers(job.Id) ? ConditionOf(job, stored, tryCount) : null;
+            try
+            {
+                return await write(jobs, condition).ConfigureAwait(false);
+            }
+            catch (TimeMachineException refusal)
+                when (refusal.Code == RequestError.VersionMismatch && condition is not null && tryCount < TriesMax)
+            {
+                continue;
+            }
+        }
+    }
+
+    /// <exception cref="InvalidOperationException">The schedule belongs to another service or recipient.</exception>
     public async Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token)
     {
-        await RequireOwnScheduleAsync(schedule.Id, token).ConfigureAwait(false);
-        return await client.Schedules(type.Collection).PutAsync(schedule, null, token).ConfigureAwait(false);
+        var schedules = client.Schedules(type.Collection);
+        if (!type.Format.MayBeOfOthers(schedule.Id))
+        {
+            return await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
+        }
+
+        var created = await RestReads.OrNullAsync(
+            RequestError.VersionMismatch, () => schedules.PutAsync(schedule, new() { IfAbsent = true }, token))
+            .ConfigureAwait(false);
+        if (created is null
+            && await RestReads.IfAllowedAsync(() => schedules.GetAsync(schedule.Id, token)).ConfigureAwait(false)
+                is { } stored)
+        {
+            RequireOwn(schedule.Id, stored.Meta);
+            type.Format.RequireSameRecipient(schedule.Id, stored.Meta, schedule.Meta);
+        }
+
+        return created ?? await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
     }
 
     /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
@@ -148,6 +189,21 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
     }
 
+    /// <summary>If the id was taken, but no job is found, the key may not read it.</summary>
+    private ChangeOptions? ConditionOf(JobSpec job, Job? stored, int tryCount)
+    {
+        switch (stored)
+        {
+            case null:
+                return tryCount == 1 ? new() { IfAbsent = true } : null;
+            case { State: JobState.Succeeded or JobState.Cancelled or JobState.Expired }:
+                return new() { IfVersion = stored.Version };
+            default:
+                type.Format.RequireSameRecipient(job.Id!, stored.Meta!, job.Meta);
+                return null;
+        }
+    }
+
     private async Task<BatchResult> MendAsync(JobSpec job, BatchResult result, CancellationToken token) =>
         RepeatedCreate.MayMatch(type, job, result.Error)
             ? await TryCreateAsync(job, token).ConfigureAwait(false)
@@ -174,9 +230,9 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
 
         var home = HomeOf(id);
-        return type.Format.Owner is null
-            ? (home, null)
-            : (home, await RestReads.IfAllowedAsync(() => home.GetAsync(id, token)).ConfigureAwait(false));
+        return type.Format.MayBeOfOthers(id)
+            ? (home, await RestReads.IfAllowedAsync(() => home.GetAsync(id, token)).ConfigureAwait(false))
+            : (home, null);
     }
 
     private async Task<(JobsClient Jobs, Job? Job)> FindAsync(string id, CancellationToken token)

@@ -1,0 +1,84 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace TimeMachine.Orleans;
+
+/// <summary>The deadlines of a grain: jobs that it sets for itself, one for each type and name.</summary>
+/// <remarks>Each method throws <see cref="TimeMachineException"/> if its request fails, and
+/// <see cref="InvalidOperationException"/> if the type is not registered or has lanes, or if the grain does not
+/// receive it.</remarks>
+public static class GrainDeadlines
+{
+    /// <summary>Sets or moves a deadline. The grain no longer receives the earlier job, even if that is already on its
+    /// way or waits for a retry.</summary>
+    /// <param name="grain"><c>this</c>.</param>
+    /// <param name="job">What the grain receives.</param>
+    /// <param name="at">When it is due. A past time means now.</param>
+    /// <param name="name">Tells several deadlines of one type apart. Other grains can use the same name.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public static Task SetJobAsync<T>(
+        this IGrainBase grain,
+        T job,
+        DateTimeOffset at,
+        string? name = null,
+        CancellationToken cancellationToken = default) =>
+        JobsOf(grain).SetAsync(grain.GrainContext.GrainId.JobFor(job), at, IdOf<T>(grain, name), cancellationToken);
+
+    /// <summary>Sets or moves a deadline that is due after a delay. The rules are those of the overload with a time.
+    /// </summary>
+    public static Task SetJobAsync<T>(
+        this IGrainBase grain,
+        T job,
+        TimeSpan after,
+        string? name = null,
+        CancellationToken cancellationToken = default) =>
+        JobsOf(grain).SetAsync(grain.GrainContext.GrainId.JobFor(job), after, IdOf<T>(grain, name), cancellationToken);
+
+    /// <summary>Cancels a deadline. The grain no longer receives its job, even if that is already on its way.</summary>
+    /// <returns>False if the deadline was not set, or has finished.</returns>
+    public static async Task<bool> CancelJobAsync<T>(
+        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default) =>
+        await JobsOf(grain).CancelAsync<GrainJob<T>>(IdOf<T>(grain, name), cancellationToken).ConfigureAwait(false)
+            is CancelOutcome.Won or CancelOutcome.Stopped;
+
+    /// <summary>Returns when a deadline is or was due; null if it was not set, or has finished.</summary>
+    public static async Task<DateTimeOffset?> GetJobTimeAsync<T>(
+        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default) =>
+        await JobsOf(grain).GetAsync<GrainJob<T>>(IdOf<T>(grain, name), cancellationToken).ConfigureAwait(false)
+            switch
+        {
+            { Details.Successor: { } next } => next.TriggerTime,
+            { Details: { IsStopped: false } job } when job.State.IsUnfinished() => job.TriggerTime,
+            _ => null,
+        };
+
+    /// <summary>Returns a filter for all jobs of a grain, for <see cref="IJobScheduler.SearchAsync"/>.</summary>
+    public static JobSearch JobsOfGrain(this GrainId grain) =>
+        JobSearch.ByTag(GrainNames.GrainTag, GrainNames.TagOf($"{grain}"));
+
+    private static IJobScheduler JobsOf(IGrainBase grain)
+    {
+        ArgumentNullException.ThrowIfNull(grain);
+        return grain.GrainContext.ActivationServices.GetService<IJobScheduler>()
+            ?? throw new InvalidOperationException("The silo has no scheduler. Call silo.AddTimeMachine().");
+    }
+
+    private static string IdOf<T>(IGrainBase grain, string? name)
+    {
+        var context = grain.GrainContext;
+        var types = context.ActivationServices.GetRequiredService<JobTypes>();
+        var type = types.Find<GrainJob<T>>();
+        var problem = type switch
+        {
+            null => $"Call AddGrainJob<{typeof(T).Name}>() after silo.AddTimeMachine().",
+            { Format.Owner: null } => "Register it with the result of silo.AddTimeMachine().",
+            { LaneOf: not null } => "Its lane is a part of its id. Schedule it with IJobScheduler and JobFor.",
+            _ when grain is not (IGrainWithJobs<T> or IGrainJobHandler<T>) =>
+                $"Implement IGrainWithJobs<{typeof(T).Name}> in {grain.GetType().Name}.",
+            _ => null,
+        };
+        return problem is null
+            ? GrainNames.DeadlinePrefixOf(type!.Format.Owner!) + GrainNames.PrefixOf(context.GrainId)
+                + GrainNames.PartOf(name ?? "")
+            : throw new InvalidOperationException($"{typeof(T).Name} cannot be a deadline of this grain. {problem}");
+    }
+}
