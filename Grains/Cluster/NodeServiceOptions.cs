@@ -37,6 +37,10 @@ public sealed record NodeServiceOptions
     /// <summary>The purpose for which the node was started.</summary>
     public NodeUse Use { get; init; }
 
+    /// <summary>Returns whether the application that has started the node holds its schedules; null for never.
+    /// </summary>
+    public Func<bool>? AreSchedulesHeld { get; init; }
+
     /// <summary>The address of the node's REST interface, shown in the cluster view; empty if it has none.</summary>
     public string RestAddress { get; init; } = "";
 

@@ -201,6 +201,7 @@ internal sealed partial class NodeOpener(
                 Databases = options.DatabaseDefaults.ToDefaults(options.DatabaseMaxima),
                 TimeZones = options.TimeZones,
                 WorkerProcesses = _processes,
+                AreSchedulesHeld = options.AreSchedulesHeld,
                 Checkpoints = options.Checkpoints.ToOptions(),
                 Scrub = options.JobStore.ToScrubOptions(),
                 Trigger = new TriggerOptions

@@ -39,6 +39,10 @@ public sealed record NodeOptions
     /// <summary>The processes of the workers beside a local node; null for any other node.</summary>
     public IWorkerProcesses? WorkerProcesses { get; init; }
 
+    /// <summary>Returns whether schedules must create no jobs for now. A local node holds them while its application
+    /// starts, because the new code may have removed some. Null for any other node.</summary>
+    public Func<bool>? AreSchedulesHeld { get; init; }
+
     /// <summary>Whether the monotonic clock skips idle time, as in a test server. A long gap between two turns is then
     /// no stall, and counts against leases.</summary>
     public bool SkipsTime { get; init; }

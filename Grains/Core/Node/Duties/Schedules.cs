@@ -121,7 +121,8 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
     private MonoMs RunRound(LedSchedules led, MonoMs now, NodeOutput output)
     {
         const int BlockedRetryMs = 100;
-        if (!Node.Clock.TryNow(led.Group, now, out var time) || Node.Room.IsFull(led.Group, now))
+        if (Node.Options.AreSchedulesHeld?.Invoke() == true
+            || !Node.Clock.TryNow(led.Group, now, out var time) || Node.Room.IsFull(led.Group, now))
         {
             return now + BlockedRetryMs;
         }
