@@ -15,6 +15,7 @@ try
 {
     var settings = SettingsReader.Read(args);
     settings.Use = parent?.Use ?? default;
+    settings.AreSchedulesHeld = parent is null ? null : parent.HoldsSchedules;
     using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
     SettingsLog.WriteWarnings(settings, logger);

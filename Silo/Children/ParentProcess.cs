@@ -3,17 +3,20 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Silo.Children;
 
-/// <summary>The application or <c>tm</c> that has started this node, and holds the pipe of its standard input. A byte
-/// in that pipe stops the node gracefully. The pipe closes however the parent ends, and the node then ends at once.
-/// </summary>
+/// <summary>The application or <c>tm</c> that has started this node, and holds the pipe of its standard input. The
+/// byte <c>s</c> in that pipe lets the schedules run, and any other one stops the node gracefully. The pipe closes
+/// however the parent ends, and the node then ends at once.</summary>
 internal sealed class ParentProcess
 {
     private const string Option = "--parent";
+
+    private volatile bool _holdsSchedules;
 
     private ParentProcess(NodeUse use, CancellationToken stopRequest)
     {
         Use = use;
         StopRequest = stopRequest;
+        _holdsSchedules = use == NodeUse.Alone;
     }
 
     public NodeUse Use { get; }
@@ -32,8 +35,9 @@ internal sealed class ParentProcess
 
         args = rest;
         var stop = new CancellationTokenSource();
-        new Thread(() => ReadPipe(stop)) { IsBackground = true, Name = "parent" }.Start();
-        return new ParentProcess(use, stop.Token);
+        var parent = new ParentProcess(use, stop.Token);
+        new Thread(() => parent.ReadPipe(stop)) { IsBackground = true, Name = "parent" }.Start();
+        return parent;
     }
 
     /// <summary>Tells the parent that the REST port is this node's, so that it can send the API key there.</summary>
@@ -43,13 +47,23 @@ internal sealed class ParentProcess
     /// workers then need the node while they stop.</summary>
     public static void ReportSignal() => Console.WriteLine("parent: signal");
 
-    private static void ReadPipe(CancellationTokenSource stop)
+    /// <summary>Returns whether the parent is an application that may still remove schedules at its start.</summary>
+    public bool HoldsSchedules() => _holdsSchedules;
+
+    private void ReadPipe(CancellationTokenSource stop)
     {
         using var pipe = Console.OpenStandardInput();
-        while (pipe.ReadByte() >= 0)
+        while (pipe.ReadByte() is >= 0 and var request)
         {
-            // This thread must go on reading, so the stop does not run on it.
-            stop.CancelAfter(1);
+            if (request == 's')
+            {
+                _holdsSchedules = false;
+            }
+            else
+            {
+                // This thread must go on reading, so the stop does not run on it.
+                stop.CancelAfter(1);
+            }
         }
 
         // All acknowledged changes are on disk, and the parent's successor may be waiting for the directory.

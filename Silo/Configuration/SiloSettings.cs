@@ -49,6 +49,9 @@ public sealed class SiloSettings
     /// <summary>Only a parent process chooses this.</summary>
     internal NodeUse Use { get; set; }
 
+    /// <summary>Only a parent process holds them.</summary>
+    internal Func<bool>? AreSchedulesHeld { get; set; }
+
     internal NodeSettings Node => NodeOptions.Node;
 
     internal WebhookOptions Webhooks => NodeOptions.Webhooks;

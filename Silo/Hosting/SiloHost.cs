@@ -56,6 +56,7 @@ internal static class SiloHost
             silo.AddTimeMachineNode(settings.NodeOptions with
             {
                 Use = settings.Use,
+                AreSchedulesHeld = settings.AreSchedulesHeld,
                 RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
                 Links = settings.Listen.UsesLinks ? links : null,
                 ClusterIdentity = secret.Identity,

@@ -12,6 +12,9 @@ internal sealed partial class ApplicationEndpoints(
 {
     private const int LoggedChangesMax = 100;
 
+    /// <summary>Only the package of the local node sends it: see docs/formats/local-directory.md.</summary>
+    private const string FreeDirectory = "Time-Machine-Directory-Was-Free";
+
     /// <summary>The endpoints are created before the node opens its disk.</summary>
     private readonly long _createdAtMs = time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -84,6 +87,7 @@ internal sealed partial class ApplicationEndpoints(
             Build = body.Version,
             HasDefaultName = body.DefaultName ?? false,
             Lock = WorkerHeaders.ProcessOf(request),
+            FoundDirectoryFree = request.Headers.ContainsKey(FreeDirectory),
             PutByCalls = [.. (body.PutSchedules ?? []).OfType<string>().Select(static path => new DeclaredKey(path))],
             Seen = Sightings.Parse(body.Seen),
             WaitedMs = body.WaitedMs ?? 0,

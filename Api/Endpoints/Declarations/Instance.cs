@@ -17,6 +17,9 @@ internal sealed record Instance(string Application, string Id, IReadOnlyList<Wan
     /// <summary>The number of the lock file that it holds beside a local node; otherwise null.</summary>
     public ulong? Lock { get; init; }
 
+    /// <summary>Whether no process had the directory of its local node when it began.</summary>
+    public bool FoundDirectoryFree { get; init; }
+
     /// <summary>The schedules that its own calls have put.</summary>
     public required HashSet<DeclaredKey> PutByCalls { get; init; }
 

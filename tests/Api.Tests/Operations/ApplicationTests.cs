@@ -80,6 +80,25 @@ public sealed class ApplicationTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true, true, 404)]
+    [InlineData(true, false, 200)]
+    [InlineData(false, true, 200)]
+    public async Task A_free_directory_proves_the_end_of_the_instances_that_had_listed_themselves_before_the_start(
+        bool wasFree, bool isListedBefore, int status)
+    {
+        (string, string)[] headers = wasFree ? [("Time-Machine-Directory-Was-Free", "true")] : [];
+        await DeclareAsync("a", "started", Old);
+        await (isListedBefore ? Task.CompletedTask : DeclareAsync("b", "starting", New, headers));
+        var record = (await _host.SendAsync("GET", Record)).Json["meta"]!;
+        record["codes"]![0]!["instances"]![0]!["process"] = 7;
+        await _host.SendAsync("PATCH", Record, $$"""{"meta":{{record.ToJsonString()}}}""");
+
+        await DeclareAsync("b", "started", New, headers);
+
+        Assert.Equal(status, (await _host.SendAsync("GET", Nightly)).Status);
+    }
+
+    [Theory]
     [InlineData("7", -1_000, 1)]
     [InlineData("7", 1_000, 2)]
     [InlineData("", -1_000, 2)]

@@ -19,16 +19,20 @@ internal sealed class LocalNodeHandler(Func<NodeStatus> start) : DelegatingHandl
         // The path keeps the escapes that the client has chosen.
         request.RequestUri = new Uri(access.Url + request.RequestUri!.OriginalString[Url.Length..]);
         request.Headers.Authorization = new("Bearer", access.Key);
-        if (NamesProcess(request.RequestUri.AbsolutePath) && access.NameProcess() is { } process)
+        var path = request.RequestUri.AbsolutePath;
+        var declares = path.StartsWith("/application/", StringComparison.Ordinal);
+        if ((declares || path.EndsWith("/extend", StringComparison.Ordinal)) && access.NameProcess() is { } process)
         {
             request.Headers.Add("Time-Machine-Worker-Process", process);
         }
 
+        if (declares && !status.HasMetOthers)
+        {
+            request.Headers.Add("Time-Machine-Directory-Was-Free", "true");
+        }
+
         return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
-
-    private static bool NamesProcess(string path) => path.EndsWith("/extend", StringComparison.Ordinal)
-        || path.StartsWith("/application/", StringComparison.Ordinal);
 
     private static SocketsHttpHandler CreateConnections(Func<NodeStatus> start) => new()
     {

@@ -26,6 +26,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
     private readonly string? _backups;
     private readonly AbandonedStores _abandoned;
     private readonly NodeSupervisor _supervisor;
+    private readonly ScheduleHold _hold;
     private readonly Lock _gate = new();
     private volatile Task? _supervision;
 
@@ -40,6 +41,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         _backups = settings.GetValueOrDefault(ChosenSettings.BackupDirectory);
         var stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         _supervisor = new NodeSupervisor(_directory, settings, _log, () => stopping.IsCancellationRequested);
+        _hold = new ScheduleHold(services);
         _abandoned = new AbandonedStores(choice, _log);
         Handler = new LocalNodeHandler(Start);
     }
@@ -83,7 +85,11 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         }
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _hold.NoteHostBegins();
+        return Task.CompletedTask;
+    }
 
     /// <summary>The web server already serves requests. The host counts as started only with its node, because
     /// programs then read the node's address or health, and expect its failure as the error of the start.</summary>
@@ -190,7 +196,7 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
 
             WarnAboutMemory();
             using var temporary = _temporary?.Open();
-            await _supervisor.RunAsync(_stop.Token).ConfigureAwait(false);
+            await _hold.RunAsync(release => _supervisor.RunAsync(release, _stop.Token)).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

@@ -18,6 +18,9 @@ internal sealed class NodeStatus
     /// <summary>Why the node is down.</summary>
     public string Problem => _lastFailure ?? _starting?.Wait ?? _reason;
 
+    /// <summary>Whether this process has found the directory in use.</summary>
+    public bool HasMetOthers { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Returns null once a node's process runs on the directory, or another process has it. Otherwise it
     /// returns why the directory cannot be used.</summary>
     public Task<string?> WaitForDirectoryAsync(CancellationToken token) => _directory.Task.WaitAsync(token);

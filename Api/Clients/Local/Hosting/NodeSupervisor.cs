@@ -31,8 +31,10 @@ internal sealed partial class NodeSupervisor(
 
     private ProcessFile Process => field ??= new(directory, TimeProvider.System, LogProcessFileUnused);
 
-    /// <summary>Runs until the token is canceled, and then stops the node.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    /// <summary>Runs the node.</summary>
+    /// <param name="release">Until it is canceled, the node's schedules create no jobs.</param>
+    /// <param name="stop">Stops the node.</param>
+    public async Task RunAsync(CancellationToken release, CancellationToken stop)
     {
         using var process = Process;
         try
@@ -42,7 +44,7 @@ internal sealed partial class NodeSupervisor(
                 try
                 {
                     using var held = await TakeLockAsync(stop).ConfigureAwait(false);
-                    await RunNodeAsync(stop).ConfigureAwait(false);
+                    await RunNodeAsync(release, stop).ConfigureAwait(false);
                 }
                 catch (Exception error) when (error is IOException or UnauthorizedAccessException)
                 {
@@ -109,6 +111,7 @@ internal sealed partial class NodeSupervisor(
                 return held;
             }
 
+            Status.HasMetOthers = true;
             Status.AcceptDirectory();
             await ShareAsync(directory.ReadPublished(), stop).ConfigureAwait(false);
             await Task.Delay(LockPause, stop).ConfigureAwait(false);
@@ -158,7 +161,7 @@ internal sealed partial class NodeSupervisor(
         Status.SetUp(access);
     }
 
-    private async Task RunNodeAsync(CancellationToken stop)
+    private async Task RunNodeAsync(CancellationToken release, CancellationToken stop)
     {
         Status.SetDown("The node is starting.");
         if (!_isStoreNew && !directory.IsUsed)
@@ -171,6 +174,7 @@ internal sealed partial class NodeSupervisor(
         run.Warnings.ForEach(LogWarning);
         await using (run.ConfigureAwait(false))
         {
+            using var onRelease = release.Register(run.Process.ReleaseSchedules);
             var age = Stopwatch.StartNew();
             Status.SetStarting(run);
             if (await WaitUntilUsableAsync(run, stop).ConfigureAwait(false))

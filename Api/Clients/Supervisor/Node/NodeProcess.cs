@@ -10,6 +10,7 @@ internal sealed class NodeProcess : IAsyncDisposable
 {
     private const int AccessDenied = 13;
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(25);
+    private readonly Lock _input = new();
     private readonly Process _process;
 
     private NodeProcess(Process process)
@@ -59,10 +60,13 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>A node with the purpose <see cref="NodePurpose.Alone"/> runs no schedule before this call.</summary>
+    public void ReleaseSchedules() => TrySend('s');
+
     /// <summary>Lets the node finish its open attempts and close its files. It gets 25 s for that.</summary>
     public async Task StopAsync()
     {
-        if (TryRequestStop())
+        if (TrySend('\n'))
         {
             await WaitForEndAsync(StopMax, CancellationToken.None).ConfigureAwait(false);
         }
@@ -105,12 +109,16 @@ internal sealed class NodeProcess : IAsyncDisposable
     }
 
     /// <returns>False if the node has already ended.</returns>
-    private bool TryRequestStop()
+    private bool TrySend(char request)
     {
         try
         {
-            _process.StandardInput.BaseStream.WriteByte((byte)'\n');
-            _process.StandardInput.BaseStream.Flush();
+            lock (_input)
+            {
+                _process.StandardInput.BaseStream.WriteByte((byte)request);
+                _process.StandardInput.BaseStream.Flush();
+            }
+
             return true;
         }
         catch (IOException)

@@ -59,6 +59,12 @@ internal sealed class RunningCodes
     public void Join(DeclarationRecord record)
     {
         Roles.Note(record, _instance, Own.Keys);
+        if (_instance.FoundDirectoryFree && OwnIn(record)?.Instances.Contains(_self) != true)
+        {
+            // An instance of 0.5.0 is listed without its lock file. If one still ran, it would have had the directory.
+            record.Codes.ForEach(static code => code.Instances.RemoveAll(static one => one.Process != 0));
+        }
+
         var own = Enlist(record);
         own.Beat++;
         own.Build = _instance.Build;
