@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using TimeMachine.Clients.Tests.Client;
 
 namespace TimeMachine.Clients.Tests.Deployments;
@@ -48,6 +49,78 @@ public sealed class TypeNameTests : DeploymentTestBase
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_handler_of_the_separate_calls_counts_as_a_type_with_a_chosen_name(bool isFirst)
+    {
+        Action<TimeMachineBuilder> separate = builder => builder.AddRoute(Name, Hook)
+            .AddJob<Clinic.SendEmail>(Name, route: Name).AddHandler<Clinic.SendEmail, ClinicHandler>();
+        await DeployAsync(isFirst ? separate : Handles<Shop.SendEmail>(null), "first");
+
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => DeployAsync(isFirst ? Handles<Shop.SendEmail>(null) : separate, "second"));
+
+        await DeployAsync(Handles<Shop.SendEmail>(Name), isFirst ? "second" : "first");
+        Assert.Empty(await DeployAsync(separate, isFirst ? "first" : "second"));
+    }
+
+    [Fact]
+    public async Task A_program_that_only_schedules_may_have_its_own_class()
+    {
+        await DeployAsync(Handles<Shop.SendEmail>(null), "shop");
+
+        Assert.Empty(await DeployAsync(
+            builder => builder.AddRoute(Name, Hook).AddJob<Clinic.SendEmail>(Name, route: Name), "clinic"));
+    }
+
+    [Theory]
+    [InlineData("clinic", 0)]
+    [InlineData("shop", 1)]
+    public async Task After_a_start_during_an_outage_a_job_is_stored_only_once_its_name_is_checked(
+        string application, int storedCount)
+    {
+        var app = await StartDuringOutageAsync(application);
+        var sent = EndOutageAsync(app);
+
+        var job = app.App.Services.GetRequiredService<IJobScheduler>()
+            .ScheduleAsync(new Clinic.SendEmail(), TimeSpan.FromHours(1));
+        await app.RunUntilAsync(() => Task.FromResult(sent.IsCompleted));
+
+        var failure = await Record.ExceptionAsync(() => job);
+        Assert.Equal(storedCount == 0 ? "E031" : null, (failure as TimeMachineException)?.Code);
+        Assert.Equal(storedCount, await Cluster.Client.Jobs(Name).ListAsync().CountAsync());
+    }
+
+    [Fact]
+    public async Task A_job_waits_for_the_check_only_as_long_as_for_a_cluster()
+    {
+        var app = await StartDuringOutageAsync("clinic", retryFor: TimeSpan.Zero);
+
+        var job = app.App.Services.GetRequiredService<IJobScheduler>()
+            .ScheduleAsync(new Clinic.SendEmail(), TimeSpan.FromHours(1));
+        await app.RunUntilAsync(() => Task.FromResult(job.IsCompleted));
+
+        var failure = await Assert.ThrowsAsync<TimeMachineException>(() => job);
+        Assert.Equal((true, false), (failure.Error.IsTransient, failure.Error.MayHaveTakenEffect));
+    }
+
+    [Fact]
+    public async Task A_host_that_ignores_a_late_refusal_is_unhealthy_with_the_reason()
+    {
+        var app = await StartDuringOutageAsync("clinic");
+        var service = app.App.Services.GetServices<IHostedService>().OfType<DeclarationService>().Single();
+
+        var sent = EndOutageAsync(app);
+        await app.RunUntilAsync(() => Task.FromResult(sent.IsCompleted));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => service.ExecuteTask!);
+
+        var health = await ActivatorUtilities.CreateInstance<WorkerHealthCheck>(app.App.Services)
+            .CheckHealthAsync(new());
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains("'shop' handles its jobs as", health.Description);
+    }
+
     [Fact]
     public async Task Both_start_if_both_have_chosen_the_name_or_have_the_same_class()
     {
@@ -90,4 +163,45 @@ public sealed class TypeNameTests : DeploymentTestBase
     private static Action<TimeMachineBuilder> Handles<T>(string? name, int? attemptsMax = null) =>
         builder => builder.AddJobType<T>(
             () => { }, new() { Name = name, Route = Hook with { AttemptsMax = attemptsMax } });
+
+    /// <returns>Completes when the application declares itself again.</returns>
+    private static Task EndOutageAsync(Deployment app)
+    {
+        var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        app.Network.Before = request =>
+        {
+            if (request.RequestUri!.AbsolutePath.StartsWith("/application/", StringComparison.Ordinal))
+            {
+                sent.TrySetResult();
+            }
+
+            return Task.CompletedTask;
+        };
+        return sent.Task;
+    }
+
+    /// <summary>Starts a handler of the clinic's class after the shop has taken the name. The host ignores failures.
+    /// </summary>
+    private async Task<Deployment> StartDuringOutageAsync(string application, TimeSpan? retryFor = null)
+    {
+        await DeployAsync(Handles<Shop.SendEmail>(null), "shop");
+        var app = Build(
+            Handles<Clinic.SendEmail>(null) + (builder => builder.Services.Configure<HostOptions>(
+                host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)),
+            options =>
+            {
+                options.Application = application;
+                options.RetryFor = retryFor ?? TimeSpan.FromDays(1);
+            });
+        app.Network.Before = _ => FaultyNetwork.BreakAsync();
+        var start = app.App.StartAsync();
+        await app.RunUntilAsync(() => Task.FromResult(start.IsCompleted));
+        return app;
+    }
+
+    private sealed class ClinicHandler : JobHandler<Clinic.SendEmail>
+    {
+        public override Task<JobOutcome> HandleAsync(
+            Clinic.SendEmail job, AttemptContext context, CancellationToken token) => Task.FromResult(JobOutcome.Done);
+    }
 }

@@ -13,6 +13,7 @@ public sealed record RequestError
     internal const string RouteNotFound = "E010";
     internal const string OutcomeUnknown = "E017";
     internal const string Forbidden = "E025";
+    internal const string RouteExists = "E031";
     private const string RouteBeingDeleted = "E011";
     private const string Unauthorized = "E024";
 

@@ -46,6 +46,9 @@ public sealed partial class TimeMachineClient : IDisposable
     /// <summary>Calls <see cref="Declarations.SupplyRoutesAsync"/>. It is null if nothing is declared.</summary>
     internal Func<RequestError, CancellationToken, Task<RequestError?>>? SupplyRoutes { get; init; }
 
+    /// <summary>Runs before each request. It is set if jobs must wait for the application's declarations.</summary>
+    internal Func<RestRequest, CancellationToken, Task>? Admit { get; set; }
+
     /// <summary>Returns the operations on a collection's jobs. <see cref="IJobScheduler"/> offers them with types.
     /// </summary>
     public JobsClient Jobs(string collection, string? database = null) => new(this, database ?? Database, collection);
@@ -77,6 +80,7 @@ public sealed partial class TimeMachineClient : IDisposable
 
     private async Task<RestResponse> RunAsync(RestRequest request, CancellationToken token)
     {
+        await (Admit?.Invoke(request, token) ?? Task.CompletedTask).ConfigureAwait(false);
         await PutSchedules.NoteAsync(request, token).ConfigureAwait(false);
         var response = await RunWithRoutesAsync(request, token).ConfigureAwait(false);
         if (request.IsChange)

@@ -21,6 +21,10 @@ internal sealed partial class DeclarationService(
     private readonly TaskCompletionSource _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private Task _wait = Task.CompletedTask;
+    private volatile Exception? _refusal;
+
+    /// <summary>Why the declarations will never be applied; null unless the cluster has refused them.</summary>
+    public Exception? Refusal => _refusal;
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -41,6 +45,7 @@ internal sealed partial class DeclarationService(
         }
 
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
+        client.Admit = declarations.ClaimsNames ? AdmitAsync : null;
         await WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -59,6 +64,7 @@ internal sealed partial class DeclarationService(
         }
         catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
         {
+            _refusal = failure;
             if (!_result.TrySetException(failure))
             {
                 // The host would stop with the status 0, and a supervisor would not start it again.
@@ -91,6 +97,33 @@ internal sealed partial class DeclarationService(
                 LogFailed(isFirst ? LogLevel.Warning : LogLevel.Debug, failure.Message);
                 await Task.Delay(Pause, client.Time, token).ConfigureAwait(false);
             }
+        }
+    }
+
+    /// <summary>Until a node has checked the names of the job types, their collections may be another application's.
+    /// </summary>
+    private async Task AdmitAsync(RestRequest request, CancellationToken token)
+    {
+        if (declarations.Applied.IsCompleted || !request.IsChange
+            || request.Path.Split('/') is not [_, "job" or "schedule", ..])
+        {
+            return;
+        }
+
+        try
+        {
+            await Task.WhenAny(declarations.Answered, ExecuteTask!)
+                .WaitAsync(client.Connection.RetryFor + Pause, client.Time, token).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            throw new TimeMachineException(
+                declarations.Failure?.Error ?? new() { Message = "No node has responded to the declarations." });
+        }
+
+        if (Refusal?.InnerException is TimeMachineException { Code: RequestError.RouteExists } taken)
+        {
+            throw new TimeMachineException(taken.Error with { IsFinal = true });
         }
     }
 

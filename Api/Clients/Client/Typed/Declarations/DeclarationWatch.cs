@@ -75,13 +75,15 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     private async Task BeginAsync(Declarations declarations, TimeProvider time)
     {
         _rounds = Task.Run(() => RunAsync(declarations, time));
-        if (!declarations.HasAny)
+
+        // A local node's schedules begin with the workers, and this code may have removed the last one.
+        if (!declarations.HasAny && services.GetRequiredService<TimeMachineClient>().Connection.Gate is null)
         {
             return;
         }
 
         // Until then, the jobs may belong to another application, or to a schedule that this code has removed.
-        await declarations.WaitForAnswerAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await declarations.Answered.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (declarations.Failure is not { } failure || !ApplicationCalls.IsOfOlderLocalNode(failure))
         {
             await _firstRound.Task.WaitAsync(WorkersWait, time, _stop.Token)

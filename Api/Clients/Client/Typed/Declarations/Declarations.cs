@@ -23,6 +23,7 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
     private readonly Lock _gate = new();
     private readonly List<RouteDeclaration> _routes;
     private readonly List<ScheduleDeclaration> _schedules;
+    private readonly Dictionary<string, Type> _handled;
     private readonly TimeMachineClient _client;
     private readonly JobTypes _types;
     private readonly TimeMachineOptions _options;
@@ -42,6 +43,9 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
         _schedules = [.. services.GetServices<Declaration>().OfType<ScheduleDeclaration>()];
         _client = services.GetRequiredService<TimeMachineClient>();
         _types = services.GetRequiredService<JobTypes>();
+        var handled = services.GetServices<HandledType>().Select(static type => type.DataType).ToHashSet();
+        _handled = _types.All.Where(type => type.Collection == type.Route && handled.Contains(type.DataType))
+            .ToDictionary(static type => type.Route, static type => type.DataType);
         _options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
         _registeredAt = registeredAt;
         Log = services.GetService<ILogger<Declarations>>() ?? NullLogger<Declarations>.Instance;
@@ -58,6 +62,12 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
 
     /// <summary>Completes when all declarations have been applied once.</summary>
     public Task Applied => HasAny ? _applied.Task : Task.CompletedTask;
+
+    /// <summary>Completes when a node has applied all declarations, or has said why it cannot do so now.</summary>
+    public Task Answered => HasAny ? _answered.Task : Task.CompletedTask;
+
+    /// <summary>Whether a node may refuse the name of a job type, because another application has it.</summary>
+    public bool ClaimsNames => _routes.Exists(route => _handled.ContainsKey(route.Id));
 
     /// <summary>Why the last try to apply them has failed; null once they are applied.</summary>
     public TimeMachineException? Failure { get; private set; }
@@ -83,12 +93,9 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
         Version = Identity.Build,
         DefaultName = Identity.HasDefaultName,
         BeganAt = _registeredAt.ToUnixTimeMilliseconds(),
-        Routes = _routes.ConvertAll(route => route.ToBody(_options)),
+        Routes = _routes.ConvertAll(route => route.ToBody(_options, _handled.GetValueOrDefault(route.Id))),
         Schedules = _schedules.ConvertAll(schedule => schedule.ToBody(_types)),
     };
-
-    /// <summary>Waits until a node has applied all declarations, or has said why it cannot do so now.</summary>
-    public Task WaitForAnswerAsync(CancellationToken token) => _answered.Task.WaitAsync(token);
 
     /// <summary>Waits until the routes exist. Concurrent callers share one try. After a failure, the next caller starts
     /// another one, so a job need not wait for the host or for a pause.</summary>

@@ -16,7 +16,10 @@ internal sealed record RouteDeclaration(string Id, RouteSpec Route) : Declaratio
     /// <summary>Whether the code has chosen the name of <see cref="JobType"/>.</summary>
     public bool IsNamed { get; init; }
 
-    public DeclaredRoute ToBody(TimeMachineOptions options)
+    /// <param name="options">The application's settings.</param>
+    /// <param name="handled">The type of the collection with the route's name, if the application has its handler.
+    /// The separate calls have no <see cref="JobType"/>, and always choose their names.</param>
+    public DeclaredRoute ToBody(TimeMachineOptions options, Type? handled)
     {
         var takesSecrets = Route is { Secrets: null, Type: not "pull" } && options.WebhookSecrets.Count > 0;
         var secrets = takesSecrets ? [.. options.WebhookSecrets.Take(SecretsMax)] : Route.Secrets;
@@ -34,7 +37,8 @@ internal sealed record RouteDeclaration(string Id, RouteSpec Route) : Declaratio
             Secrets = secrets,
             KeepDelivered = JobType is null ? null : true,
         };
-        return new(Id, fields.ToJson(), defaults.ToJson(), JobType is null ? null : ClassOf(JobType), IsNamed);
+        var jobClass = (JobType ?? handled) is { } type ? ClassOf(type) : null;
+        return new(Id, fields.ToJson(), defaults.ToJson(), jobClass, Named: IsNamed || JobType is null);
     }
 
     /// <summary>Types of two programs can have the same full name, so this includes the assembly.</summary>
