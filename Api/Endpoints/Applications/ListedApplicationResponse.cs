@@ -15,11 +15,16 @@ internal sealed class ListedApplicationResponse(string name, DeclarationRecord r
     /// <summary>The schedules that it declares.</summary>
     public IEnumerable<DeclaredFieldsResponse> Schedules => Declared(areRoutes: false);
 
+    /// <summary>The .NET client names an empty address for a pull route.</summary>
+    private static bool IsEmptyAddress(RecordEntry entry, string field) =>
+        field == "webhook_url" && entry.Set[field] == RecordHash.Of(JsonFields.Null);
+
     private IEnumerable<DeclaredFieldsResponse> Declared(bool areRoutes) =>
         from key in record.Keys
         let entry = record.Find(key)
         where key.IsRoute == areRoutes && entry.State == EntryState.Declared
-        select new DeclaredFieldsResponse(key.Id, areRoutes ? null : key.Collection, entry.Named, entry.Type?.Class);
+        let fields = entry.Named.Where(field => !IsEmptyAddress(entry, field))
+        select new DeclaredFieldsResponse(key.Id, areRoutes ? null : key.Collection, fields, entry.Type?.Class);
 }
 
 /// <summary>A route or a schedule that an application declares.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Endpoints.Cluster;
+using TimeMachine.Api.Endpoints.Declarations;
 
 namespace TimeMachine.Api.Endpoints.Backups;
 
@@ -74,7 +75,8 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
         }
 
         var reply = await grains.Backups().RestoreAsync(page);
-        return new(new RestoreResultResponse(reply), reply.Error);
+        var error = reply.Error ?? (page.ReplacesRoutes ? await ReplacedRoutes.NoteAsync(grains, reply) : null);
+        return new(new RestoreResultResponse(reply), error);
     }
 
     /// <summary>Fill losses from a page of a backup</summary>

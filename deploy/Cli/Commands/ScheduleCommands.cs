@@ -100,7 +100,21 @@ internal sealed class ScheduleCommands(Session session)
         {Timing}
         """,
         [.. Target, .. _timing, _route, .. _content, .. _alert, _shared.IfVersion, _shared.IdempotencyKey],
-        () => _warnings.ShowAsync(new(HttpMethod.Put, SchedulePath, Body()) { Options = _shared.Change }));
+        SetAsync);
+
+    private async Task<int> SetAsync()
+    {
+        await _warnings.ShowAsync(new(HttpMethod.Put, SchedulePath, Body()) { Options = _shared.Change });
+
+        // With a version, the node warns.
+        if (_shared.Change.IfVersion is null)
+        {
+            var declared = new ScheduleOwners(session, session.Get(_shared.Database));
+            _warnings.Note(await declared.FindWarningAsync(session.Get(_collection), session.Get(_id)));
+        }
+
+        return ExitStatus.Done;
+    }
 
     private Command Update()
     {

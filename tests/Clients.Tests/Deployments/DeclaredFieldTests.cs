@@ -21,6 +21,16 @@ public sealed class DeclaredFieldTests : DeploymentTestBase
         Assert.Equal("""["cron","keep_last","meta","route"]""", shop["schedules"]![0]!["fields"]!.ToJsonString());
     }
 
+    [Fact]
+    public async Task A_pull_route_has_no_declared_address()
+    {
+        await DeployAsync(builder => builder.AddRoute("mail", RouteSpec.ForWorkers with { Concurrency = 2 }));
+
+        var page = JsonNode.Parse((await Cluster.Client.SendAsync(new(HttpMethod.Get, "/application/default"))).Body)!;
+
+        Assert.Equal("""["concurrency"]""", page["applications"]![0]!["routes"]![0]!["fields"]!.ToJsonString());
+    }
+
     [Theory]
     [InlineData("/route/default/report", """{"concurrency":5}""", "concurrency")]
     [InlineData("/route/default/report", """{"concurrency":2,"rate_per_s":5,"keep_delivered":false}""", null)]
