@@ -20,8 +20,9 @@ internal sealed class DeclaredCalls(IGrainFactory grains, string database, Calle
     /// <summary>Reads those that exist.</summary>
     public async Task<Dictionary<DeclaredKey, StoredState>> ReadAsync(IEnumerable<DeclaredKey> keys)
     {
-        var found = new Dictionary<DeclaredKey, StoredState>();
-        foreach (var some in keys.Chunk(CallsMax))
+        var wanted = keys.ToHashSet();
+        var found = wanted.Count(static key => key.IsRoute) > CallsMax ? await ListRoutesAsync(wanted) : [];
+        foreach (var some in wanted.Except(found.Keys).Chunk(CallsMax).ToList())
         {
             var states = await Task.WhenAll(some.Select(key => StoredState.ReadAsync(grains, database, key)));
             foreach (var (key, stored) in some.Zip(states).Where(static one => one.Second is not null))
@@ -126,6 +127,15 @@ internal sealed class DeclaredCalls(IGrainFactory grains, string database, Calle
         {
             throw new RefusedException(error);
         }
+    }
+
+    /// <summary>Each read of a route waits for the system group, so one page is cheaper than many reads.</summary>
+    private async Task<Dictionary<DeclaredKey, StoredState>> ListRoutesAsync(HashSet<DeclaredKey> wanted)
+    {
+        var page = await grains.Routes(database).ListAsync(new PageQuery { Limit = Limits.PageItemsMax });
+        return RefusedException.Unless(page).Routes
+            .Where(route => wanted.Contains(DeclaredKey.OfRoute(route.Id)))
+            .ToDictionary(static route => DeclaredKey.OfRoute(route.Id), StoredState.Of);
     }
 
     private ISchedulesGrain SchedulesOf(DeclaredKey schedule)

@@ -46,6 +46,22 @@ public sealed class ApplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_start_with_many_routes_reads_them_together_and_still_finds_a_changed_one()
+    {
+        var routes = Enumerable.Range(0, 40)
+            .Select(static id => $$$"""{"id":"r{{{id}}}","fields":{"type":"pull","attempts_max":3}}""");
+        var many = $""" "routes":[{string.Join(',', routes)}] """;
+        await DeclareAsync("a", "starting", many);
+        await _host.SendAsync("PATCH", "/route/shop/r7", """{"attempts_max":5}""");
+        var readCount = _host.Grains.CountOf("GetAsync");
+
+        var second = await DeclareAsync("b", "starting", many);
+
+        Assert.Contains("'r7'", (string?)Assert.Single(second["changes"]!.AsArray()));
+        Assert.InRange(_host.Grains.CountOf("GetAsync") - readCount, 1, 5);
+    }
+
+    [Fact]
     public async Task A_failure_at_any_call_leaves_the_knowledge_of_who_set_a_field()
     {
         for (var (count, hasFailed) = (1, true); hasFailed; count++)
