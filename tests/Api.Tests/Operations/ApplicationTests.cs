@@ -46,6 +46,22 @@ public sealed class ApplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_start_with_many_routes_reads_them_together_and_still_finds_a_changed_one()
+    {
+        var routes = Enumerable.Range(0, 40)
+            .Select(static id => $$$"""{"id":"r{{{id}}}","fields":{"type":"pull","attempts_max":3}}""");
+        var many = $""" "routes":[{string.Join(',', routes)}] """;
+        await DeclareAsync("a", "starting", many);
+        await _host.SendAsync("PATCH", "/route/shop/r7", """{"attempts_max":5}""");
+        var readCount = _host.Grains.CountOf("GetAsync");
+
+        var second = await DeclareAsync("b", "starting", many);
+
+        Assert.Contains("'r7'", (string?)Assert.Single(second["changes"]!.AsArray()));
+        Assert.InRange(_host.Grains.CountOf("GetAsync") - readCount, 1, 5);
+    }
+
+    [Fact]
     public async Task A_failure_at_any_call_leaves_the_knowledge_of_who_set_a_field()
     {
         for (var (count, hasFailed) = (1, true); hasFailed; count++)
@@ -77,6 +93,25 @@ public sealed class ApplicationTests : IAsyncLifetime
         await DeclareAsync("b", "running", New);
 
         Assert.Equal(404, (await _host.SendAsync("GET", Nightly)).Status);
+    }
+
+    [Theory]
+    [InlineData(true, true, 404)]
+    [InlineData(true, false, 200)]
+    [InlineData(false, true, 200)]
+    public async Task A_free_directory_proves_the_end_of_the_instances_that_had_listed_themselves_before_the_start(
+        bool wasFree, bool isListedBefore, int status)
+    {
+        (string, string)[] headers = wasFree ? [("Time-Machine-Directory-Was-Free", "true")] : [];
+        await DeclareAsync("a", "started", Old);
+        await (isListedBefore ? Task.CompletedTask : DeclareAsync("b", "starting", New, headers));
+        var record = (await _host.SendAsync("GET", Record)).Json["meta"]!;
+        record["codes"]![0]!["instances"]![0]!["process"] = 7;
+        await _host.SendAsync("PATCH", Record, $$"""{"meta":{{record.ToJsonString()}}}""");
+
+        await DeclareAsync("b", "started", New, headers);
+
+        Assert.Equal(status, (await _host.SendAsync("GET", Nightly)).Status);
     }
 
     [Theory]
