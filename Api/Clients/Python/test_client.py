@@ -186,6 +186,11 @@ class ClientTests(unittest.TestCase):
             error = self.error_of_set(*script, CREATED)
             self.assertEqual((error.may_have_taken_effect, error.is_transient, self.guards()), (True, True, guards))
 
+    def test_a_schedule_without_room_for_a_key_is_changed_without_one(self):
+        client = self.connect(refuses(429, "E009", 60), (200, {"status": "ok", "id": "a"}))
+        self.assertTrue(client.schedules("c").delete("a"))
+        self.assertEqual(self.guards(), ["key", None])
+
     def test_the_key_of_a_caller_is_never_dropped(self):
         api = self.connect(FULL, CREATED).api
         self.assertEqual(self.error_of(lambda: api.put_job("d", "c", "a", {}, idempotency_key="mine")).code, "E009")

@@ -55,6 +55,22 @@ public sealed class TimerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_schedule_is_put_paused_and_deleted_more_often_than_it_remembers_keys()
+    {
+        var schedules = _client.Schedules("timers");
+        var schedule = new ScheduleSpec { Id = "s", Route = "hook", Meta = "1" };
+        for (var i = 1; i <= 80; i++)
+        {
+            var stored = await schedules.PutAsync(schedule with { Every = i * Second });
+            Assert.Equal((i * Second, ScheduleState.Active), (stored.Every, stored.State));
+            Assert.Equal(ScheduleState.Paused, (await schedules.PauseAsync("s")).State);
+            Assert.True(await schedules.DeleteAsync("s"));
+        }
+
+        Assert.Equal(_clock.Time.Start, _clock.Time.GetUtcNow());
+    }
+
+    [Fact]
     public async Task Concurrent_callers_and_more_cancels_than_the_reserve_all_succeed()
     {
         var moves = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => Jobs.MoveAsync("a", Second)));

@@ -62,18 +62,19 @@ class Retries:
         except TimeMachineError as error:
             if not _has_no_room_for_key(request, error):
                 raise
-            version = error.details["version"]
+            version = error.details.get("version")  # The refusal of a schedule names none.
         return self._send_without_key(request, version, is_set)
 
-    def _send_without_key(self, request: Request, version: int, is_set: bool) -> Any:
-        """A job remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat. A replace
-        or a move creates a new version, so its repeat is refused. A cancel keeps the version, but its repeat cannot
-        cancel a newer one. If another caller has changed the job first, the change is sent once more as it was given."""
+    def _send_without_key(self, request: Request, version: int | None, is_set: bool) -> Any:
+        """A job or a schedule remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to
+        repeat. A replace or a move creates a new version, so its repeat is refused. A cancel keeps the version, but its
+        repeat cannot cancel a newer one. If another caller has changed the job first, the change is sent once more as
+        it was given."""
         headers = {name: value for name, value in request.headers.items() if name != "Idempotency-Key"}
         # If-Match also permits replacing a retrying job, for which a plain replace or move must fail with E005.
         replaces = request.method == "PUT" or request.target.endswith("/move")
         has_own_version = replaces and headers.get("If-Match") == f'"{version}"'
-        if is_set or has_own_version or request.method == "DELETE":
+        if version is not None and (is_set or has_own_version or request.method == "DELETE"):
             try:
                 return self._repeat(replace(request, headers={**headers, "If-Match": f'"{version}"'}))
             except TimeMachineError as error:
@@ -145,12 +146,12 @@ class Retries:
             tokens=self.tokens,
             is_repeatable=template not in UNREPEATABLE_PATHS,
             # A caller who has chosen the key relies on it for repeats that this client does not see.
-            may_drop_key=template.startswith("/job/{db}/{collection}/{id}") and headers.get("Idempotency-Key") is None)
+            may_drop_key=template.startswith(("/job/{db}/{collection}/{id}", "/schedule/{db}/{collection}/{id}"))
+            and headers.get("Idempotency-Key") is None)
 
 
 def _has_no_room_for_key(request: Request, error: TimeMachineError) -> bool:
-    is_full = error.code == "E009" and "version" in error.details
-    return is_full and request.may_drop_key and not error.may_have_taken_effect
+    return error.code == "E009" and request.may_drop_key and not error.may_have_taken_effect
 
 
 def _extra_time_of(template: str, body: Any) -> float:

@@ -77,28 +77,29 @@ export class Retries {
   async send(request: Request, template: string): Promise<Response> {
     const init = await this.#initOf(request);
     // A caller who has chosen the key relies on it for repeats that this client does not see.
-    const mayDropKey = template.startsWith('/job/{db}/{collection}/{id}') && !request.headers.has('idempotency-key');
+    const mayDropKey = /^\/(job|schedule)\/\{db}\/\{collection}\/\{id}/.test(template) && !request.headers.has('idempotency-key');
     const isRepeatable = !unrepeatablePaths.includes(template);
     try {
       return await this.#repeat(request, template, init, { isRepeatable, mayDropKey, mayGather: 'mayGather' in request });
     } catch (error) {
       if (!(mayDropKey && error instanceof TimeMachineError && hasNoRoomForKey(error))) throw error;
-      return this.#sendWithoutKey(request, template, init, error.details.version!);
+      return this.#sendWithoutKey(request, template, init, error.details.version);
     }
   }
 
   /**
-   * A job remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat. A replace or a
-   * move creates a new version, so its repeat is refused. A cancel keeps the version, but its repeat cannot cancel a
-   * newer one. If another caller has changed the job first, the change is sent once more as the caller gave it.
+   * A job or a schedule remembers only 64 keys a minute. Without a key, only If-Match makes a change safe to repeat.
+   * A replace or a move creates a new version, so its repeat is refused. A cancel keeps the version, but its repeat
+   * cannot cancel a newer one. If another caller has changed the job first, the change is sent once more as the caller
+   * gave it. So is the change of a schedule, whose refusal names no version.
    */
-  async #sendWithoutKey(request: Request, template: string, init: RequestInit, version: number): Promise<Response> {
+  async #sendWithoutKey(request: Request, template: string, init: RequestInit, version?: number): Promise<Response> {
     const headers = new Headers(init.headers);
     headers.delete('idempotency-key');
     // If-Match also permits replacing a retrying job, for which a plain replace or move must fail with E005.
     const replaces = request.method === 'PUT' || template.endsWith('/move');
-    const hasOwnVersion = replaces && headers.get('if-match') === `"${version}"`;
-    if ('isSet' in request || hasOwnVersion || request.method === 'DELETE') {
+    const hasOwnVersion = replaces && headers.get('if-match') === `"${String(version)}"`;
+    if (version && ('isSet' in request || hasOwnVersion || request.method === 'DELETE')) {
       const atVersion = new Headers(headers);
       atVersion.set('if-match', `"${version}"`);
       try {
@@ -192,7 +193,7 @@ export class Retries {
 }
 
 function hasNoRoomForKey(error: TimeMachineError): boolean {
-  return error.code === 'E009' && !error.mayHaveTakenEffect && Boolean(error.details.version);
+  return error.code === 'E009' && !error.mayHaveTakenEffect;
 }
 
 /** How much longer than usual a node may need for a change. */

@@ -131,6 +131,13 @@ for (const [name, script, guards] of [
   });
 }
 
+test('a schedule without room for a key is changed without one', async (t) => {
+  const refusal = responds(429, { error: 'No.', code: 'E009' }, { 'retry-after': '60' });
+  const [client, seen] = connect(t, [refusal, responds(200, { status: 'ok', id: 'a' })]);
+  assert.equal(await client.schedules('c').delete('a'), true);
+  assert.deepEqual(guardsOf(seen), ['key', null]);
+});
+
 test('the key of a caller is never dropped', async (t) => {
   const [client] = connect(t, [full, created]);
   const params = { path: { db: 'd', collection: 'c', id: 'a' }, header: { 'Idempotency-Key': 'mine' } };

@@ -26,7 +26,7 @@ public sealed class SchedulesClient
         var path = PathOf(schedule?.Id!);
         var json = JsonSerializer.Serialize(schedule!, ClientJson.Default.ScheduleSpec);
         var request = new RestRequest(HttpMethod.Put, path, json) { Options = options, NeedsRoute = true };
-        return _client.ReadAsync(request, ClientJson.Default.Schedule, cancellationToken);
+        return ChangeAsync(request, ClientJson.Default.Schedule, cancellationToken);
     }
 
     /// <summary>Changes some fields of a schedule. Another kind of timing replaces the old one.</summary>
@@ -41,7 +41,7 @@ public sealed class SchedulesClient
 
     /// <summary>Reads a schedule; null if none has this id.</summary>
     public Task<Schedule?> GetAsync(string id, CancellationToken cancellationToken = default) =>
-        FindAsync(new(HttpMethod.Get, PathOf(id)), ClientJson.Default.Schedule, cancellationToken);
+        FindAsync(new(HttpMethod.Get, PathOf(id)), cancellationToken);
 
     /// <summary>Lists schedules, in no particular order. Pages are read as the caller proceeds.</summary>
     public IAsyncEnumerable<Schedule> ListAsync(CancellationToken cancellationToken = default) =>
@@ -53,8 +53,9 @@ public sealed class SchedulesClient
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
         var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options };
-        return await FindAsync(request, ClientJson.Default.ScheduleDeletion, cancellationToken).ConfigureAwait(false)
-            is not null;
+        var deletion = RestReads.OrNullAsync(
+            NotFound, () => ChangeAsync(request, ClientJson.Default.ScheduleDeletion, cancellationToken));
+        return await deletion.ConfigureAwait(false) is not null;
     }
 
     /// <summary>Stops a schedule until it is resumed. Its jobs that are already due go on.</summary>
@@ -71,17 +72,17 @@ public sealed class SchedulesClient
     /// allows it, this fails with E005 while a job of the schedule is unfinished.</summary>
     public Task<JobChange> RunAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        _client.ReadAsync(ActionOf(id, "run", options), ClientJson.Default.JobChange, cancellationToken);
+        ChangeAsync(ActionOf(id, "run", options), ClientJson.Default.JobChange, cancellationToken);
 
     /// <summary>Like <see cref="RunAsync"/>, but also runs beside an unfinished job, whatever the policy.</summary>
     public Task<JobChange> ForceRunAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        _client.ReadAsync(ActionOf(id, "run?if_idle=false", options), ClientJson.Default.JobChange, cancellationToken);
+        ChangeAsync(ActionOf(id, "run?if_idle=false", options), ClientJson.Default.JobChange, cancellationToken);
 
     /// <summary>Like <see cref="RunAsync"/>, but never runs beside an unfinished job, whatever the policy.</summary>
     public Task<JobChange> RunIfIdleAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        _client.ReadAsync(ActionOf(id, "run?if_idle=true", options), ClientJson.Default.JobChange, cancellationToken);
+        ChangeAsync(ActionOf(id, "run?if_idle=true", options), ClientJson.Default.JobChange, cancellationToken);
 
     /// <summary>Creates a job that is due now for each past time of a range, unless that time has had one. The range
     /// includes both ends, and may have up to 1,000 times. After an error, call it again for the missing
@@ -120,13 +121,16 @@ public sealed class SchedulesClient
 
     private async Task<Schedule> ChangeAsync(RestRequest request, CancellationToken token)
     {
-        var response = await _client.SendAsync(request, token).ConfigureAwait(false);
+        var response = await FrequentChanges.SendAsync(_client, request, token).ConfigureAwait(false);
         var change = response.Read(ClientJson.Default.ScheduleChange);
         return change.Route is null ? change.ToSchedule() : response.Read(ClientJson.Default.Schedule);
     }
 
-    private Task<T?> FindAsync<T>(RestRequest request, JsonTypeInfo<T> type, CancellationToken token)
-        where T : class => RestReads.OrNullAsync(NotFound, () => _client.ReadAsync(request, type, token));
+    private async Task<T> ChangeAsync<T>(RestRequest request, JsonTypeInfo<T> type, CancellationToken token) =>
+        (await FrequentChanges.SendAsync(_client, request, token).ConfigureAwait(false)).Read(type);
+
+    private Task<Schedule?> FindAsync(RestRequest request, CancellationToken token) =>
+        RestReads.OrNullAsync(NotFound, () => _client.ReadAsync(request, ClientJson.Default.Schedule, token));
 
     private RestRequest ActionOf(string id, string action, ChangeOptions? options) =>
         new(HttpMethod.Post, $"{PathOf(id)}/{action}") { Options = options };
