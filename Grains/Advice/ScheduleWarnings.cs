@@ -7,10 +7,6 @@ namespace TimeMachine.Grains.Advice;
 /// <summary>Finds the ways in which a valid schedule does not fit its routes.</summary>
 internal static class ScheduleWarnings
 {
-    /// <summary>Returns whether <see cref="Of"/> needs the routes for a schedule.</summary>
-    public static bool NeedsRoutes(ScheduleView view) =>
-        view.Row.Definition is { Alert: not null } or { Content.ExpireAfterMs: > 0 };
-
     /// <summary>Returns a few sentences for each problem; null if there is none, or the routes are unknown.</summary>
     public static string? Of(ScheduleView view, RouteTable? routes, ITimeZones zones, UnixMs now) => routes is null
         ? null

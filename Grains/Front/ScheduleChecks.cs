@@ -1,4 +1,5 @@
 using TimeMachine.Core.Calls;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
@@ -41,10 +42,11 @@ internal static class ScheduleChecks
 
     /// <summary>Returns the refusal if the route of an alert does not exist.</summary>
     /// <remarks>This only catches mistakes. Like the route in <c>on_dead</c>, the route may be deleted at any time.
-    /// </remarks>
-    public static async Task<ErrorReply?> CheckRouteAsync(AlertTerms? alert, ISystemGroup systemGroup)
+    /// So only a refusal waits for the proof that this node's routes are current.</remarks>
+    public static async Task<ErrorReply?> CheckRouteAsync(
+        AlertTerms? alert, RouteTable? known, ISystemGroup systemGroup)
     {
-        if (alert is null)
+        if (alert is null || HasRoute(known, alert))
         {
             return null;
         }
@@ -54,7 +56,7 @@ internal static class ScheduleChecks
             return Replies.ErrorOf(ErrorCode.Unavailable);
         }
 
-        if (routes.TryGet(alert.Route, out var route) && !route.IsDeleting)
+        if (HasRoute(routes, alert))
         {
             return null;
         }
@@ -66,6 +68,9 @@ internal static class ScheduleChecks
             Details = error.Details.Add("field", "alert.route"),
         };
     }
+
+    private static bool HasRoute(RouteTable? routes, AlertTerms alert) =>
+        routes is not null && routes.TryGet(alert.Route, out var route) && !route.IsDeleting;
 
     private static bool LacksLimit(LaneSpec? lane) => lane is { NamesConcurrency: false } or { NamesGap: false };
 

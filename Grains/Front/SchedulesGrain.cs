@@ -1,6 +1,5 @@
 using Orleans.Concurrency;
 using TimeMachine.Core.Calls;
-using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
 using TimeMachine.Core.Jobs.Schedules;
@@ -72,7 +71,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     }
 
     public async Task<ScheduleReply> GetAsync(string id) =>
-        Check(id, null) is { } error ? new ScheduleReply { Error = error } : await ReplyAsync(await ReadAsync(id));
+        Check(id, null) is { } error ? new ScheduleReply { Error = error } : ReplyOf(await ReadAsync(id));
 
     public Task<ScheduleReply> DeleteAsync(string id, RequestOptions? options = null) =>
         ActAsync(new DeleteSchedule(), id, options);
@@ -255,18 +254,23 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         }
 
         var range = new ListRange(Name.Database, collection) { After = cursor.After };
-        var request = new ListSchedules { Range = range, FindsSuccess = true, IsOverdueOnly = isOverdueOnly };
-        var lister = new JobLister(vnodes, ListFilter.Of(query, range));
-        var page = await lister.ReadAsync(request, query.Limit, cursor.VNode);
+        var filter = ListFilter.Of(query, range, vnodes.Level);
+        var request = new ListSchedules
+        {
+            Range = range,
+            FindsSuccess = true,
+            IsOverdueOnly = isOverdueOnly,
+            IdPrefix = filter?.PrefixForVNodes ?? "",
+        };
+        var page = await new JobLister(vnodes, filter).ReadAsync(request, query.Limit, cursor.VNode);
         if (page.Code != ErrorCode.None)
         {
             return new SchedulePage { Error = Replies.ErrorOf(page.Code) };
         }
 
-        var routes = await RoutesForAsync(page.Items);
         return new SchedulePage
         {
-            Schedules = [.. page.Items.Select(view => Show(view, WarningOf(view, routes), nextCount: 1))],
+            Schedules = [.. page.Items.Select(view => Show(view, WarningOf(view), nextCount: 1))],
             Cursor = page.Next?.Encode(),
         };
     }
@@ -344,7 +348,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         var found = await vnodes.AskAsync(get);
         if (found.BodyOf(get) is not { Key: var key, Row: var row })
         {
-            return await ReplyAsync(found);
+            return ReplyOf(found);
         }
 
         var patch = new SchedulePatch(given, fields);
@@ -386,7 +390,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private async Task<ScheduleReply?> CheckAsync(AlertTerms? givenAlert)
     {
         var error = Replies.OfFirstStart(vnodes.FirstStartWait, "schedule")
-            ?? await ScheduleChecks.CheckRouteAsync(givenAlert, systemGroup);
+            ?? await ScheduleChecks.CheckRouteAsync(givenAlert, vnodes.KnownRoutes, systemGroup);
         return error is null ? null : new ScheduleReply { Error = error };
     }
 
@@ -421,12 +425,12 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private Task<JobAnswer> ReadAsync(string id) => ScheduleReads.ReadAsync(vnodes, KeyOf(id));
 
     private async Task<ScheduleReply> ShowAsync(JobAnswer changed, string? route = null) =>
-        await ReplyAsync(await ScheduleReads.WithSuccessAsync(vnodes, changed), route);
+        ReplyOf(await ScheduleReads.WithSuccessAsync(vnodes, changed), route);
 
-    private async Task<ScheduleReply> ReplyAsync(JobAnswer answer, string? route = null)
+    private ScheduleReply ReplyOf(JobAnswer answer, string? route = null)
     {
         var view = answer.Body as ScheduleView;
-        var warning = view is null ? null : WarningOf(view, await RoutesForAsync([view]));
+        var warning = view is null ? null : WarningOf(view);
         var schedule = view is null ? null : Show(view, warning, NextCount);
         return new ScheduleReply
         {
@@ -438,12 +442,8 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
         };
     }
 
-    /// <summary>Reading the routes takes a call to another node, so it is done only if a warning depends on them.
-    /// </summary>
-    private async Task<RouteTable?> RoutesForAsync(IEnumerable<ScheduleView> views) =>
-        views.Any(ScheduleWarnings.NeedsRoutes) ? await systemGroup.RoutesAsync() : null;
-
-    private string? WarningOf(ScheduleView view, RouteTable? routes) => ScheduleWarnings.Of(view, routes, zones, Now);
+    /// <summary>A warning uses this node's copy of the routes. Proving that it is current can take 50 ms.</summary>
+    private string? WarningOf(ScheduleView view) => ScheduleWarnings.Of(view, vnodes.KnownRoutes, zones, Now);
 
     private Schedule Show(ScheduleView view, string? routeWarning, int nextCount)
     {

@@ -34,6 +34,10 @@ internal interface IVNodes
     /// <inheritdoc cref="JobRouter.AskEach"/>
     public List<Task<JobAnswer>> AskEach(List<KeyedCall> calls) => calls.ConvertAll(AskAsync);
 
+    /// <inheritdoc cref="JobRouter.AskVNodes"/>
+    public List<Task<JobAnswer>> AskVNodes(List<(VNodeId VNode, GroupCall Call)> calls) =>
+        calls.ConvertAll(one => AskAsync(one.VNode, one.Call));
+
     /// <inheritdoc cref="JobRouter.FindLed"/>
     public bool[] FindLed() => [];
 }

@@ -10,6 +10,9 @@ internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
     /// <summary>The maximum number of vnodes that are read in parallel.</summary>
     private const int AheadMax = 16;
 
+    /// <summary>Few vnodes have a match for a prefix, so this many are read in parallel from the start.</summary>
+    private const int AheadForPrefix = 64;
+
     /// <summary>After this number of rows, a page ends early, with a cursor.</summary>
     private const int RowsPerPageMax = 8_192;
 
@@ -29,13 +32,15 @@ internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
         {
             // The number of parallel reads doubles: if the first vnodes had few matching jobs, the next ones probably
             // have few too. Parallel reads share the bytes of one.
-            var width = Math.Min(vnode - from + 1, AheadMax);
-            for (var asked = vnode + ahead.Count; asked < vnodeCount && ahead.Count < width; asked++)
+            var width = filter?.PrefixForVNodes is null ? Math.Min(vnode - from + 1, AheadMax) : AheadForPrefix;
+            var reads = new List<(VNodeId, GroupCall)>();
+            for (var asked = vnode + ahead.Count; asked < Math.Min(vnodeCount, vnode + width); asked++)
             {
-                ahead.Enqueue(AskAsync(asked, range.After, range.BytesMax / width));
+                reads.Add((new VNodeId(asked), CallOf(range.After, range.BytesMax / width)));
                 range = range with { After = default };
             }
 
+            vnodes.AskVNodes(reads).ForEach(ahead.Enqueue);
             var answer = await ahead.Dequeue();
             while (answer.BodyOf(call) is { } read)
             {
@@ -55,7 +60,7 @@ internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
                     break;
                 }
 
-                answer = await AskAsync(vnode, next, range.BytesMax);
+                answer = await vnodes.AskAsync(new VNodeId(vnode), CallOf(next, range.BytesMax));
             }
 
             if (answer.Body is null)
@@ -66,10 +71,10 @@ internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
 
         return new(items, null, ErrorCode.None);
 
-        Task<JobAnswer> AskAsync(int vnode, JobKey after, int bytesMax)
+        GroupCall CallOf(JobKey after, int bytesMax)
         {
             var part = range with { After = after, ItemsMax = limit - items.Count, BytesMax = bytesMax };
-            return vnodes.AskAsync(new VNodeId(vnode), call with { Range = filter?.Narrow(part) ?? part });
+            return call with { Range = filter?.Narrow(part) ?? part };
         }
     }
 

@@ -153,6 +153,29 @@ internal sealed partial class JobRouter : IDisposable
         return answer.Task;
     }
 
+    /// <summary>Like <see cref="AskAsync(GroupId, GroupCall)"/> for several vnodes. The calls are sent in one step, so
+    /// that they share messages, rounds of heartbeats and turns of their leaders.</summary>
+    public List<Task<JobAnswer>> AskVNodes(List<(VNodeId VNode, GroupCall Call)> calls)
+    {
+        var answers = new List<Task<JobAnswer>>(calls.Count);
+        List<RouterSend>? sends;
+        lock (_gate)
+        {
+            var now = Now;
+            foreach (var (vnode, call) in calls)
+            {
+                var answer = new TaskCompletionSource<JobAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
+                _router.Submit(GroupId.Of(vnode), call, answer, now);
+                answers.Add(answer.Task);
+            }
+
+            sends = Advance();
+        }
+
+        SendAll(sends);
+        return answers;
+    }
+
     /// <summary>Returns whether the cluster has room for a batch of <paramref name="count"/> requests whose metas total
     /// <paramref name="bytes"/>. Call it before preparing the requests.</summary>
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs)

@@ -27,5 +27,8 @@ internal sealed class RoutedVNodes(LocalNode local, LocalRouter router) : IVNode
 
     public List<Task<JobAnswer>> AskEach(List<KeyedCall> calls) => router.Current!.AskEach(calls);
 
+    public List<Task<JobAnswer>> AskVNodes(List<(VNodeId VNode, GroupCall Call)> calls) =>
+        calls.Count == 0 ? [] : router.Current!.AskVNodes(calls);
+
     public bool[] FindLed() => router.Current?.FindLed() ?? [];
 }

@@ -18,13 +18,21 @@ public abstract record ListCall<TItem> : LongRead, IReturns<ListPage<TItem>>
     /// <summary>The <see cref="RowSpace"/> to list.</summary>
     private protected abstract byte Space { get; }
 
+    /// <summary>The beginning of each id in the list; empty for any.</summary>
+    private protected virtual string Prefix => "";
+
+    /// <summary>Whether the page ends before an item that would exceed its bytes, even if it is then empty.</summary>
+    private protected virtual bool LeavesOutLarge => false;
+
     public sealed override IEnumerable<JobAnswer?> Read(JobStateMachine vnode)
     {
         var (items, after, rowsLeft, bytes) = (new List<TItem>(), Range.After, Range.RowsMax, 0L);
         while (true)
         {
             var rowCount = Math.Min(rowsLeft, RowsPerTurn);
-            if (vnode.ListKeys(Space, Range.Database, Range.Collection, after, rowCount) is not var (keys, isCut))
+            var start = after;
+            var found = vnode.ListKeys(Space, Range.Database, Range.Collection, start, rowCount, Prefix);
+            if (found is not var (keys, isCut))
             {
                 yield return null;
                 continue;
@@ -47,8 +55,15 @@ public abstract record ListCall<TItem> : LongRead, IReturns<ListPage<TItem>>
                     continue;
                 }
 
-                items.Add(item);
                 bytes += item.PayloadBytes;
+                if (LeavesOutLarge && bytes > Range.BytesMax)
+                {
+                    after = i > 0 ? keys[i - 1] : start;
+                    rowsLeft = 0;
+                    break;
+                }
+
+                items.Add(item);
                 if (items.Count >= Range.ItemsMax || bytes >= Range.BytesMax)
                 {
                     after = key;

@@ -26,4 +26,7 @@ public abstract record LongRead : GroupCall
 
     /// <summary>Like <see cref="Read(JobStateMachine)"/>, with the node's time-zone data.</summary>
     public virtual IEnumerable<JobAnswer?> Read(JobStateMachine vnode, ITimeZones zones) => Read(vnode);
+
+    /// <summary>Returns whether a result has cost so little that many such reads can share a turn.</summary>
+    internal virtual bool WasTrivial(in JobAnswer answer) => false;
 }

@@ -80,13 +80,15 @@ public sealed partial class JobStateMachine
         Jobs.Find(key) is { } row ? WithLane(Jobs.ViewOf(key, row) with { Salt = row.Salt }, row) : null;
 
     /// <summary>Returns the keys of the next rows of a <see cref="RowSpace"/>, deleted ones included. An empty name
-    /// stands for all.</summary>
+    /// stands for all. A prefix of the ids needs a collection.</summary>
     /// <returns>The keys, and whether more may follow. Null if the probe has missed.</returns>
     internal (List<JobKey> Keys, bool IsCut)? ListKeys(
-        byte space, string database, string collection, JobKey after, int rowsMax)
+        byte space, string database, string collection, JobKey after, int rowsMax, string idPrefix = "")
     {
-        var prefix = RowKeys.CollectionPrefix(space, database, collection);
-        byte[] from = after.IsEmpty ? prefix : [space, .. JobKey.After(after).Bytes];
+        byte[] prefix =
+            [.. RowKeys.CollectionPrefix(space, database, collection), .. System.Text.Encoding.UTF8.GetBytes(idPrefix)];
+        var isAtStart = after.IsEmpty || after.Bytes.SequenceCompareTo(prefix.AsSpan(1)) < 0;
+        byte[] from = isAtStart ? prefix : [space, .. after.Bytes, 0];
         var rows = ReadPage(from, RowKeys.After(prefix), rowsMax, out var isCut);
         return Probe.HasMissed ? null : (rows.ConvertAll(KeyOf), isCut);
     }

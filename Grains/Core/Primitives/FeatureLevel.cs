@@ -40,6 +40,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel LongOperations = new(7);
 
+    /// <summary>A vnode lists only the schedules whose ids have a prefix. Below this level the caller filters them.
+    /// </summary>
+    public static readonly FeatureLevel SchedulePrefixes = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(7);
 

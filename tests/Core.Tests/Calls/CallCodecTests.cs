@@ -222,6 +222,18 @@ public sealed class CallCodecTests
     }
 
     [Fact]
+    public void A_prefix_of_schedules_needs_its_level_and_a_collection()
+    {
+        var call = new ListSchedules { Range = new("d", "c"), IdPrefix = "a:" };
+        var ofAll = call with { Range = new("d", "") };
+
+        Assert.Equal("0402613A", Convert.ToHexString(BytesOf(call)[^4..]));
+        Assert.Equal(call, CallCodec.ReadCall(BytesOf(call), FeatureLevel.SchedulePrefixes));
+        Assert.Null(CallCodec.ReadCall(BytesOf(call), FeatureLevel.Floor));
+        Assert.Null(CallCodec.ReadCall(BytesOf(ofAll), FeatureLevel.SchedulePrefixes));
+    }
+
+    [Fact]
     public void A_schedule_with_a_field_out_of_range_never_reaches_the_log()
     {
         var command = new PutSchedule { Definition = Definition with { JitterMs = -1 } };

@@ -118,7 +118,7 @@ public sealed partial class LevelGateTests
         BackupRow: Key State Due Row
         ScheduleView: Key Row
         GetSchedule: FindsSuccess
-        ListSchedules: FindsSuccess IsOverdueOnly
+        ListSchedules: FindsSuccess IsOverdueOnly IdPrefix=7
         SearchVNode: Query
         ForecastVNode: Query
         ForecastQuery: Database From WindowMs StepMs Routes JobsMax SchedulesMax

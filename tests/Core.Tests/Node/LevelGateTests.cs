@@ -15,6 +15,7 @@ public sealed partial class LevelGateTests
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
         ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
+        ["ListSchedules.IdPrefix"] = new ListSchedules { Range = new("d", "c"), IdPrefix = "a" }.LevelNeeded,
         ["NodeMessageKind.LongOperations"] = LongOperations.LevelNeeded,
         ["QueryKind.Undecided"] = new SearchVNode(new(QueryKind.Undecided, new() { Database = "d" })).LevelNeeded,
         ["Route.IsPausedByRestore"] =

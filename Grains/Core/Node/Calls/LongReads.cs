@@ -11,6 +11,9 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     /// <summary>With more lists fetching at once, they would evict each other's rows.</summary>
     private const int FetchingMax = 8;
 
+    /// <summary>A list by prefix asks each vnode, and most have no match. This many such reads share a turn.</summary>
+    private const int TrivialPerTurnMax = 64;
+
     private readonly List<OpenList> _fetching = [];
     private readonly Queue<OpenList> _fetched = new();
     private readonly Awaited<PendingRead> _unconfirmed = new();
@@ -55,15 +58,18 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     public void Advance(MonoMs now, NodeOutput output)
     {
         // A list that only begins a fetch has not used the turn. HasWork limits the number of fetches.
+        var trivialCount = 0;
         while (HasWork && (_fetched.TryDequeue(out var list) || _lists.TryDequeue(out list)))
         {
             if (ReadOn(list, now, output) is { } answer)
             {
                 node.Calls.Answer(list.Read.Token, answer, output);
-                return;
+                if (!list.Read.Call.WasTrivial(answer) || ++trivialCount == TrivialPerTurnMax)
+                {
+                    return;
+                }
             }
-
-            if (!list.Rows.IsWaiting)
+            else if (!list.Rows.IsWaiting)
             {
                 _lists.Enqueue(list.Read.Call.Owner, list);
                 return;

@@ -10,10 +10,17 @@ internal sealed class Memtable
     /// <summary>Longer runs make scans cheaper, but the write that completes a run has to sort it.</summary>
     private const int RunRows = 1_024;
 
+    /// <summary>With more prefixes than this, their filter lets more scans pass in vain.</summary>
+    private const int PrefixCount = 4_096;
+    private const int BitsPerPrefix = 16;
+
     private readonly KeyTable _keys = new();
     private readonly RowMemory _values = new();
     private readonly List<Address[]> _runs = [];
     private readonly List<Address> _unsorted = [];
+
+    /// <summary>The <see cref="IdPrefixes"/> of the keys; null until a schedule is written.</summary>
+    private KeyFilter? _prefixes;
 
     public bool IsEmpty => _keys.Count == 0;
 
@@ -27,6 +34,7 @@ internal sealed class Memtable
         if (_keys.Put(key, value, out var row))
         {
             AddToRuns(row);
+            AddPrefixes(key);
         }
 
         return _values[value];
@@ -35,6 +43,11 @@ internal sealed class Memtable
     /// <summary>Enumerates a range in key order. The memtable must not change meanwhile.</summary>
     public IEnumerable<RawRow> Read(KeyRange range)
     {
+        if (IdPrefixes.HashOf(range) is { } prefix && _prefixes?.MayContain(prefix) != true)
+        {
+            yield break;
+        }
+
         var newest = _unsorted.FindAll(key => range.Contains(_keys[key])).ToArray();
         var rests = new PriorityQueue<ArraySegment<Address>, Address>(_runs.Count + newest.Length, _keys);
         foreach (var run in _runs)
@@ -82,6 +95,15 @@ internal sealed class Memtable
         }
 
         return low;
+    }
+
+    private void AddPrefixes(ReadOnlySpan<byte> key)
+    {
+        if (IdPrefixes.MayHaveAny(key))
+        {
+            _prefixes ??= KeyFilter.For(PrefixCount, BitsPerPrefix, bytesMax: long.MaxValue);
+            IdPrefixes.AddTo(_prefixes, key);
+        }
     }
 
     private void AddToRuns(Address row)

@@ -35,6 +35,7 @@ internal sealed class MergeFilter(PurgeFilter floors, Segment[] older, KeyFilter
         }
 
         keys.Add(hash);
+        IdPrefixes.AddTo(keys, key.Span);
         Index!.Add(key.Span, value.Length);
         Bytes += key.Length + value.Length;
         return true;

@@ -15,6 +15,7 @@ internal sealed class KeyFilter
     private const int BlockBytes = 64;
     private const int WordsPerBlock = BlockBytes / sizeof(ulong);
     private const int ProbesMax = 8;
+    private const byte PrefixesMark = 1;
     private readonly ulong[] _words;
     private readonly int _probeCount;
 
@@ -28,6 +29,10 @@ internal sealed class KeyFilter
     public long Bytes => (long)_words.Length * sizeof(ulong);
 
     public bool CanFold => _words.Length > WordsPerBlock;
+
+    /// <summary>Whether the filter also holds the <see cref="IdPrefixes"/> of its keys. Those up to version 0.5.0 do
+    /// not.</summary>
+    public bool HasPrefixes { get; private init; } = true;
 
     private int UnfoldedBlockCount { get; init; }
 
@@ -50,8 +55,9 @@ internal sealed class KeyFilter
     {
         var probeCount = reader.U8();
         var bytes = reader.Bytes();
+        var hasPrefixes = reader.Remaining > 0 && reader.U8() == PrefixesMark;
         return probeCount is >= 1 and <= ProbesMax && !bytes.IsEmpty && bytes.Length % BlockBytes == 0
-            ? new KeyFilter(MemoryMarshal.Cast<byte, ulong>(bytes).ToArray(), probeCount)
+            ? new KeyFilter(MemoryMarshal.Cast<byte, ulong>(bytes).ToArray(), probeCount) { HasPrefixes = hasPrefixes }
             : null;
     }
 
@@ -66,14 +72,20 @@ internal sealed class KeyFilter
             words[(block / 2 * WordsPerBlock) + inBlock] |= _words[word];
         }
 
-        return new KeyFilter(words, _probeCount) { UnfoldedBlockCount = UnfoldedBlockCount, FoldCount = FoldCount + 1 };
+        return new KeyFilter(words, _probeCount)
+        {
+            UnfoldedBlockCount = UnfoldedBlockCount,
+            FoldCount = FoldCount + 1,
+            HasPrefixes = HasPrefixes,
+        };
     }
 
     public void Write(ByteWriter writer)
     {
-        Invariant.Require(FoldCount == 0);
+        Invariant.Require(FoldCount == 0 && HasPrefixes);
         writer.U8((byte)_probeCount);
         writer.Bytes(MemoryMarshal.AsBytes(_words.AsSpan()));
+        writer.U8(PrefixesMark);
     }
 
     public void Add(ulong hash)

@@ -57,6 +57,7 @@ internal sealed class SegmentOpener(TreeFiles files, JobStoreOptions options, St
         for (var row = rows.GetSeekableIterator(); row.Next();)
         {
             keys.Add(KeyFilter.HashOf(row.CurrentKey.Span));
+            IdPrefixes.AddTo(keys, row.CurrentKey.Span);
         }
 
         try

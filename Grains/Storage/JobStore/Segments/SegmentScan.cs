@@ -71,9 +71,11 @@ internal sealed class SegmentScan(Segment[] segments, KeyRange range, DiskAccess
 
     private void SeekAll()
     {
+        var prefix = IdPrefixes.HashOf(range);
         foreach (var segment in segments)
         {
-            if (segment.DueGap is not { } gap || !gap.Covers(range))
+            var lacksPrefix = prefix is { } hash && segment.Keys.HasPrefixes && !segment.Keys.MayContain(hash);
+            if (!lacksPrefix && (segment.DueGap is not { } gap || !gap.Covers(range)))
             {
                 Seek(segment);
             }
