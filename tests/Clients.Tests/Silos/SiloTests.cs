@@ -110,7 +110,9 @@ public sealed class SiloTests
         await silo.Server.AdvanceAsync(1.5 * Hour);
 
         await silo.Alarm("a").SetAsync("broken", TimeSpan.FromSeconds(1), Hour);
-        await silo.Server.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        // The job that replaces a failed one is created at its time, and not ahead of it.
+        await silo.Server.AdvanceAsync(TimeSpan.FromSeconds(1.01));
 
         Assert.Equal(Hour, silo.Rings.Last().Status.Period);
     }
