@@ -35,8 +35,7 @@ builder.UseOrleans(silo =>
 
     if (settings["Providers"] is "both" or "ours")
     {
-        silo.Services.AddTimeMachine(settings.GetSection("TimeMachine"))
-            .AddRoute("reminders", RouteSpec.ForWorkers).AddWorkerMiddleware<NominalTimes>();
+        silo.Services.AddTimeMachine(settings.GetSection("TimeMachine")).AddWorkerMiddleware<NominalTimes>();
         silo.UseTimeMachineReminders();
     }
 });

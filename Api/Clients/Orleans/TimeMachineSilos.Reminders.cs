@@ -8,11 +8,14 @@ namespace TimeMachine.Orleans;
 /// <content>Registers the provider of reminders.</content>
 public static partial class TimeMachineSilos
 {
-    /// <summary>Runs the reminders of all grains on the cluster's schedules, on the pull route <c>reminders</c>. It
-    /// needs the settings of <c>AddTimeMachine</c>. If Orleans' own provider was registered before, its reminders keep
-    /// ticking until <see cref="ReminderTransfer"/> imports them.</summary>
+    /// <summary>Orleans does not limit the ticks that run at once, and a tick only waits for its grain.</summary>
+    private static readonly WorkerOptions TickWorker = new() { Slots = TimeMachineOptions.SlotsMax };
+
+    /// <summary>Runs the reminders of all grains on the cluster's schedules, and declares their pull route
+    /// <c>reminders</c>. It needs the settings of <c>AddTimeMachine</c>. If Orleans' own provider was registered
+    /// before, its reminders keep ticking until <see cref="ReminderTransfer"/> imports them.</summary>
     /// <param name="silo">The application's silo.</param>
-    /// <param name="worker">The worker's settings. Default: 128 slots.</param>
+    /// <param name="worker">The worker's settings. Default: 10,000 slots.</param>
     public static ISiloBuilder UseTimeMachineReminders(this ISiloBuilder silo, WorkerOptions? worker = null) =>
         silo.ConfigureTimeMachineReminders(settings => settings.Worker = worker);
 
@@ -30,14 +33,15 @@ public static partial class TimeMachineSilos
         AddReminderRegistry(silo.Services);
         silo.AddGrainExtension<IReminderExtension, ReminderExtension>();
         silo.Services.AddSingleton(settings).AddSingleton<ReminderStore>().AddSingleton<ReminderTicks>()
-            .AddSingleton<OlderReminders>().AddSingleton<OrleansReminders>()
-            .AddSingleton(static services => new ReminderTransfer(services));
-        var builder = silo.Services.AddTimeMachine(static _ => { });
+            .AddSingleton<OlderReminders>().AddSingleton<OrleansReminders>().AddSingleton<ReminderCallLimit>()
+            .AddSingleton<ReminderWarnings>().AddSingleton(static services => new ReminderTransfer(services));
+        silo.Services.TryAddSingleton<IReminderTable, DashboardTable>();
+        var builder = silo.Services.AddTimeMachine(static _ => { }).DeclareRouteIfUndeclared(settings.Route);
         foreach (var route in new[] { settings.Route, settings.FormerRoute }.OfType<string>().Distinct())
         {
             builder.AddWorker(
                 route,
-                settings.Worker ?? Worker,
+                settings.Worker?.Over(TickWorker) ?? TickWorker,
                 static services => services.GetRequiredService<ReminderTicks>().TickAsync);
         }
 

@@ -15,7 +15,7 @@ internal sealed class Requests() : DelegatingHandler(new SocketsHttpHandler { Us
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        await Before(request);
+        await Before(request).WaitAsync(cancellationToken);
         return await base.SendAsync(request, cancellationToken);
     }
 }

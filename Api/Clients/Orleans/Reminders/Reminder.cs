@@ -13,5 +13,11 @@ internal sealed record Reminder(string ReminderName) : IGrainReminder
     [Id(1)]
     public string? Timing { get; init; }
 
-    public static Reminder Of(ReminderMeta meta) => new(meta.Name) { Grain = meta.Grain, Timing = meta.Timing };
+    /// <summary>The version of the schedule, so that a removal needs no read; null if release 0.5.0 made the handle.
+    /// </summary>
+    [Id(2)]
+    public long? Version { get; init; }
+
+    public static Reminder Of(StoredReminder stored) =>
+        new(stored.Meta.Name) { Grain = stored.Meta.Grain, Timing = stored.Meta.Timing, Version = stored.Version };
 }

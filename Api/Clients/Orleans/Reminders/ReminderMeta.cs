@@ -10,6 +10,10 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Service { get; init; }
 
+    /// <summary>When the schedule was written; null if release 0.5.0 or an older one did that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset? StoredAt { get; init; }
+
     /// <summary>Whether a move has only reserved the id. Such a schedule is no reminder yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReserved { get; init; }
@@ -27,16 +31,15 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
         GrainIdText.Of(row.GrainId), row.ReminderName, DateTime.SpecifyKind(row.StartAt, DateTimeKind.Utc), row.Period);
 
     /// <summary>Reads the form of <see cref="ToJson"/>, and the flat one of release 0.2.0.</summary>
-    public static ReminderMeta Parse(string json)
-    {
-        using var document = JsonDocument.Parse(json);
-        var root = document.RootElement;
-        var meta = root.TryGetProperty("reminder", out var inner) ? inner : root;
-        return meta.Deserialize<ReminderMeta>(JsonSerializerOptions.Web)
-            ?? throw new JsonException("The meta is null, and not a reminder.");
-    }
+    public static ReminderMeta Parse(string json) =>
+        JsonSerializer.Deserialize(json, ReminderJson.Default.Envelope)?.Reminder
+        ?? JsonSerializer.Deserialize(json, ReminderJson.Default.ReminderMeta)
+        ?? throw new JsonException("The meta is null, and not a reminder.");
 
-    public string ToJson() => $$"""{"reminder":{{JsonSerializer.Serialize(this, JsonSerializerOptions.Web)}}}""";
+    public string ToJson() => JsonSerializer.Serialize(new Envelope(this), ReminderJson.Default.Envelope);
+
+    public ReminderEntry ToRow() =>
+        new() { GrainId = GrainId, ReminderName = Name, StartAt = First.UtcDateTime, Period = Period };
 
     /// <summary>Returns the first tick at or after a time; the last possible time if there is none.</summary>
     public DateTimeOffset NextTick(DateTimeOffset now)
@@ -49,4 +52,6 @@ internal sealed record ReminderMeta(string Grain, string Name, DateTimeOffset Fi
         var wait = TimeSpan.FromTicks((Period.Ticks - ((now - First).Ticks % Period.Ticks)) % Period.Ticks);
         return wait < DateTimeOffset.MaxValue - now ? now + wait : DateTimeOffset.MaxValue;
     }
+
+    internal sealed record Envelope(ReminderMeta? Reminder);
 }

@@ -14,6 +14,6 @@ public sealed class ReminderSettings
     /// <summary>Whether new reminders go to Orleans' reminder table, as an export requires. Default: false.</summary>
     public bool PrefersOrleansTable { get; set; }
 
-    /// <summary>The settings of the worker; null for 128 slots.</summary>
+    /// <summary>The settings of the worker. Default: 10,000 slots.</summary>
     public WorkerOptions? Worker { get; set; }
 }

@@ -10,7 +10,7 @@ internal sealed class ReminderStore(
     TimeMachineClient client, ReminderSettings settings, IOptions<ClusterOptions> cluster, IServiceProvider services)
 {
     public static readonly TimeSpan PeriodMin = TimeSpan.FromSeconds(1);
-    private const string VersionMismatch = "E004";
+    private const string VersionMismatch = RequestError.VersionMismatch;
     private const int BackfillTriesMax = 20;
     private static readonly TimeSpan BackfillPause = TimeSpan.FromMilliseconds(250);
 
@@ -38,7 +38,7 @@ internal sealed class ReminderStore(
     /// <summary>Returns the registration of a reminder, or its reservation; null if it has neither.</summary>
     public async Task<StoredReminder?> ReadAsync(GrainId grain, string name, CancellationToken token) =>
         await Schedules.GetAsync(ReminderNames.IdOf(grain, name), token).ConfigureAwait(false) is { } schedule
-            ? new StoredReminder(ReminderMeta.Parse(schedule.Meta), schedule.Version)
+            ? StoredReminder.Of(schedule)
             : null;
 
     /// <summary>Like <see cref="ReadAsync"/>, but reserves the id if it is free.</summary>
@@ -48,18 +48,41 @@ internal sealed class ReminderStore(
         ?? await TryPutAsync(meta with { IsReserved = true }, new() { IfAbsent = true }, token).ConfigureAwait(false);
 
     /// <summary>Lists the reminders of a grain, or of the whole service.</summary>
-    public ValueTask<List<ReminderMeta>> ListAsync(GrainId? grain, CancellationToken token) =>
+    public ValueTask<List<StoredReminder>> ListAsync(GrainId? grain, CancellationToken token) =>
         _lists.ReadAsync(_collection, grain is { } one ? ReminderNames.PrefixOf(one) : null, token)
-            .Select(static schedule => ReminderMeta.Parse(schedule.Meta))
-            .Where(static meta => !meta.IsReserved)
+            .Select(StoredReminder.Of)
+            .Where(static stored => !stored.Meta.IsReserved)
             .ToListAsync(token);
 
     /// <summary>Stores a grain's registration. Its first tick comes even if its time has just passed.</summary>
-    public async Task RegisterAsync(ReminderMeta meta, CancellationToken token)
+    public async Task<StoredReminder> RegisterAsync(ReminderMeta meta, CancellationToken token)
     {
         var stored = await Schedules.PutAsync(SpecOf(meta, meta.First), null, token).ConfigureAwait(false);
         await CatchUpAsync(stored, meta.First, token).ConfigureAwait(false);
-        await CancelOldTicksAsync(stored, token).ConfigureAwait(false);
+        return new StoredReminder(meta, stored.Version);
+    }
+
+    /// <summary>Stores a grain's registration from its second tick on.</summary>
+    public async Task<StoredReminder> RegisterWithoutFirstTickAsync(ReminderMeta meta, CancellationToken token)
+    {
+        var spec = SpecOf(meta, meta.NextTick(meta.First.AddTicks(1)));
+        var stored = await Schedules.PutAsync(spec, null, token).ConfigureAwait(false);
+        return new StoredReminder(meta, stored.Version);
+    }
+
+    /// <summary>Converts a schedule of release 0.5.0, whose ticks expire after a period. It keeps its times, its route
+    /// and its pause.</summary>
+    /// <exception cref="TimeMachineException">For example, the reminder was changed or removed meanwhile.</exception>
+    public Task ConvertAsync(StoredReminder stored, CancellationToken token)
+    {
+        var patch = new SchedulePatch
+        {
+            Meta = JsonOf(stored.Meta),
+            ReplaceRetries = true,
+            Reset = ["expire_after_ms"],
+        };
+        var id = ReminderNames.IdOf(stored.Meta.GrainId, stored.Meta.Name);
+        return Schedules.PatchAsync(id, patch, stored.IfUnchanged, token);
     }
 
     /// <summary>Stores a reminder from its next tick on. A reservation never ticks.</summary>
@@ -105,7 +128,11 @@ internal sealed class ReminderStore(
 
     /// <summary>Deletes one version of a reminder; false if it was changed or deleted before.</summary>
     public Task<bool> TryDeleteAsync(StoredReminder stored, CancellationToken token) =>
-        TryDeleteAsync(_collection, ReminderNames.IdOf(stored.Meta.GrainId, stored.Meta.Name), stored.Version, token);
+        TryDeleteAsync(stored.Meta.GrainId, stored.Meta.Name, stored.Version, token);
+
+    /// <inheritdoc cref="TryDeleteAsync(StoredReminder, CancellationToken)"/>
+    public Task<bool> TryDeleteAsync(GrainId grain, string name, long version, CancellationToken token) =>
+        TryDeleteAsync(_collection, ReminderNames.IdOf(grain, name), version, token);
 
     /// <summary>Deletes one version of a schedule; false if it was changed or deleted before.</summary>
     public async Task<bool> TryDeleteAsync(string collection, string id, long version, CancellationToken token)
@@ -140,17 +167,22 @@ internal sealed class ReminderStore(
         {
             Id = ReminderNames.IdOf(meta.GrainId, meta.Name),
             Route = settings.Route,
-            Meta = (meta with { Service = Service }).ToJson(),
+            Meta = JsonOf(meta),
             Tags = ReminderNames.TagsOf(meta),
             Every = period,
             StartAt = start < StartMax ? RoundUp(start) : StartMax,
-            Overlap = OverlapPolicy.Wait,
             KeepLast = 1,
 
+            // A tick may register its own reminder again, and the new first tick must not be skipped.
+            Overlap = OverlapPolicy.Wait,
+
             // A tick that keeps failing must not hold back the next one.
-            ExpireAfter = period,
+            ReplaceRetries = true,
         };
     }
+
+    private string JsonOf(ReminderMeta meta) =>
+        (meta with { Service = Service, StoredAt = RoundUp(Time.GetUtcNow()) }).ToJson();
 
     /// <summary>The first time may have passed while the request was on its way. A time gets only one job.</summary>
     private Task CatchUpAsync(Schedule stored, DateTimeOffset first, CancellationToken token) =>
@@ -171,20 +203,6 @@ internal sealed class ReminderStore(
             catch (TimeMachineException error) when (error.Error.Details?.Field == "to" && tries < BackfillTriesMax)
             {
                 await Task.Delay(BackfillPause, Time, token).ConfigureAwait(false);
-            }
-        }
-    }
-
-    /// <summary>The new ticks would otherwise wait for the backoff of a failed tick from before the update.</summary>
-    private async Task CancelOldTicksAsync(Schedule schedule, CancellationToken token)
-    {
-        var jobs = client.Jobs(_collection);
-        foreach (var id in schedule.OpenJobs)
-        {
-            if (await jobs.GetAsync(id, token).ConfigureAwait(false) is { State: JobState.Retrying, Meta: { } meta }
-                && ReminderMeta.Parse(meta).Timing != ReminderMeta.Parse(schedule.Meta).Timing)
-            {
-                await jobs.CancelAsync(id, cancellationToken: token).ConfigureAwait(false);
             }
         }
     }

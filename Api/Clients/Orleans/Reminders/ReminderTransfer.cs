@@ -32,7 +32,7 @@ public sealed class ReminderTransfer
     {
         CheckSettings(prefersOrleansTable: false);
         await _older.MoveAllAsync(cancellationToken).ConfigureAwait(false);
-        var rows = await _orleans.ReadAllAsync(cancellationToken).ConfigureAwait(false);
+        var rows = await _orleans.ReadAllAsync().ConfigureAwait(false);
         if (rows.Find(static row => row.Period < ReminderStore.PeriodMin) is { } quick)
         {
             throw new InvalidOperationException(
@@ -53,7 +53,8 @@ public sealed class ReminderTransfer
         CheckSettings(prefersOrleansTable: true);
         await _older.MoveAllAsync(cancellationToken).ConfigureAwait(false);
         var all = await _store.ListAsync(grain: null, cancellationToken).ConfigureAwait(false);
-        return await MoveAsync(all, ExportOneAsync, cancellationToken).ConfigureAwait(false);
+        return await MoveAsync(all.ConvertAll(static stored => stored.Meta), ExportOneAsync, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private void CheckSettings(bool prefersOrleansTable)
@@ -104,7 +105,7 @@ public sealed class ReminderTransfer
         var stored = await _store.ReadOrReserveAsync(listed, token).ConfigureAwait(false);
         if (stored is { Meta.IsReserved: true })
         {
-            if (await _orleans.FindAsync(grain, listed.Name, token).ConfigureAwait(false) is not { } row)
+            if (await _orleans.FindAsync(grain, listed.Name).ConfigureAwait(false) is not { } row)
             {
                 return await _store.TryDeleteAsync(stored, token).ConfigureAwait(false);
             }
@@ -117,7 +118,7 @@ public sealed class ReminderTransfer
             return false;
         }
 
-        await _orleans.RemoveAsync(grain, listed.Name, token).ConfigureAwait(false);
+        await _orleans.RemoveAsync(grain, listed.Name).ConfigureAwait(false);
         return true;
     }
 
@@ -136,17 +137,17 @@ public sealed class ReminderTransfer
             }
 
             written = stored.Meta;
-            await _orleans.RestoreAsync(written, _store.Time.GetUtcNow(), token).ConfigureAwait(false);
+            await _orleans.RestoreAsync(written, _store.Time.GetUtcNow()).ConfigureAwait(false);
             if (await _store.TryDeleteAsync(stored, token).ConfigureAwait(false))
             {
                 return;
             }
         }
 
-        var row = await _orleans.FindAsync(grain, listed.Name, token).ConfigureAwait(false);
+        var row = await _orleans.FindAsync(grain, listed.Name).ConfigureAwait(false);
         if (row is not null && row.Timing == written?.Timing)
         {
-            await _orleans.RemoveAsync(grain, listed.Name, token).ConfigureAwait(false);
+            await _orleans.RemoveAsync(grain, listed.Name).ConfigureAwait(false);
         }
     }
 }
