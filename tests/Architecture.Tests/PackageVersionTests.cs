@@ -16,9 +16,11 @@ public sealed class PackageVersionTests
     [Theory]
     [InlineData("docs/reminders.md")]
     [InlineData("Api/Clients/Orleans/README.md")]
+    [InlineData("Api/Clients/Testing/README.md")]
     public void A_guide_names_the_lowest_version_of_Orleans(string guide)
     {
-        var lowest = VersionOf("Microsoft.Orleans.Reminders");
+        var lowest = XDocument.Parse(Repository.Text("Directory.Packages.props")).Descendants("OldestOrleans")
+            .Single().Value;
 
         Assert.Contains($"Orleans {lowest} or later", Repository.Text(guide), StringComparison.Ordinal);
     }
