@@ -10,6 +10,7 @@ namespace TimeMachine.Orleans;
 /// <para>Only newer versions of Orleans have the overloads with a token in their interface. They are virtual, because
 /// the runtime then binds them to it by their signatures.</para></remarks>
 [SuppressMessage("Performance", "CA1852:Seal internal types", Justification = "It needs virtual methods.")]
+[SuppressMessage("Style", "VSTHRD200:Use Async suffix", Justification = "Orleans chooses the names.")]
 internal class ScheduledReminders(
     ReminderStore store,
     OlderReminders older,
