@@ -83,7 +83,7 @@ export class Retries {
       return await this.#repeat(request, template, init, { isRepeatable, mayDropKey, mayGather: 'mayGather' in request });
     } catch (error) {
       if (!(mayDropKey && error instanceof TimeMachineError && hasNoRoomForKey(error))) throw error;
-      return this.#sendWithoutKey(request, template, init, error.details.version);
+      return this.#sendWithoutKey(request, template, init, error.details.version ?? undefined);
     }
   }
 
