@@ -295,6 +295,7 @@ public sealed class RowTree : IRowStore, IDisposable
     private bool Scan(KeyRange range, int rowsMax, List<StoredRow> into, bool isPage)
     {
         var countBefore = into.Count;
+        _active.PrepareScan();
         var memtables = _frozen.Add(_active);
         Volatile.ReadBarrier();
         var segments = _levels.Segments;

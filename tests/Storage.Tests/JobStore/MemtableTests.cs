@@ -34,6 +34,17 @@ public sealed class MemtableTests : IDisposable
     }
 
     [Fact]
+    public void Reads_agree_with_a_model_when_they_follow_few_writes_each()
+    {
+        for (var round = 1; round <= 80; round++)
+        {
+            Change(count: round % 30 == 0 ? 100 : 20);
+
+            AssertReads(count: 1);
+        }
+    }
+
+    [Fact]
     public async Task Reads_and_writes_are_right_while_another_thread_merges()
     {
         for (var round = 0; round < 10; round++)

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Address = TimeMachine.Storage.JobStore.RowMemory.Address;
 
 namespace TimeMachine.Storage.JobStore;
@@ -10,6 +11,9 @@ internal sealed class Memtable
     /// <summary>Longer runs make scans cheaper, but the write that completes a run has to sort it.</summary>
     private const int RunRows = 1_024;
 
+    /// <summary>If a scan follows more new keys than this, scans are too rare to repay an early sort.</summary>
+    private const int EarlySortRowsMax = 64;
+
     /// <summary>With more prefixes than this, their filter lets more scans pass in vain.</summary>
     private const int PrefixCount = 4_096;
     private const int BitsPerPrefix = 16;
@@ -17,7 +21,10 @@ internal sealed class Memtable
     private readonly KeyTable _keys = new();
     private readonly RowMemory _values = new();
     private readonly List<Address[]> _runs = [];
-    private readonly List<Address> _unsorted = [];
+
+    /// <summary>The keys that are in no run yet. The first <see cref="_sortedCount"/> of them are sorted.</summary>
+    private readonly List<Address> _newest = [];
+    private int _sortedCount;
 
     /// <summary>The <see cref="IdPrefixes"/> of the keys; null until a schedule is written.</summary>
     private KeyFilter? _prefixes;
@@ -40,6 +47,25 @@ internal sealed class Memtable
         return _values[value];
     }
 
+    /// <summary>Sorts the few keys since the last call, so that frequent scans need not compare each of the newest
+    /// keys. It counts as a write.</summary>
+    public void PrepareScan()
+    {
+        var keys = CollectionsMarshal.AsSpan(_newest);
+        if (keys.Length - _sortedCount > EarlySortRowsMax)
+        {
+            return;
+        }
+
+        for (; _sortedCount < keys.Length; _sortedCount++)
+        {
+            var added = keys[_sortedCount];
+            var place = CountBelow(keys[.._sortedCount], _keys[added]);
+            keys[place.._sortedCount].CopyTo(keys[(place + 1)..]);
+            keys[place] = added;
+        }
+    }
+
     /// <summary>Enumerates a range in key order. The memtable must not change meanwhile.</summary>
     public IEnumerable<RawRow> Read(KeyRange range)
     {
@@ -48,17 +74,18 @@ internal sealed class Memtable
             yield break;
         }
 
-        var newest = _unsorted.FindAll(key => range.Contains(_keys[key])).ToArray();
-        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_runs.Count + newest.Length, _keys);
+        var unsorted = _newest[_sortedCount..].FindAll(key => range.Contains(_keys[key])).ToArray();
+        var rests = new PriorityQueue<ArraySegment<Address>, Address>(_runs.Count + 1 + unsorted.Length, _keys);
+        Enqueue(CopySorted(range));
         foreach (var run in _runs)
         {
             Enqueue(new ArraySegment<Address>(run)[CountBelow(run, range.From)..]);
         }
 
         // Each unsorted key counts as a run. Most scans end after a few rows, so this is cheaper than sorting.
-        for (var index = 0; index < newest.Length; index++)
+        for (var index = 0; index < unsorted.Length; index++)
         {
-            Enqueue(new ArraySegment<Address>(newest, index, 1));
+            Enqueue(new ArraySegment<Address>(unsorted, index, 1));
         }
 
         while (rests.TryDequeue(out var rest, out _))
@@ -85,7 +112,14 @@ internal sealed class Memtable
         }
     }
 
-    private int CountBelow(Address[] run, ReadOnlySpan<byte> key)
+    private Address[] CopySorted(KeyRange range)
+    {
+        var sorted = CollectionsMarshal.AsSpan(_newest)[.._sortedCount];
+        var rest = sorted[CountBelow(sorted, range.From)..];
+        return rest[..(range.ToExclusive is { } end ? CountBelow(rest, end) : rest.Length)].ToArray();
+    }
+
+    private int CountBelow(ReadOnlySpan<Address> run, ReadOnlySpan<byte> key)
     {
         var (low, high) = (0, run.Length);
         while (low < high)
@@ -108,12 +142,13 @@ internal sealed class Memtable
 
     private void AddToRuns(Address row)
     {
-        _unsorted.Add(row);
-        if (_unsorted.Count == RunRows)
+        _newest.Add(row);
+        if (_newest.Count == RunRows)
         {
-            _unsorted.Sort(_keys);
-            _runs.Add([.. _unsorted]);
-            _unsorted.Clear();
+            _newest.Sort(_keys);
+            _runs.Add([.. _newest]);
+            _newest.Clear();
+            _sortedCount = 0;
         }
     }
 }
