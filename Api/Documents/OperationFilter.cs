@@ -162,9 +162,10 @@ internal static class OperationFilter
             body.DocumentedAs ?? rules.BodyType, context.SchemaRepository);
         var json = new OpenApiMediaType { Schema = schema, Example = JsonNode.Parse(body.Example) };
         var content = new Dictionary<string, IOpenApiMediaType> { [MediaType.Json] = json };
-        if (rules.IsGathering)
+        if (rules.IsGathering || rules.IsScheduleGathering)
         {
-            json.Schema = context.SchemaRepository.AddDefinition("Gathering", new OpenApiSchema
+            var name = rules.IsGathering ? "Gathering" : "ScheduleGathering";
+            json.Schema = context.SchemaRepository.AddDefinition(name, new OpenApiSchema
             {
                 Type = JsonSchemaType.Array,
                 Description = "The calls.",

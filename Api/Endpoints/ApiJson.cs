@@ -46,6 +46,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(DrainRequest))]
 [JsonSerializable(typeof(GatheredCallRequest))]
 [JsonSerializable(typeof(GatheredResultsResponse))]
+[JsonSerializable(typeof(GatheredScheduleCallRequest))]
 [JsonSerializable(typeof(GroupPageResponse))]
 [JsonSerializable(typeof(EventPageResponse))]
 [JsonSerializable(typeof(ExtendRequest))]

@@ -12,6 +12,12 @@ namespace TimeMachine.Api.Endpoints;
 internal sealed class ApiResult<T>(T body, ErrorReply? error = null, bool isNew = false)
     : IResult, IEndpointMetadataProvider
 {
+    public T Body => body;
+
+    public ErrorReply? Error => error;
+
+    public bool IsNew => isNew;
+
     public static implicit operator ApiResult<T>(ErrorReply error) => new(default!, error);
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) =>

@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Routing.Patterns;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
@@ -62,6 +63,8 @@ internal sealed class Operation
 
     public bool IsGathering => BodyType == typeof(GatheringRequest);
 
+    public bool IsScheduleGathering => BodyType == typeof(ScheduleGatheringRequest);
+
     public bool IsChange =>
         Method != HttpMethods.Get && Scope is ApiScope.Write or ApiScope.Admin or ApiScope.ClusterAdmin;
 
@@ -108,5 +111,6 @@ internal sealed class Operation
     public object? ReadBody(ReadOnlySpan<byte> body, string? contentType, out ErrorReply? refusal) => IsBatch
         ? JobBatchRequest.Read(body, MediaType.Of(contentType, takesLines: true), out refusal)
         : IsGathering ? GatheringRequest.Read(body, out refusal)
+        : IsScheduleGathering ? ScheduleGatheringRequest.Read(body, out refusal)
         : StrictJson.Read(body.IsEmpty && Body!.IsOptional ? "{}"u8 : body, BodyType!, out refusal);
 }

@@ -1,5 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
+using TimeMachine.Api.Endpoints.Gatherings;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -50,6 +49,13 @@ internal sealed class GatheredCallRequest
 
     internal GatheredOperation Operation { get; set; } = GatheredOperation.Create;
 
+    /// <summary>The positions of the call's objects. They are read last, because the action decides their type.
+    /// </summary>
+    internal Range? CreatePlace { get; set; }
+
+    /// <inheritdoc cref="CreatePlace"/>
+    internal Range? BodyPlace { get; set; }
+
     /// <summary>The value of <see cref="Create"/> or <see cref="Body"/>, as the operation's type. Those two properties
     /// only describe the fields in the OpenAPI document.</summary>
     internal object? Content { get; set; }
@@ -63,7 +69,7 @@ internal sealed class GatheredCallRequest
     {
         var options = new RequestOptions
         {
-            IdempotencyKey = IdempotencyKey ?? (requestKey is null ? null : KeyOf(requestKey, index)),
+            IdempotencyKey = IdempotencyKey ?? GatheringHeaders.KeyOf(requestKey, index),
             TraceParent = Traceparent,
             TraceState = Traceparent is null ? null : Tracestate,
         };
@@ -99,8 +105,4 @@ internal sealed class GatheredCallRequest
         call = query.ToCall(job, options);
         return refusal ?? query.Check();
     }
-
-    /// <summary>The hash keeps the result within the length of a key.</summary>
-    private static string KeyOf(string requestKey, int index) =>
-        $"{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(requestKey)))}/{index}";
 }

@@ -1,7 +1,7 @@
-using System.Collections;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Gatherings;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Jobs;
@@ -17,7 +17,6 @@ internal sealed class JobEndpoints(
 {
     private const string Collection = "/job/{db}/{collection}";
     private const string Job = Collection + "/{id}";
-    private const string LeadsHeader = "Time-Machine-Leads";
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -138,15 +137,15 @@ internal sealed class JobEndpoints(
         DocumentedAs = typeof(GatheredCallRequest))]
     private GatheringResult Gather(string db, string collection, GatheringRequest body, ApiCall call, HttpContext http)
     {
-        ReportLeads(http);
-        var (nowMs, replies) = (NowMs, new Task<JobReply>[body.Calls.Count]);
+        GatheringHeaders.ReportLeads(http, calls);
+        var (nowMs, replies) = (NowMs, new Task<GatheredReply>[body.Calls.Count]);
         var valid = new List<JobCall>(replies.Length);
         for (var i = 0; i < replies.Length; i++)
         {
             var refusal = body.Calls[i].Check(call.Options?.IdempotencyKey, i, nowMs, out var one);
             if (refusal is not null)
             {
-                replies[i] = Task.FromResult(new JobReply { Error = refusal });
+                replies[i] = Task.FromResult(GatheredReply.Of(refusal));
             }
             else
             {
@@ -157,10 +156,10 @@ internal sealed class JobEndpoints(
         var begun = changes.BeginEach(new(db, collection), valid);
         for (var (i, next) = (0, 0); i < replies.Length; i++)
         {
-            replies[i] ??= ShowAsync(begun[next], valid[next++].Kind, db, http);
+            replies[i] ??= GatheredAsync(begun[next], valid[next++].Kind, db, http);
         }
 
-        return new GatheringResult(body.Calls, replies, pipeline, meter, clock);
+        return new GatheringResult(replies, index => body.Calls[index].Operation.Id, pipeline, meter, clock);
     }
 
     /// <summary>Read a job</summary>
@@ -283,7 +282,7 @@ internal sealed class JobEndpoints(
 
     private Task<JobReply> ChangeAsync(HttpContext http, string db, string collection, JobCall change)
     {
-        ReportLeads(http);
+        GatheringHeaders.ReportLeads(http, calls);
         return ShowAsync(changes.ChangeAsync(new(db, collection), change), change.Kind, db, http);
     }
 
@@ -292,14 +291,17 @@ internal sealed class JobEndpoints(
             ? StoredWarnings.HideAsync(reply)
             : reply;
 
-    /// <summary>Names the vnodes that this node leads, if the request asks for them.</summary>
-    private void ReportLeads(HttpContext http)
+    private static async Task<GatheredReply> GatheredAsync(
+        Task<JobReply> begun, JobCallKind kind, string db, HttpContext http)
     {
-        if (http.Request.Headers.ContainsKey(LeadsHeader) && calls.FindLedVNodes() is { Length: > 0 } leads)
+        var reply = await ShowAsync(begun, kind, db, http);
+        if (reply.Error is not null)
         {
-            var bits = new byte[(leads.Length + 7) / 8];
-            new BitArray(leads).CopyTo(bits, 0);
-            http.Response.Headers[LeadsHeader] = $"{leads.Length}:{Convert.ToBase64String(bits)}";
+            return GatheredReply.Of(reply.Error);
         }
+
+        return kind == JobCallKind.Cancel
+            ? GatheredReply.Of(DeletionOf(reply), isNew: false)
+            : GatheredReply.Of(new JobChangeResponse(reply), reply.IsNew);
     }
 }

@@ -58,5 +58,5 @@ internal sealed record GatheredResultsResponse(IEnumerable<GatheredResultRespons
 /// <param name="Index" example="0">The position of the call, from 0.</param>
 /// <param name="Status" example="201">The HTTP status.</param>
 /// <param name="RetryAfter">With 429 and 503: wait this number of seconds before you try again.</param>
-/// <param name="Body">A <c>JobChange</c>, a <c>JobDeletion</c> or a <c>Problem</c>.</param>
+/// <param name="Body">The body of the call's own operation, such as a <c>JobChange</c>, or a <c>Problem</c>.</param>
 internal sealed record GatheredResultResponse(int Index, int Status, long? RetryAfter, RawJson Body);

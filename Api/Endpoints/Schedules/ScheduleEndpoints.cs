@@ -7,7 +7,13 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api.Endpoints.Schedules;
 
 /// <summary>The operations on schedules. The XML comments of handlers appear in the OpenAPI document.</summary>
-internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields declared)
+internal sealed partial class ScheduleEndpoints(
+    IGrainFactory grains,
+    DeclaredFields declared,
+    IJobCalls jobs,
+    OperationPipeline pipeline,
+    ApiMeter meter,
+    TimeProvider clock)
 {
     private const string Collection = "/schedule/{db}/{collection}";
     private const string Schedule = Collection + "/{id}";
@@ -16,6 +22,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields dec
     private const string SkipPrefix = "Leaves out the collections that begin with this text, of up to 200 characters.";
     private const string IfIdle = "True to refuse the run while a job of the schedule is unfinished, and false to "
         + "force it. Default: true, unless the schedule's overlap is allow.";
+    private const string WrittenSchedule = "WrittenSchedule";
     private const string StateOnly = "id db collection state version";
 
     /// <summary>The definition in the request, and empty lists. Released clients require both.</summary>
@@ -29,6 +36,9 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields dec
         api.MapPost(Collection + "/preview", PreviewAsync).WithName("previewSchedule").RequireScope(ApiScope.Read);
         api.MapPost(Collection, CreateAsync).WithName("createSchedule").RequireScope(ApiScope.Write);
         api.MapGet(Collection, ListAsync).WithName("listSchedules").RequireScope(ApiScope.Read).ReservePage();
+        api.MapPost(Collection + "/gather", Gather).WithName("gatherScheduleCalls")
+            .WithMetadata(new RequiredScope(ApiScope.Write, []) { Alternative = ApiScope.Read })
+            .Produces<GatheredResultsResponse>(contentType: MediaType.Json);
         api.MapGet("/schedule/{db}", ListAllAsync).WithName("listAllSchedules").RequireScope(ApiScope.Read)
             .ReservePage();
         api.MapPut(Schedule, PutAsync).WithName("putSchedule").RequireScope(ApiScope.Write);
@@ -73,7 +83,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields dec
     [Body("""{"id":"swagger-2","cron":"@daily","count":3,"route":"hook","meta":{"report":"daily"}}""")]
     [Errors(ErrorCodes.ScheduleExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
-    [WithoutRead("WrittenSchedule", OwnDefinition)]
+    [WithoutRead(WrittenSchedule, OwnDefinition)]
     private async Task<ApiResult<ScheduleResponse>> CreateAsync(
         string db, string collection, ScheduleSpecRequest body, ApiCall call) =>
         body.Check(pathId: null, out var schedule)
@@ -130,7 +140,7 @@ internal sealed class ScheduleEndpoints(IGrainFactory grains, DeclaredFields dec
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
-    [WithoutRead("WrittenSchedule", OwnDefinition)]
+    [WithoutRead(WrittenSchedule, OwnDefinition)]
     private async Task<ApiResult<ScheduleResponse>> PutAsync(
         string db, string collection, string id, ScheduleSpecRequest body, ApiCall call) =>
         body.Check(id, out var schedule)

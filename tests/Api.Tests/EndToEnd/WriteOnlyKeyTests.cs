@@ -45,6 +45,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["stopOperation"] = "action",
         ["createSchedule"] = OwnSchedule,
         ["putSchedule"] = OwnSchedule,
+        ["gatherScheduleCalls"] = OwnSchedule + " results index body",
         ["runSchedule"] = JobChange,
         ["backfillSchedule"] = "created_count",
         ["declareApplication"] = "changes refused warnings former_routes settled next_in_ms seen",
@@ -61,6 +62,8 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["createJob"] = ["""{"id":"swagger-1","delay_ms":600000,"route":"hook","meta":1}"""],
         ["gatherCalls"] = ["""[{"create":{"id":"swagger-1","delay_ms":1,"route":"hook"}},{"cancel":"swagger-2"}]"""],
         ["createSchedule"] = ["""{"id":"new","cron":"@yearly","route":"hook","meta":1}"""],
+        ["gatherScheduleCalls"] =
+            ["""[{"action":"get","id":"swagger-1"}]""", """[{"action":"delete","id":"swagger-2"}]"""],
         ["startOperation"] = ["""{"action":"move","by_ms":1,"all":true}"""],
         ["backfillSchedule"] = ["""{"from":"2001-01-01T00:00:00Z","to":"2020-01-01T00:00:00Z"}"""],
         ["patchSchedule"] = ["{}", """{"dialect":"aws"}"""],

@@ -102,6 +102,11 @@ internal sealed class MarkedTour(MarkedApi api)
              {"cancel":"~created"},
              {"action":"put","id":"~gathered-put","body":{ {{{Later}}} }}]
             """);
+        await api.OkAsync($"POST {Schedules}/gather", """
+            [{"action":"put","id":"~gathered-schedule","idempotency_key":"~key","if_absent":true,
+              "body":{"cron":"@yearly","route":"~hook","meta":"~meta"}},
+             {"action":"delete","id":"~missing-schedule","if_version":1}]
+            """);
     }
 
     /// <summary>The lane gets more jobs than its row lists.</summary>

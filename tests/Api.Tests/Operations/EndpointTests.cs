@@ -45,7 +45,8 @@ public sealed class EndpointTests
         Assert.NotEmpty(bodies);
         Assert.All(bodies, type => Assert.NotNull(type.GetInterface("IJsonBody`1")));
         Assert.All(
-            bodies.Where(type => type.Name is not ("JobBatchRequest" or "GatheringRequest")),
+            bodies.Where(type => type.Name is not ("JobBatchRequest" or "GatheringRequest")
+                && type.Name != "ScheduleGatheringRequest"),
             type => Assert.NotNull(type.GetCustomAttribute<DisplayNameAttribute>()));
         Assert.All(
             bodies.SelectMany(type => type.GetProperties()).Where(field => field.IsDefined(typeof(RangeAttribute))),

@@ -13,6 +13,7 @@ namespace TimeMachine.Clients.Tests.Client;
 public sealed class GatheringTests : IAsyncLifetime
 {
     private static readonly JobSpec Job = new() { Route = "hook", Meta = "1", Delay = TimeSpan.FromDays(1) };
+    private static readonly ScheduleSpec Daily = new() { Id = "a", Route = "hook", Meta = "1", Cron = "@daily" };
     private readonly FakeTimeProvider _clock = new();
     private readonly LogLines _log = new();
     private TimeMachineTestServer _cluster = null!;
@@ -21,6 +22,8 @@ public sealed class GatheringTests : IAsyncLifetime
     private Network Wire { get; } = new();
 
     private JobsClient Jobs => _client.Jobs("c");
+
+    private SchedulesClient Schedules => _client.Schedules("c");
 
     public async ValueTask InitializeAsync()
     {
@@ -164,6 +167,62 @@ public sealed class GatheringTests : IAsyncLifetime
         await CreateAsync(3);
 
         Assert.Equal((1, 6), (Wire.Gatherings.Count, await Jobs.ListAsync().CountAsync()));
+    }
+
+    [Fact]
+    public async Task Changes_of_schedules_share_a_request_and_keep_their_conditions()
+    {
+        var stored = await _cluster.Client.Schedules("c").PutAsync(Daily with { Id = "old" });
+        _ = Schedules.DeleteAsync("hangs");
+        var put = Schedules.PutAsync(Daily with { Id = "\"é/" });
+        var taken = Schedules.PutAsync(Daily with { Id = "old" }, new() { IfAbsent = true });
+        var stale = Schedules.DeleteAsync("old", new() { IfVersion = stored.Version + 1 });
+        var missing = Schedules.DeleteAsync("none");
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal(("\"é/", 10, false), ((await put).Id, (await put).Next.Count, await missing));
+        Assert.Equal("E004", (await Assert.ThrowsAsync<TimeMachineException>(() => taken)).Code);
+        Assert.Equal("E004", (await Assert.ThrowsAsync<TimeMachineException>(() => stale)).Code);
+        Assert.Equal((4, 0), (Assert.Single(Wire.Gatherings).Count, Wire.Singles.Count));
+    }
+
+    [Fact]
+    public async Task Reads_of_schedules_share_a_request_unless_a_result_does_not_fit_a_line()
+    {
+        string[] metas = ["1", $"\"{new string('x', 20_000)}\"", "[\n]"];
+        foreach (var (index, meta) in metas.Index())
+        {
+            await _cluster.Client.Schedules("c").PutAsync(Daily with { Id = $"s{index}", Meta = meta });
+        }
+
+        _ = Schedules.GetAsync("hangs");
+        var reads = Task.WhenAll(Enumerable.Range(0, 4).Select(index => Schedules.GetAsync($"s{index}")));
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal([.. metas, null], (await reads).Select(schedule => schedule?.Meta));
+        Assert.Equal(4, Assert.Single(Wire.Gatherings).Count);
+        Assert.Equal(["s1", "s2"], Wire.Singles.Order());
+    }
+
+    [Fact]
+    public async Task A_node_that_refuses_gatherings_of_schedules_still_gets_those_of_jobs()
+    {
+        Wire.Response = ScriptedNodes.Refuses(405, "E027");
+        _ = Schedules.DeleteAsync("hangs");
+        var put = Schedules.PutAsync(Daily);
+        _clock.Advance(Gatherer.Patience);
+        await put;
+        Wire.Response = null;
+
+        await Schedules.PutAsync(Daily with { Id = "b" });
+        _ = _client.Jobs("other").CancelAsync("hangs");
+        var create = _client.Jobs("other").CreateAsync(Job);
+        _clock.Advance(Gatherer.Patience);
+        await create;
+
+        Assert.Equal(["a", "b"], Wire.Singles);
+        Assert.Equal(2, Wire.Gatherings.Count);
     }
 
     [Fact]

@@ -55,8 +55,8 @@ public sealed class CoverageTests
             ["listSchedules id_prefix", "listAllSchedules id_prefix", "listAllSchedules skip_collection_prefix"]),
     ];
 
-    /// <summary>Only concurrent calls send it, so <see cref="Client.GatheringTests"/> do that.</summary>
-    private static readonly string[] Gathered = ["gatherCalls"];
+    /// <summary>Only concurrent calls send them, so the tests of gatherings do that.</summary>
+    private static readonly string[] Gathered = ["gatherCalls", "gatherScheduleCalls"];
 
     private static IEnumerable<RestOperation> Offered =>
         RestDocument.Operations.Where(operation => ClientCalls.Models.ContainsKey(operation.Id));
@@ -121,6 +121,20 @@ public sealed class CoverageTests
 
         var documented = RestDocument.FieldsOf(RestDocument.Schema("GatheredCall")).Select(field => field.Key);
         Assert.Equal(documented.Order(StringComparer.Ordinal), written.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Gathered_calls_for_schedules_have_each_field_and_no_other()
+    {
+        var put = new RestRequest(HttpMethod.Put, "/c/a", "{}")
+        {
+            Options = new() { IfVersion = 1, IfAbsent = true, TraceParent = "a" },
+            Target = new JobTarget("db", "c", "/c", "a") { IsSchedule = true },
+        };
+
+        var documented = RestDocument.FieldsOf(RestDocument.Schema("GatheredScheduleCall")).Select(field => field.Key);
+
+        Assert.Equal(documented.Order(StringComparer.Ordinal), FieldsOf(put).Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -37,7 +37,8 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified",
-        "gatherCalls is never sent", "getLinks is never sent", "declareApplication is never sent",
+        "gatherCalls is never sent", "gatherScheduleCalls is never sent",
+        "getLinks is never sent", "declareApplication is never sent",
         "fillLosses offset_verified", "fillLosses complete",
     ];
 

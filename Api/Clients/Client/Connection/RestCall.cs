@@ -41,14 +41,14 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
         for (var start = TimeSpan.Zero; ;)
         {
             // Repeats are sent alone, so that they do not depend on what made a gathering fail.
-            var gatherer = _failureCount == 0 && request.Target is not null && _key is not null
+            var gatherer = _failureCount == 0 && request.Target is not null && (_key is not null || !request.IsChange)
                 ? connection.Gatherer
                 : null;
-            var node = gatherer?.Leaders.Of(request.Target!, _key!) is { } leader && Nodes.TryChoose(leader)
+            var node = gatherer?.Leaders.Of(request.Target!, _key) is { } leader && Nodes.TryChoose(leader)
                 ? leader
                 : Choose(start);
             var sentAt = Elapsed;
-            var (response, error) = await (gatherer?.TryAsync(node, request, _key!, cancellationToken)
+            var (response, error) = await (gatherer?.TryAsync(node, request, _key, cancellationToken)
                 ?? TryAloneAsync(node, cancellationToken)).ConfigureAwait(false);
             NoteHealth(node, error, Elapsed - sentAt);
             error ??= request.FindError?.Invoke(response!, _safeUntil is not null);

@@ -61,7 +61,7 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
 
     internal bool IsChange => Method != HttpMethod.Get;
 
-    /// <summary>The job, if the request changes a single one. Only these requests are gathered.</summary>
+    /// <summary>The single job or schedule of a request that may be gathered; otherwise null.</summary>
     internal JobTarget? Target { get; init; }
 
     /// <summary>Reads the body of a successful response while it arrives.</summary>

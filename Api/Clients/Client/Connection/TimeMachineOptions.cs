@@ -62,9 +62,9 @@ public sealed class TimeMachineOptions
     /// slots of each worker limit them.</summary>
     public int? HandlersMax { get; set; }
 
-    /// <summary>Whether concurrent changes of jobs share requests, and go straight to the nodes that lead their
-    /// jobs. By default, this is true unless there is a <see cref="Handler"/>, which may need to see each call in its
-    /// caller's context.</summary>
+    /// <summary>Whether concurrent changes of jobs, and puts, reads and deletes of schedules, share requests and go
+    /// straight to their leaders. By default, this is true unless there is a <see cref="Handler"/>, which may need to
+    /// see each call in its caller's context.</summary>
     public bool? Gather { get; set; }
 
     /// <summary>The proxy for all requests, such as <c>http://user:password@proxy:3128</c>. By default, the client uses

@@ -728,13 +728,29 @@ class GatheredResult(TypedDict):
     retry_after: NotRequired['int | None']
     """With 429 and 503: wait this number of seconds before you try again."""
     body: NotRequired['Any']
-    """A `JobChange`, a `JobDeletion` or a `Problem`."""
+    """The body of the call's own operation, such as a `JobChange`, or a `Problem`."""
 
 
 class GatheredResults(TypedDict):
     """The results of a gathering."""
     results: 'list[GatheredResult]'
     """One for each call, in any order."""
+
+
+class GatheredScheduleCall(TypedDict):
+    """One call of a gathering of schedules."""
+    action: 'Literal["put", "get", "delete"]'
+    """The HTTP method of the call's own operation."""
+    id: 'str'
+    """The id of the schedule."""
+    body: NotRequired['Any']
+    """The `ScheduleSpec` of a `put`."""
+    if_version: NotRequired['int | None']
+    """The version that a change requires, like `If-Match`."""
+    if_absent: NotRequired['bool | None']
+    """True if a change requires that the schedule does not exist, like `If-None-Match: *`."""
+    idempotency_key: NotRequired['str | None']
+    """The `Idempotency-Key` of a change. Default: one made of that header and the call's position."""
 
 
 class GivingUp(TypedDict):
@@ -2719,6 +2735,9 @@ JobBatch: TypeAlias = list[JobSpec]
 JobState: TypeAlias = Literal["scheduled", "claimed", "retrying", "delivered", "dead", "unknown", "cancelled", "expired"]
 
 
+ScheduleGathering: TypeAlias = list[GatheredScheduleCall]
+
+
 class Api:
     """One method for each operation."""
 
@@ -3241,6 +3260,22 @@ class Api:
             {"limit": limit, "cursor": cursor, "id_prefix": id_prefix},
             {},
             None))
+
+    def gather_schedule_calls(
+        self,
+        db: str,
+        collection: str,
+        body: ScheduleGathering,
+        *,
+        idempotency_key: str | None = None,
+    ) -> GatheredResults:
+        """Send up to 256 puts, reads and deletes of schedules together"""
+        return cast("GatheredResults", self._send(
+            "POST", "/schedule/{db}/{collection}/gather",
+            {"db": db, "collection": collection},
+            {},
+            {"Idempotency-Key": idempotency_key},
+            body))
 
     def list_all_schedules(
         self,
@@ -4079,6 +4114,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /schedule/{db}/{collection}/preview": ["ambiguous", "description", "time_zone_data", "times", "warning"],
     "POST /schedule/{db}/{collection}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "GET /schedule/{db}/{collection}": ["cursor", "schedules"],
+    "POST /schedule/{db}/{collection}/gather": ["results"],
     "GET /schedule/{db}": ["cursor", "schedules"],
     "PUT /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],
     "PATCH /schedule/{db}/{collection}/{id}": ["alert", "anchor_at", "anchor_local", "collection", "count", "created_at", "created_count", "cron", "dates", "db", "delay_ms", "description", "dialect", "end_at", "every_ms", "exclude_dates", "expire_after_ms", "filled", "finished_jobs", "interval", "jitter_ms", "keep_last", "lane", "last_success_at", "meta", "missed", "missed_window_ms", "mode", "next", "open_jobs", "overdue", "overdue_since", "overlap", "pause_with_route", "replace_retries", "route", "skipped", "skipped_count", "start_at", "state", "tags", "time_zone", "unit", "version", "waiting_for", "warning"],

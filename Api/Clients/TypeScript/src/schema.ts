@@ -512,6 +512,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/schedule/{db}/{collection}/gather": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send up to 256 puts, reads and deletes of schedules together
+         * @description The .NET client combines concurrent calls with this operation. Each call gets the response that it would get alone. The key needs the scope of each call: `read` for a `get`, and otherwise `write`.
+         *
+         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls. The status 303 means that the call has succeeded, but its response has more than 16 KiB or a line break. To get it, repeat the call alone, with its idempotency key.
+         */
+        post: operations["gatherScheduleCalls"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/schedule/{db}": {
         parameters: {
             query?: never;
@@ -2540,13 +2562,34 @@ export interface components {
              * @description With 429 and 503: wait this number of seconds before you try again.
              */
             retry_after?: number | null;
-            /** @description A `JobChange`, a `JobDeletion` or a `Problem`. */
+            /** @description The body of the call's own operation, such as a `JobChange`, or a `Problem`. */
             body?: unknown;
         };
         /** @description The results of a gathering. */
         GatheredResults: {
             /** @description One for each call, in any order. */
             results: components["schemas"]["GatheredResult"][];
+        };
+        /** @description One call of a gathering of schedules. */
+        GatheredScheduleCall: {
+            /**
+             * @description The HTTP method of the call's own operation.
+             * @enum {string}
+             */
+            action: "put" | "get" | "delete";
+            /** @description The id of the schedule. */
+            id: string;
+            /** @description The `ScheduleSpec` of a `put`. */
+            body?: unknown;
+            /**
+             * Format: int64
+             * @description The version that a change requires, like `If-Match`.
+             */
+            if_version?: number | null;
+            /** @description True if a change requires that the schedule does not exist, like `If-None-Match: *`. */
+            if_absent?: boolean | null;
+            /** @description The `Idempotency-Key` of a change. Default: one made of that header and the call's position. */
+            idempotency_key?: string | null;
         };
         /** @description The calls. */
         Gathering: components["schemas"]["GatheredCall"][];
@@ -4916,6 +4959,8 @@ export interface components {
              */
             id: string;
         };
+        /** @description The calls. */
+        ScheduleGathering: components["schemas"]["GatheredScheduleCall"][];
         /** @description A finished job of a schedule. */
         ScheduleJob: {
             /** @description The id of the job. */
@@ -7912,6 +7957,80 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503, 507 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    gatherScheduleCalls: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+                /**
+                 * @description The collection. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example orders
+                 */
+                collection: string;
+            };
+            cookie?: never;
+        };
+        /** @description At most 512 KiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example [
+                 *       {
+                 *         "action": "put",
+                 *         "id": "swagger-3",
+                 *         "body": {
+                 *           "cron": "@daily",
+                 *           "count": 3,
+                 *           "route": "hook",
+                 *           "meta": {
+                 *             "report": 3
+                 *           }
+                 *         }
+                 *       }
+                 *     ]
+                 */
+                "application/json": components["schemas"]["ScheduleGathering"];
+            };
+        };
+        responses: {
+            /** @description One result for each call. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GatheredResults"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 408, 413, 415, 422, 429, 500, 501, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -22,6 +22,7 @@ internal static class RequestFields
     {
         ["putJob delay_ms"] = "it is stored as trigger_time",
         ["gatherCalls"] = "it wraps the bodies of other operations, with the headers of those calls",
+        ["gatherScheduleCalls"] = "it wraps the bodies of other operations, with the headers of those calls",
         ["previewSchedule"] = "it stores nothing",
         ["declareApplication"] = "it wraps the bodies of routes and schedules, and its record is a schedule",
         ["testRoute"] = "it stores nothing",

@@ -1,10 +1,11 @@
+using System.Globalization;
 using System.Text;
 
 namespace TimeMachine.Client;
 
 /// <summary>A call that waits for its result. A result without a response and an error means that the call has had no
 /// effect, and must be sent alone.</summary>
-internal sealed class GatheredCall(RestRequest request, string key)
+internal sealed class GatheredCall(RestRequest request, string? key)
     : TaskCompletionSource<(RestResponse? Response, RequestError? Error)>(
         TaskCreationOptions.RunContinuationsAsynchronously)
 {
@@ -14,15 +15,25 @@ internal sealed class GatheredCall(RestRequest request, string key)
     /// <summary>Room for the JSON field names of the idempotency key and the trace, and for punctuation.</summary>
     private const int FrameBytes = 63;
 
-    private readonly (string? Parent, string? State) _trace = request.Trace;
+    /// <summary>A schedule keeps no trace.</summary>
+    private readonly (string? Parent, string? State) _trace = request.Target!.IsSchedule ? default : request.Trace;
+
     private readonly string _head = HeadOf(request);
 
-    public int Bytes => FrameBytes + _head.Length + Encoding.UTF8.GetByteCount(request.Json ?? "") + key.Length
+    public bool IsChange => request.IsChange;
+
+    public int Bytes => FrameBytes + _head.Length + Encoding.UTF8.GetByteCount(request.Json ?? "") + key.AsSpan().Length
         + _trace.Parent.AsSpan().Length + _trace.State.AsSpan().Length;
 
     /// <summary>Whether the call means the same in a gathering as alone.</summary>
-    public bool Fits => request.Options is null or { IfVersion: null, IfAbsent: false }
-        && Bytes <= BytesMax && IsPlain(key) && IsPlain(_trace.Parent) && IsPlain(_trace.State);
+    public bool Fits =>
+        HasForm && Bytes <= BytesMax && IsPlain(key) && IsPlain(_trace.Parent) && IsPlain(_trace.State);
+
+    /// <summary>The result of a schedule repeats its meta, and must be one line. A job's call has no conditions.
+    /// </summary>
+    private bool HasForm => request.Target!.IsSchedule
+        ? !request.Json.AsSpan().Contains('\n')
+        : request.Options is null or { IfVersion: null, IfAbsent: false };
 
     public void WriteTo(StringBuilder json)
     {
@@ -44,6 +55,11 @@ internal sealed class GatheredCall(RestRequest request, string key)
         }
 
         var id = JsonEncodedText.Encode(target.Id!);
+        if (target.IsSchedule)
+        {
+            return HeadOfSchedule(request, id);
+        }
+
         if (request.Method == HttpMethod.Delete)
         {
             return $"\"cancel\":\"{id}\"";
@@ -56,6 +72,17 @@ internal sealed class GatheredCall(RestRequest request, string key)
         var query = parts.Skip(1).Select(static pair => ",\"" + pair.Replace("=", "\":", StringComparison.Ordinal));
         var body = request.Json is null ? "" : ",\"body\":";
         return $"\"action\":\"{action}\",\"id\":\"{id}\"{string.Concat(query)}{body}";
+    }
+
+    private static string HeadOfSchedule(RestRequest request, JsonEncodedText id)
+    {
+        var action = request.Method.Method.ToLowerInvariant();
+        var ifVersion = request.Options?.IfVersion is { } version
+            ? string.Create(CultureInfo.InvariantCulture, $",\"if_version\":{version}")
+            : "";
+        var ifAbsent = request.Options is { IfAbsent: true } ? ",\"if_absent\":true" : "";
+        var body = request.Json is null ? "" : ",\"body\":";
+        return $"\"action\":\"{action}\",\"id\":\"{id}\"{ifVersion}{ifAbsent}{body}";
     }
 
     private static void Write(StringBuilder json, string name, string? text)

@@ -1,7 +1,8 @@
 namespace TimeMachine.Client;
 
-/// <summary>Combines the first tries of concurrent changes of jobs. A call is sent at once, unless a request for
-/// its collection is under way to its node. It then joins the next request. Thread-safe.</summary>
+/// <summary>Combines the first tries of concurrent calls for single jobs or schedules. A call is sent at once,
+/// unless a request of its kind for its collection is under way to its node. It then joins the next request.
+/// Thread-safe.</summary>
 internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
 {
     /// <summary>Calls wait at most this long for the request before them.</summary>
@@ -11,7 +12,9 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly long?[] _pausedAt = new long?[connection.Nodes.Count];
+
+    /// <summary>A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs.</summary>
+    private readonly Dictionary<(int Node, bool IsOfSchedules), long> _pausedAt = [];
 
     /// <summary>The lanes with a request under way, each with the calls that wait for it.</summary>
     private readonly Dictionary<Lane, Gathering?> _lanes = [];
@@ -20,10 +23,11 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
 
     /// <inheritdoc cref="RestConnection.TryAsync"/>
     public async Task<(RestResponse? Response, RequestError? Error)> TryAsync(
-        int node, RestRequest request, string key, CancellationToken token)
+        int node, RestRequest request, string? key, CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        var (lane, call) = (new Lane(node, request.Target!.CollectionPath), new GatheredCall(request, key));
+        var lane = new Lane(node, request.Target!.CollectionPath, request.Target.IsSchedule, request.IsChange);
+        var call = new GatheredCall(request, key);
         var isFirst = false;
         if (call.Fits && TryJoin(lane, call, out isFirst))
         {
@@ -53,7 +57,8 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     {
         lock (_gate)
         {
-            var isPaused = IsRecent(_pausedAt[lane.Node]);
+            var isPaused = _pausedAt.TryGetValue((lane.Node, lane.IsOfSchedules), out var since)
+                && clock.GetElapsedTime(since) < Pause;
             isFirst = !isPaused && _lanes.TryAdd(lane, null);
             if (isPaused || isFirst)
             {
@@ -75,8 +80,6 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
             return (_lanes[lane] = new Gathering(connection.Nodes[lane.Node])).TryAdd(call);
         }
     }
-
-    private bool IsRecent(long? pausedAt) => pausedAt is { } since && clock.GetElapsedTime(since) < Pause;
 
     /// <summary>Sends the calls that wait in a lane, or frees the lane if there are none.</summary>
     private void SendNext(Lane lane)
@@ -116,7 +119,7 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
             {
                 var (_, error) = await SendAsync(lane.Node, request, null, CancellationToken.None)
                     .ConfigureAwait(false);
-                EndOpenCalls(lane.Node, gathering, error);
+                EndOpenCalls(lane, gathering, error);
             }
         }
         // Each caller gets the exception that it would have got alone, such as one of its own HTTP handler.
@@ -126,7 +129,7 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
         }
     }
 
-    private void EndOpenCalls(int node, Gathering gathering, RequestError? error)
+    private void EndOpenCalls(Lane lane, Gathering gathering, RequestError? error)
     {
         if (!gathering.IsOpen)
         {
@@ -138,18 +141,19 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
         {
             lock (_gate)
             {
-                _pausedAt[node] = clock.GetTimestamp();
+                _pausedAt[(lane.Node, lane.IsOfSchedules)] = clock.GetTimestamp();
             }
         }
 
-        error ??= new() { Message = $"{connection.Nodes[node]} sent no result.", MayHaveTakenEffect = true };
+        error ??= new() { Message = $"{connection.Nodes[lane.Node]} sent no result.", MayHaveTakenEffect = true };
         gathering.End(error.IsTransient || error.MayHaveTakenEffect ? error : null);
     }
 
     private Task<(RestResponse? Response, RequestError? Error)> SendAsync(
         int node, RestRequest request, string? key, CancellationToken token)
     {
-        if (Leaders.TryBeginRefresh(node))
+        // Single requests for schedules do not report the leaders.
+        if (request.Target is not { IsSchedule: true } && Leaders.TryBeginRefresh(node))
         {
             request = request with { OnLeads = Leaders.ReaderOf(node) };
         }
@@ -157,5 +161,6 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
         return connection.TryAsync(connection.Nodes[node], request, key, token);
     }
 
-    private readonly record struct Lane(int Node, string Path);
+    /// <summary>Reads have their own lanes, so that they wait for no commit.</summary>
+    private readonly record struct Lane(int Node, string Path, bool IsOfSchedules, bool IsOfChanges);
 }

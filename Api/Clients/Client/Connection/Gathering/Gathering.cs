@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net;
 using System.Text;
 
 namespace TimeMachine.Client;
@@ -89,10 +90,24 @@ internal sealed class Gathering(string url)
             return false;
         }
 
-        var body = Encoding.UTF8.GetString(line[result.Body]);
-        var retryAfter = result.RetryAfter is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
-        _calls.ElementAtOrDefault(result.Index)
-            ?.TrySetResult(RestConnection.ResultOf(new(result.Status, body, url) { IsOfChange = true }, retryAfter));
+        if (_calls.ElementAtOrDefault(result.Index) is { } call)
+        {
+            call.TrySetResult(ResultOf(call, result, Encoding.UTF8.GetString(line[result.Body])));
+        }
+
         return true;
+    }
+
+    private (RestResponse?, RequestError?) ResultOf(GatheredCall call, GatheredResult result, string body)
+    {
+        // The response does not fit into a line. A read is sent alone at once, and a change is repeated.
+        if (result.Status == (int)HttpStatusCode.SeeOther)
+        {
+            var lost = new RequestError { Message = $"{url} sent no result.", MayHaveTakenEffect = true };
+            return (null, call.IsChange ? lost : null);
+        }
+
+        var retryAfter = result.RetryAfter is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
+        return RestConnection.ResultOf(new(result.Status, body, url) { IsOfChange = call.IsChange }, retryAfter);
     }
 }

@@ -12,9 +12,9 @@ internal static class JobPlacement
     private const int CharsMax = 1_024;
 
     /// <summary>Returns the vnode; null if the names are too long.</summary>
-    public static int? VNodeOf(JobTarget job, string key, int vnodeCount)
+    public static int? VNodeOf(JobTarget job, string? key, int vnodeCount)
     {
-        var id = (job.Id ?? IdOf(job, key)).AsSpan();
+        var id = (job.Id ?? IdOf(job, key!)).AsSpan();
         if (id.IndexOf('{') is >= 0 and var open && id[(open + 1)..].IndexOf('}') is > 0 and var length)
         {
             id = id.Slice(open + 1, length);

@@ -17,7 +17,7 @@ internal sealed class Leaders(int nodeCount, TimeProvider clock)
     private volatile int[] _nodes = [];
 
     /// <summary>Returns the position of the address that leads a job's vnode; null if it is unknown.</summary>
-    public int? Of(JobTarget job, string key) =>
+    public int? Of(JobTarget job, string? key) =>
         _nodes is { Length: > 0 } nodes && JobPlacement.VNodeOf(job, key, nodes.Length) is { } vnode
         && nodes[vnode] is >= 0 and var node ? node : null;
 

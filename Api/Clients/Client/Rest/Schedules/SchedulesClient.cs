@@ -13,9 +13,14 @@ public sealed class SchedulesClient
 
     private readonly TimeMachineClient _client;
     private readonly string _path;
+    private readonly JobTarget _target;
 
-    internal SchedulesClient(TimeMachineClient client, string database, string collection) =>
-        (_client, _path) = (client, RestPath.Of("schedule", database, collection));
+    internal SchedulesClient(TimeMachineClient client, string database, string collection)
+    {
+        _client = client;
+        _path = RestPath.Of("schedule", database, collection);
+        _target = new JobTarget(database, collection, _path, Id: null) { IsSchedule = true };
+    }
 
     /// <summary>Creates a schedule, or replaces its definition. An equal definition changes nothing, so an application
     /// can call this at each start.</summary>
@@ -23,9 +28,9 @@ public sealed class SchedulesClient
     public Task<Schedule> PutAsync(
         ScheduleSpec schedule, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var path = PathOf(schedule?.Id!);
+        var put = GatheredOf(HttpMethod.Put, schedule?.Id!);
         var json = JsonSerializer.Serialize(schedule!, ClientJson.Default.ScheduleSpec);
-        var request = new RestRequest(HttpMethod.Put, path, json) { Options = options, NeedsRoute = true };
+        var request = put with { Json = json, Options = options, NeedsRoute = true };
         return ChangeAsync(request, ClientJson.Default.Schedule, cancellationToken);
     }
 
@@ -41,7 +46,7 @@ public sealed class SchedulesClient
 
     /// <summary>Reads a schedule; null if none has this id.</summary>
     public Task<Schedule?> GetAsync(string id, CancellationToken cancellationToken = default) =>
-        FindAsync(new(HttpMethod.Get, PathOf(id)), cancellationToken);
+        FindAsync(GatheredOf(HttpMethod.Get, id), cancellationToken);
 
     /// <summary>Lists schedules, in no particular order. Pages are read as the caller proceeds.</summary>
     public IAsyncEnumerable<Schedule> ListAsync(CancellationToken cancellationToken = default) =>
@@ -52,7 +57,7 @@ public sealed class SchedulesClient
     public async Task<bool> DeleteAsync(
         string id, ChangeOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var request = new RestRequest(HttpMethod.Delete, PathOf(id)) { Options = options };
+        var request = GatheredOf(HttpMethod.Delete, id) with { Options = options };
         var deletion = RestReads.OrNullAsync(
             NotFound, () => ChangeAsync(request, ClientJson.Default.ScheduleDeletion, cancellationToken));
         return await deletion.ConfigureAwait(false) is not null;
@@ -131,6 +136,9 @@ public sealed class SchedulesClient
 
     private Task<Schedule?> FindAsync(RestRequest request, CancellationToken token) =>
         RestReads.OrNullAsync(NotFound, () => _client.ReadAsync(request, ClientJson.Default.Schedule, token));
+
+    private RestRequest GatheredOf(HttpMethod method, string id) =>
+        new(method, PathOf(id)) { Target = _target with { Id = id } };
 
     private RestRequest ActionOf(string id, string action, ChangeOptions? options) =>
         new(HttpMethod.Post, $"{PathOf(id)}/{action}") { Options = options };

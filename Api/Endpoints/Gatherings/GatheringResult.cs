@@ -3,14 +3,15 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
 using TimeMachine.Api.Access;
+using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Http;
 
-namespace TimeMachine.Api.Endpoints.Jobs;
+namespace TimeMachine.Api.Endpoints.Gatherings;
 
 /// <summary>Writes a <see cref="GatheredResultsResponse"/> with one result per line. If some calls are slow, the
 /// results of the others are sent ahead.</summary>
 internal sealed class GatheringResult(
-    List<GatheredCallRequest> calls, Task<JobReply>[] replies, OperationPipeline pipeline, ApiMeter meter,
+    Task<GatheredReply>[] replies, Func<int, string> operationOf, OperationPipeline pipeline, ApiMeter meter,
     TimeProvider clock) : IResult, IEndpointMetadataProvider
 {
     /// <summary>Room for a usual result. It is allocated late, so that waiting calls hold little memory.</summary>
@@ -21,8 +22,8 @@ internal sealed class GatheringResult(
 
     private readonly long _begun = clock.GetTimestamp();
     private readonly ArrayBufferWriter<byte> _lines = new();
-    private readonly bool[] _isWritten = new bool[calls.Count];
-    private int _openCount = calls.Count;
+    private readonly bool[] _isWritten = new bool[replies.Length];
+    private int _openCount = replies.Length;
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(
         new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(GatheredResultsResponse), [MediaType.Json]));
@@ -73,14 +74,15 @@ internal sealed class GatheringResult(
                 continue;
             }
 
-            var status = Write(json, i, await ReplyOfAsync(i, http));
-            meter.Record(calls[i].Operation.Id, status, elapsed);
+            var reply = await ReplyOfAsync(i, http);
+            Write(json, i, reply);
+            meter.Record(operationOf(i), reply.Status, elapsed);
             _isWritten[i] = true;
             _lines.Write(--_openCount > 0 ? ",\n"u8 : "\n]}\n"u8);
         }
     }
 
-    private async ValueTask<JobReply> ReplyOfAsync(int index, HttpContext http)
+    private async ValueTask<GatheredReply> ReplyOfAsync(int index, HttpContext http)
     {
         try
         {
@@ -96,33 +98,25 @@ internal sealed class GatheringResult(
         catch (Exception error)
         {
             var operation = http.GetEndpoint()!.Metadata.GetRequiredMetadata<Operation>();
-            return new JobReply { Error = pipeline.ReportFailure(error, operation) };
+            return GatheredReply.Of(pipeline.ReportFailure(error, operation));
         }
     }
 
-    /// <returns>The status of the call.</returns>
-    private int Write(Utf8JsonWriter json, int index, JobReply reply)
+    private static void Write(Utf8JsonWriter json, int index, GatheredReply reply)
     {
-        var isCancel = calls[index].Cancel is not null;
-        var status = reply.Error is not null ? Refusals.StatusOf(reply.Error)
-            : !isCancel && reply.IsNew ? StatusCodes.Status201Created
-            : StatusCodes.Status200OK;
         json.WriteStartObject();
         json.WriteNumber("index"u8, index);
-        json.WriteNumber("status"u8, status);
-        if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
+        json.WriteNumber("status"u8, reply.Status);
+        if (reply.Status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
         {
             json.WriteNumber("retry_after"u8, ResponseWriting.RetryAfterSecondsOf(reply.Error!));
         }
 
         json.WritePropertyName("body"u8);
-        object body = reply.Error is not null ? new ProblemResponse(reply.Error)
-            : isCancel ? JobEndpoints.DeletionOf(reply)
-            : new JobChangeResponse(reply);
+        var body = reply.Error is null ? reply.Body! : new ProblemResponse(reply.Error);
         JsonSerializer.Serialize(json, body, body.GetType(), ApiJson.Strict);
         json.WriteEndObject();
         json.Flush();
         json.Reset();
-        return status;
     }
 }
