@@ -104,8 +104,7 @@ internal sealed class MarkedTour(MarkedApi api)
             """);
         await api.OkAsync($"POST {Schedules}/gather", """
             [{"action":"put","id":"~gathered-schedule","idempotency_key":"~key","if_absent":true,
-              "body":{"cron":"@yearly","route":"~hook","meta":"~meta"}},
-             {"action":"delete","id":"~missing-schedule","if_version":1}]
+              "body":{"cron":"@yearly","route":"~hook","meta":"~meta"}}]
             """);
     }
 

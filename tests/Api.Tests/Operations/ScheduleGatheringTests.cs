@@ -1,3 +1,4 @@
+using TimeMachine.Api.Tests.Access;
 using TimeMachine.Api.Tests.Hosting;
 
 namespace TimeMachine.Api.Tests.Operations;
@@ -28,6 +29,22 @@ public sealed class ScheduleGatheringTests(SharedHost shared) : IClassFixture<Sh
             var alone = await shared.Host.SendAsync("PUT", $"{Collection}/s{i}", body, ("Idempotency-Key", $"k{i}"));
             Assert.Equal(($"{alone.Status}", $"{alone.Json}"), ($"{results[i]!["status"]}", $"{results[i]!["body"]}"));
         }
+    }
+
+    [Theory]
+    [InlineData(Keys.Reader, "get get", 200)]
+    [InlineData(Keys.Reader, "get delete", 403)]
+    [InlineData(Keys.Writer, "delete delete", 200)]
+    [InlineData(Keys.Writer, "delete get", 403)]
+    public async Task The_key_needs_the_scope_of_each_call(string key, string actions, int status)
+    {
+        await using var host = await ApiHost.StartAsync(Keys.Options());
+        var calls = actions.Split(' ').Select(static action => $$"""{"action":"{{action}}","id":"a"}""");
+        var body = $"[{string.Join(',', calls)}]";
+
+        var answer = await host.SendAsync("POST", Collection + "/gather", body, Keys.Header(key));
+
+        Assert.Equal(status, answer.Status);
     }
 
     [Theory]

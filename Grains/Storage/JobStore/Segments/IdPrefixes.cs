@@ -3,8 +3,8 @@ using TimeMachine.Core.Jobs;
 namespace TimeMachine.Storage.JobStore;
 
 /// <summary>The beginnings of a schedule's key that end with one of the first colons of its id, as in
-/// <c>order:42:</c>. Filters hold them beside the keys. A list by such a prefix asks each vnode, and then reads only the
-/// segments and memtables that may have a match.</summary>
+/// <c>order:42:</c>. Filters hold them beside the keys. A list by such a prefix asks each vnode, and then reads only
+/// the segments and memtables that may have a match.</summary>
 /// <remarks>Stored filters depend on this rule: docs/formats/job-store.md.</remarks>
 internal static class IdPrefixes
 {
