@@ -13,7 +13,7 @@ public sealed class VersionTests
 
         var versions = Directory.GetFiles(AppContext.BaseDirectory, "Orleans.*.dll")
             .Select(static path => FileVersionInfo.GetVersionInfo(path).ProductVersion!)
-            .Select(static version => string.Join('.', version.Split('.', '+', ' ')[..3]));
+            .Select(static version => string.Join('.', version.Split('.', '+', '-', ' ')[..3]));
 
         Assert.Equal([oldest], versions.Distinct());
     }
