@@ -5,6 +5,7 @@ namespace TimeMachine.Api.Access;
 /// <summary>The API key of an Orleans client, as a node knows it.</summary>
 public sealed class ClientKey
 {
+    private static readonly AsyncLocal<ClientKey?> Current = new();
     private readonly KeyMatch _match;
 
     internal ClientKey(KeyMatch match)
@@ -39,6 +40,11 @@ public sealed class ClientKey
         _ => "the API key of the Orleans client is not known here",
     };
 
+    /// <summary>The key of the client that has made the running call of <see cref="IRestGrain"/>.</summary>
+    internal static ClientKey? OfCurrentCall => Current.Value;
+
+    internal KeyMatch Match => _match;
+
     /// <summary>Returns whether two accepted keys have the same scopes.</summary>
     public bool AllowsTheSameAs(ClientKey other)
     {
@@ -50,10 +56,22 @@ public sealed class ClientKey
     public Task InvokeAsync(IIncomingGrainCallContext call)
     {
         ArgumentNullException.ThrowIfNull(call);
+        if (call.Request.GetInterfaceType() == typeof(IRestGrain))
+        {
+            return InvokeAsCurrentAsync(call);
+        }
+
         NameStarter(call.Request);
         return IsUnlimited && _match.Caller!.ExpiresAtMs is null
             ? call.Invoke()
             : GrainScopes.InvokeAsync(_match.Caller!, call);
+    }
+
+    /// <summary>The REST operation checks the scopes itself.</summary>
+    private async Task InvokeAsCurrentAsync(IIncomingGrainCallContext call)
+    {
+        Current.Value = this;
+        await call.Invoke();
     }
 
     /// <summary>A client with all scopes may name another starter, as a separate REST process does.</summary>

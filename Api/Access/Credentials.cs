@@ -3,11 +3,17 @@ using TimeMachine.Api.Access.Tokens;
 
 namespace TimeMachine.Api.Access;
 
-/// <summary>Finds the caller of a request by its API key or its token.</summary>
+/// <summary>Finds the caller of a request by its API key or its token, or by the key of its Orleans client.
+/// </summary>
 internal sealed class Credentials(IssuerSet issuers, KeyRing keys, TokenCheck tokens)
 {
     public async ValueTask<KeyMatch> FindAsync(HttpRequest request)
     {
+        if (request.HttpContext.Features.Get<ClientKey>() is { } ofConnection)
+        {
+            return ofConnection.Match;
+        }
+
         var header = request.Headers.Authorization;
         if (!issuers.All.IsEmpty && TokenOf(header) is { } token)
         {

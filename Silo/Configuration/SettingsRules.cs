@@ -33,7 +33,7 @@ internal static class SettingsRules
         }
 
         // Any address is safe: a node whose settings have no key makes one.
-        return settings.Api.Enabled && settings.Api.FindProblem(addresses: []) is { } problem ? [problem] : [];
+        return settings.Api.FindProblem(addresses: []) is { } problem ? [problem] : [];
     }
 
     private static IEnumerable<string> SiloProblems(SiloSettings settings)

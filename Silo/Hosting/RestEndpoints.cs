@@ -4,7 +4,7 @@ using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Adds the REST interface to a node if <c>TimeMachine:Api:Enabled</c> is set.</summary>
+/// <summary>Adds the REST operations to a node, for its Orleans clients and its HTTP port.</summary>
 internal static class RestEndpoints
 {
     public static void AddServices(IServiceCollection services, ApiOptions settings)
@@ -16,7 +16,12 @@ internal static class RestEndpoints
         services.AddSingleton<ProcessEnded>(
             static provider => process => provider.GetRequiredService<INode>().HasProcessEnded(process));
         services.AddTimeMachineApi(settings);
+        GatewayRequests.AddTo(services);
     }
 
-    public static void Map(WebApplication app) => app.MapTimeMachine();
+    public static void Map(WebApplication app)
+    {
+        app.MapTimeMachine();
+        app.Services.GetRequiredService<GatewayRequests>().ShareOperationsOf(app);
+    }
 }

@@ -165,16 +165,14 @@ internal static class SiloHost
     internal static bool IsReachedByOthers(SiloSettings settings) =>
         !IPAddress.IsLoopback(IPAddress.Parse(settings.Listen.Address)) || settings.Api.Proxies.Count > 0;
 
+    /// <summary>Orleans clients use the REST operations even if the HTTP port does not serve them.</summary>
     private static void AddEndpointServices(IServiceCollection services, SiloSettings settings)
     {
-        if (settings.Api.Enabled)
-        {
-            settings.Api.BodiesMibMax = (int)(settings.Memory.BytesOf(MemoryPart.Bodies) >> 20);
-            var responseBytes = settings.Memory.BytesOf(MemoryPart.Responses);
-            services.AddSingleton(new ApiMemoryOptions { ResponseBytesMax = responseBytes });
-            RestEndpoints.AddServices(services, settings.Api);
-        }
-        else
+        settings.Api.BodiesMibMax = (int)(settings.Memory.BytesOf(MemoryPart.Bodies) >> 20);
+        var responseBytes = settings.Memory.BytesOf(MemoryPart.Responses);
+        services.AddSingleton(new ApiMemoryOptions { ResponseBytesMax = responseBytes });
+        RestEndpoints.AddServices(services, settings.Api);
+        if (!settings.Api.Enabled)
         {
             HealthEndpoints.AddServices(services);
         }
@@ -189,13 +187,13 @@ internal static class SiloHost
             return next(http);
         });
         app.Services.GetRequiredService<MetricsEndpoint>().Map(app);
+        var used = app.Services.GetRequiredService<ApiMemory>();
+        var gauges = app.Services.GetRequiredService<MemoryGauges>();
+        gauges.Observe(MemoryPart.Bodies, () => used.BodyBytes);
+        gauges.Observe(MemoryPart.Responses, () => used.ResponseBytes);
         if (settings.Api.Enabled)
         {
             RestEndpoints.Map(app);
-            var used = app.Services.GetRequiredService<ApiMemory>();
-            var gauges = app.Services.GetRequiredService<MemoryGauges>();
-            gauges.Observe(MemoryPart.Bodies, () => used.BodyBytes);
-            gauges.Observe(MemoryPart.Responses, () => used.ResponseBytes);
         }
         else
         {

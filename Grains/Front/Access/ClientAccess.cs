@@ -13,12 +13,20 @@ internal static class ClientAccess
     // A client calls this interface to learn which grains exist.
     private const string ManifestInterface = "IClusterManifestSystemTarget";
 
+    // A client calls this interface when the token of one of its calls is canceled.
+    private const string CancelInterface = "IGrainCallCancellationExtension";
+
     // The id prefix of the client inside each silo. All other clients get a random id from Orleans.
     private const string OwnPrefix = "hosted-";
 
     /// <summary>Returns whether clients may call an interface.</summary>
     public static bool IsOpen(Type called, NodeServiceOptions options) =>
         IsContract(called) || called.Name == ManifestInterface || called.Name == options.ClientInterface;
+
+    /// <summary>Returns whether a call cancels an earlier one of the same sender.</summary>
+    public static bool CancelsOwnCall(IIncomingGrainCallContext call) =>
+        call.Request.GetInterfaceType().Name == CancelInterface
+        && call.Request.GetArgument(0) is GrainId sender && sender == call.SourceId;
 
     public static bool IsContract(Type called) => called.Assembly == typeof(IJobsGrain).Assembly;
 

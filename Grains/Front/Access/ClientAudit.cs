@@ -7,7 +7,7 @@ using TimeMachine.Grains.Interfaces.Validation;
 namespace TimeMachine.Grains.Front;
 
 /// <summary>Writes an audit line when an Orleans client changes a route, a database, a key or the cluster. The node's
-/// REST interface writes its own lines.</summary>
+/// REST interface writes its own lines, also for the requests of <see cref="IRestGrain"/>.</summary>
 internal sealed partial class ClientAudit(
     NodeServiceOptions options, ILoggerFactory loggers, IClientGuard? guard = null) : IIncomingGrainCallFilter
 {
@@ -18,7 +18,8 @@ internal sealed partial class ClientAudit(
     /// not, so a new method is audited by default.</summary>
     private static bool Covers(IInvokable call) =>
         call.GetInterfaceType() is var called && called != typeof(IJobsGrain) && called != typeof(ISchedulesGrain)
-        && called != typeof(IWorkersGrain) && called != typeof(IWatchGrain) && ClientAccess.IsContract(called)
+        && called != typeof(IWorkersGrain) && called != typeof(IWatchGrain) && called != typeof(IRestGrain)
+        && ClientAccess.IsContract(called)
         && call.GetMethodName() is not (nameof(IRoutesGrain.GetAsync) or nameof(IRoutesGrain.ListAsync)
             or nameof(IClusterGrain.DescribeAsync) or nameof(IBackupGrain.ReadAsync)
             or nameof(IClusterGrain.CheckHealthAsync) or nameof(IClusterGrain.CheckStopAsync)

@@ -24,7 +24,7 @@ internal sealed partial class ClientFilter(
             return context.Invoke();
         }
 
-        if (ClientAccess.IsOpen(called, options))
+        if (ClientAccess.IsOpen(called, options) || ClientAccess.CancelsOwnCall(context))
         {
             return guard is not null && ClientAccess.IsContract(called) ? guard.InvokeAsync(context) : context.Invoke();
         }

@@ -15,7 +15,7 @@ internal static class ContractText
     public static string Write(Serializer serializer)
     {
         var text = new StringBuilder();
-        var types = typeof(IJobsGrain).Assembly.GetExportedTypes()
+        var types = typeof(IJobsGrain).Assembly.GetTypes()
             .Where(static type => type.Namespace == typeof(IJobsGrain).Namespace)
             .OrderBy(NameOf, StringComparer.Ordinal).ToList();
         foreach (var type in types.Where(static type => type.IsAssignableTo(typeof(IGrain))))
