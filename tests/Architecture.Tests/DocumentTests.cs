@@ -83,6 +83,8 @@ public sealed partial class DocumentTests
     [InlineData("README.md")]
     [InlineData("docs/orleans.md")]
     [InlineData("docs/clients.md")]
+    [InlineData("docs/orleans-client.md")]
+    [InlineData("Api/Clients/OrleansClient/README.md")]
     [InlineData("docs/job-types.md")]
     [InlineData("docs/job-data.md")]
     [InlineData("docs/local-node.md")]

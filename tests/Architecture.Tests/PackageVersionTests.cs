@@ -14,6 +14,7 @@ public sealed class PackageVersionTests
     }
 
     [Theory]
+    [InlineData("docs/orleans-client.md")]
     [InlineData("docs/reminders.md")]
     [InlineData("Api/Clients/Orleans/README.md")]
     [InlineData("Api/Clients/Testing/README.md")]

@@ -32,6 +32,8 @@ internal static class ProjectArrows
             ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
             ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
             ["TimeMachine.Orleans"] = (["TimeMachine.Client"], ["Microsoft.Orleans."]),
+            ["TimeMachine.OrleansClient"] = (
+                ["TimeMachine.Client", "TimeMachine.Grains.Interfaces"], ["Microsoft.Orleans.Client"]),
             ["TimeMachine.EntityFrameworkCore"] = (
                 ["TimeMachine.Client"], ["Microsoft.EntityFrameworkCore.", "Microsoft.Extensions."]),
             ["TimeMachine.Testing"] = (

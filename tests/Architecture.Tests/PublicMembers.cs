@@ -9,7 +9,7 @@ internal static class PublicMembers
     private static readonly string[] Assemblies =
     [
         "Api", "Aspire.Hosting", "AspNetCore", "Client", "EntityFrameworkCore", "Grains", "Grains.Interfaces", "Local",
-        "MassTransit", "Orleans", "Testing",
+        "MassTransit", "Orleans", "OrleansClient", "Testing",
     ];
 
     /// <summary>The types of Api and Grains that a host needs. The others are public only for the node's own projects.

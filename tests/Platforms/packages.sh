@@ -117,7 +117,7 @@ install() {
     [ "$(manifest_of "$root")" = "$(manifest_of "$clients/TypeScript")" ] ||
         fail 'package.json differs from that of the TypeScript client'
     pack_files
-    install_dotnet file Client AspNetCore EntityFrameworkCore MassTransit Orleans Testing Grains.Interfaces
+    install_dotnet file Client AspNetCore EntityFrameworkCore MassTransit Orleans OrleansClient Testing Grains.Interfaces
     install_beside_templates
     install_scripts file "$work"/*.tgz "$work"/*.whl
     dotnet tool install TimeMachine.Cli --version "$version" --tool-path tool --source file/packages

@@ -20,7 +20,7 @@ public static class Payments
         (await grains.Routes("shop").PutAsync(timeout)).OrThrow();
         var jobs = grains.Jobs("shop", "payments");
 
-        // The idempotency key makes it safe to ask again when an answer did not come.
+        // The client draws a key for its own repeats. Set one if the whole program may repeat the call.
         var options = new RequestOptions { IdempotencyKey = "order-7 was placed" };
         var created = (await jobs.CreateAsync(TimeoutOf("order-7", PayWithin), options)).OrThrow();
         await output.WriteLineAsync($"created {created.Id}");

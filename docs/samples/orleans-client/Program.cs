@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
+using TimeMachine.Client;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Sample;
 
@@ -19,8 +20,15 @@ builder.UseOrleansClient(client => client
     .UseStaticClustering(endpoint)
     .UseApiKey(key)
     .Configure<ClusterOptions>(options => (options.ClusterId, options.ServiceId) = ("time-machine", "timemachine")));
+var sent = new TaskCompletionSource<Receipt>(TaskCreationOptions.RunContinuationsAsynchronously);
+builder.Services.AddTimeMachine().UseOrleansGateways().AddJobType((Receipt job) => { sent.TrySetResult(job); });
 using var host = builder.Build();
 await host.StartAsync();
 await Payments.RunAsync(host.Services.GetRequiredService<IClusterClient>(), webhookUrl, Console.Out);
+
+// A job type needs no webhook: a worker of this program runs its handler.
+await host.Services.GetRequiredService<IJobScheduler>().ScheduleAsync(new Receipt(7), TimeSpan.FromSeconds(1));
+var receipt = await sent.Task.WaitAsync(TimeSpan.FromMinutes(5));
+Console.WriteLine($"sent the receipt for order {receipt.Order}");
 await host.StopAsync();
 return 0;

@@ -9,6 +9,8 @@ internal sealed class ThreeNodes : IAsyncDisposable
 
     public List<RunningNode> Nodes { get; } = [];
 
+    public IEnumerable<int> GatewayPorts => _places.Select(static place => place.Ports[1]);
+
     /// <summary>The cluster's database, unless the settings name another one.</summary>
     public string SqliteFile => Path.Combine(_places[0].Path, "cluster.db");
 

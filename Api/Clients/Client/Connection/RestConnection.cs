@@ -65,6 +65,11 @@ internal sealed class RestConnection : IDisposable
             return Task.FromResult<(RestResponse?, RequestError?)>((null, _refusal));
         }
 
+        if (request.Send is { } send)
+        {
+            return send(request, key);
+        }
+
         return _tokens is null
             ? SendAsync(url, request, key, accessToken: null, cancellationToken)
             : TryWithTokenAsync(_tokens, url, request, key, cancellationToken);

@@ -70,6 +70,10 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>If it is set, the request asks for <see cref="Leaders.Header"/>, and this gets the value.</summary>
     internal Action<string>? OnLeads { get; init; }
 
+    /// <summary>If it is set, it makes each try in place of HTTP, and gets the request and its idempotency key. So the
+    /// calls of grains have the same rules for repeats.</summary>
+    internal Func<RestRequest, string?, Task<(RestResponse? Response, RequestError? Error)>>? Send { get; init; }
+
     /// <summary>The trace of the options, or else that of the current activity.</summary>
     internal (string? Parent, string? State) Trace
     {
