@@ -1,4 +1,5 @@
 using TimeMachine.Api;
+using TimeMachine.Api.Gateways;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 

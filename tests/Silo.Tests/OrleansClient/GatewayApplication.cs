@@ -15,6 +15,8 @@ internal sealed class GatewayApplication : IOutgoingGrainCallFilter, IAsyncDispo
     /// <summary>Only prevents waiting forever.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
+    private static int _count;
+
     private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(settings: null);
     private readonly ConcurrentQueue<ConnectionContext> _links = new();
     private volatile IPEndPoint[] _unreachable = [];
@@ -34,7 +36,7 @@ internal sealed class GatewayApplication : IOutgoingGrainCallFilter, IAsyncDispo
             });
     }
 
-    public string Database { get; init; } = Guid.NewGuid().ToString("N");
+    public string Database { get; init; } = $"shop-{Interlocked.Increment(ref _count)}";
 
     public TimeSpan RetryFor { get; init; } = Patience;
 

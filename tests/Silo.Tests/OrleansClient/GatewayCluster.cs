@@ -25,10 +25,3 @@ public sealed class GatewayCluster : IAsyncLifetime
 
     public ValueTask DisposeAsync() => Nodes.DisposeAsync();
 }
-
-/// <summary>The tests that share one <see cref="GatewayCluster"/>. Each uses its own database.</summary>
-[CollectionDefinition(Name)]
-public sealed class GatewayGroup : ICollectionFixture<GatewayCluster>
-{
-    public const string Name = "Orleans client";
-}

@@ -42,10 +42,11 @@ public sealed class GatewayWorkerTests(GatewayCluster cluster)
         await using var app = new GatewayApplication(cluster.Gateways);
         var runs = new ConcurrentQueue<Invoice>();
         app.TimeMachine.AddJobType<Invoice>(
-            (Invoice job, CancellationToken stop) =>
+            async (Invoice job, CancellationToken stop) =>
             {
                 runs.Enqueue(job);
-                return Task.Delay(3 * lease, TimeProvider.System, stop);
+                using var work = new PeriodicTimer(3 * lease);
+                await work.WaitForNextTickAsync(stop);
             },
             new() { Route = RouteSpec.ForWorkers with { Lease = lease } });
         await app.StartAsync();
@@ -70,7 +71,7 @@ public sealed class GatewayWorkerTests(GatewayCluster cluster)
         app.TimeMachine.AddWorker("work", new() { Renewal = TimeSpan.FromSeconds(3) }, _ => async (job, stop) =>
         {
             events.Writer.TryWrite(job.StopReason);
-            await Task.Delay(Patience, TimeProvider.System, stop)
+            await new TaskCompletionSource().Task.WaitAsync(stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             events.Writer.TryWrite(job.StopReason);
             return JobOutcome.Done;

@@ -4,7 +4,7 @@ using TimeMachine.Api.Connections;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Http;
 
-namespace TimeMachine.Api.Hosting;
+namespace TimeMachine.Api.Gateways;
 
 /// <summary>Runs the requests that Orleans clients send through <see cref="IRestGrain"/>. They take the same path as
 /// those of the HTTP port, with the same scopes, limits, memory budgets, audit log and metrics.</summary>
