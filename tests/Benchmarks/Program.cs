@@ -1,4 +1,5 @@
 using TimeMachine.Benchmarks;
+using TimeMachine.Benchmarks.Deadlines;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Benchmarks.Load.Workloads;
 using TimeMachine.Benchmarks.Local;
@@ -44,6 +45,9 @@ switch (args)
     case ["schedulers", .. var rest]
         when TimerOptions.Parse(rest, SchedulersBenchmark.Defaults) is { OlderSilo: null, Seconds: > 1 } timers:
         return await new SchedulersBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["deadlines", .. var rest]
+        when TimerOptions.Parse(rest, DeadlinesBenchmark.Defaults) is { } timers && DeadlinesBenchmark.Accepts(timers):
+        return await new DeadlinesBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["local", .. var rest]
         when TimerOptions.Parse(rest, LocalBenchmark.Defaults) is { Silo: null, OlderSilo: null } timers:
         return await new LocalBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;

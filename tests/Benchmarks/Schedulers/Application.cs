@@ -7,10 +7,9 @@ using TimeMachine.Chaos.Memory;
 
 namespace TimeMachine.Benchmarks.Schedulers;
 
-/// <summary>A process of the program in Peers/Application or Peers/Web, which creates and runs jobs.</summary>
+/// <summary>A process of a program in Peers, which creates and runs jobs.</summary>
 internal sealed class Application : IDisposable
 {
-    private const string Name = "TimeMachine.BenchmarkApplication";
     private readonly Channel<string> _replies = Channel.CreateUnbounded<string>();
     private readonly ConcurrentDictionary<long, long> _startsUs;
     private readonly Process _process;
@@ -18,7 +17,8 @@ internal sealed class Application : IDisposable
 
     /// <summary>Starts the process. Its first reply has the product's versions.</summary>
     /// <param name="command">The program's file and its arguments.</param>
-    /// <param name="startsUs">Gets the start of each job's first complete attempt, in us since 1970.</param>
+    /// <param name="startsUs">Gets the start of each job's first complete attempt, in us since 1970. A silo
+    /// counts from the job's time instead.</param>
     public Application(IEnumerable<string> command, ConcurrentDictionary<long, long> startsUs)
     {
         _startsUs = startsUs;
@@ -31,10 +31,15 @@ internal sealed class Application : IDisposable
         _process.BeginOutputReadLine();
     }
 
-    public static string ProgramFile => Path.Combine(
-        AppContext.BaseDirectory, "..", "..", Name, new DirectoryInfo(AppContext.BaseDirectory).Name, $"{Name}.dll");
+    public static string ProgramFile => FileOf("TimeMachine.BenchmarkApplication");
 
     public int ProcessId => _process.Id;
+
+    /// <summary>How many jobs ran here that had run before.</summary>
+    public int RepeatCount { get; private set; }
+
+    public static string FileOf(string name) => Path.Combine(
+        AppContext.BaseDirectory, "..", "..", name, new DirectoryInfo(AppContext.BaseDirectory).Name, $"{name}.dll");
 
     public async Task<string> AskAsync(string command)
     {
@@ -72,7 +77,7 @@ internal sealed class Application : IDisposable
                 _replies.Writer.Complete();
                 break;
             case ["ran", var number, var startUs]:
-                _startsUs.TryAdd(long.Parse(number, invariant), long.Parse(startUs, invariant));
+                RepeatCount += _startsUs.TryAdd(long.Parse(number, invariant), long.Parse(startUs, invariant)) ? 0 : 1;
                 break;
             case ["working"]:
                 _working?.TrySetResult(this);

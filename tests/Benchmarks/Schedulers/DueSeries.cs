@@ -32,6 +32,9 @@ internal sealed record DueSeries(
     public double LatenessMsAt(int percentile) =>
         LatenessMs.Order().ElementAt((int)Math.Ceiling(Count * percentile / 100.0) - 1);
 
+    /// <summary>Includes the missing jobs.</summary>
+    public int CountLaterThan(int limitMs) => LatenessMs.Count(ms => ms > limitMs);
+
     private double StartMsAt(int index) =>
         StartsUs.TryGetValue(First + index, out var us) ? us / 1_000.0 : double.PositiveInfinity;
 }

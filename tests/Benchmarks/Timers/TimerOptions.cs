@@ -42,6 +42,11 @@ internal sealed record TimerOptions
                  --only worker-kill  for schedulers: measures only how soon the job of a killed worker starts again
                  --only low-rates    for schedulers: ends each round after 10 and 100 jobs a second
                  --out DIR   for the table and the picture of schedulers (artifacts/schedulers)
+               dotnet run -c Release --project tests/Benchmarks -- deadlines [OPTION VALUE]...
+                 two silos with our grain jobs, our reminders, and Orleans' reminders on PostgreSQL. Needs Linux
+                 --jobs N  stored first (1000000)   --operations N  of each kind, at most a quarter of them (20000)
+                 --seconds N  of firing (15)   --warm-up N (30)   --connections N  callers (32)   --limit-mib N (2048)
+                 --systems jobs,orleans,reminders   --silo FILE  of the node   --first-port N
                dotnet run -c Release --project tests/Benchmarks -- local [OPTION VALUE]...
                  a web application with a local node, and with Quartz.NET and Hangfire on SQLite. Needs Linux
                  --seconds N  of a sample of CPU (15)   --warm-up N (120)   --rounds N (1)   --connections N (32)
