@@ -51,9 +51,11 @@ internal static class Fills
         await new Database(sql).TidyAsync();
     }
 
+    /// <summary>The id is the one that <c>SetJobAsync</c> gives a deadline. The reads fail if it differs.</summary>
     private static NewJob<GrainJob<Close>> JobAt(Auctions auctions, int index)
     {
+        var grain = auctions.IdAt(index);
         var due = auctions.DueAt(index);
-        return new(auctions.IdAt(index).JobFor(new Close(due)), due, "deadline");
+        return new(grain.JobFor(new Close(due)), due, $"grain:{Service}:{grain.Type}:{grain.Key}:");
     }
 }

@@ -93,9 +93,7 @@ void AddProduct(ISiloBuilder silo, IConfiguration section)
             silo.AddTimeMachine(section).AddGrainJob<Close>();
             break;
         case "reminders":
-            silo.AddTimeMachine(section)
-                .AddRoute(GrainJobs.Route, RouteSpec.ForWorkers)
-                .AddRoute("reminders", RouteSpec.ForWorkers);
+            silo.AddTimeMachine(section);
             silo.UseTimeMachineReminders();
             break;
         case "orleans":
