@@ -16,7 +16,8 @@ internal sealed class Meter(Silos silos, IStore store, WorkloadResult result, Te
 
     public WorkloadResult Result => result;
 
-    public void Say(string text) => output.WriteLine($"{result.Name}, after {_watch.Elapsed.TotalSeconds:F0} s: {text}");
+    public void Say(string text) =>
+        output.WriteLine($"{result.Name}, after {_watch.Elapsed.TotalSeconds:F0} s: {text}");
 
     public void Add(string figure, double value)
     {
