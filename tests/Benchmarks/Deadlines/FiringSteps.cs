@@ -29,7 +29,7 @@ internal sealed class FiringSteps(
     {
         var deadlines = operations.NewDueSoon(Count, Count);
         await silos.CallAsync("set", deadlines);
-        await MeasureAsync("fire", deadlines, WaitMsMax);
+        await MeasureAsync("trigger", deadlines, WaitMsMax);
     }
 
     /// <summary>The first period is a warm-up.</summary>
