@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace TimeMachine.Clients.Tests.Client;
 
+[Collection(nameof(Environment.ExitCode))]
 public sealed class DeclarationTests : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

@@ -83,6 +83,7 @@ public sealed class DeadlineTests
         await silos.RunBeforeJobAsync("a", Hour, async grain =>
         {
             Assert.True(await grain.CancelJobAsync<Settle>());
+            Assert.Null(await grain.GetJobTimeAsync<Settle>());
             await (isSetAgain ? grain.SetJobAsync(new Settle("new"), Hour) : Task.CompletedTask);
             grain.DeactivateOnIdle();
         });

@@ -5,6 +5,7 @@ using TimeMachine.Orleans;
 namespace TimeMachine.Clients.Tests.Silos;
 
 /// <summary>A second silo joins one that runs.</summary>
+[Collection(nameof(Environment.ExitCode))]
 public sealed class StoreCheckTests
 {
     [Theory]
