@@ -16,6 +16,9 @@ internal sealed class ListFilter(PageQuery query, ListRange range, FeatureLevel 
     /// <summary>It sorts after each byte of UTF-8.</summary>
     private const byte Last = 0xFF;
 
+    /// <summary>Where each vnode's part begins; null until it is needed.</summary>
+    private JobKey? _first;
+
     /// <summary>The prefix of the ids, if the vnodes apply the whole filter; otherwise null.</summary>
     public string? PrefixForVNodes =>
         range.Collection.Length > 0 && query.SkipCollectionPrefix is null && level >= FeatureLevel.SchedulePrefixes
@@ -29,9 +32,9 @@ internal sealed class ListFilter(PageQuery query, ListRange range, FeatureLevel 
     /// <summary>Narrows the range that one vnode reads.</summary>
     public ListRange Narrow(ListRange part)
     {
-        var first = range.Collection.Length > 0 && query.IdPrefix is { } prefix
+        var first = _first ??= range.Collection.Length > 0 && query.IdPrefix is { } prefix
             ? Before(range.Collection, prefix)
-            : default;
+            : default(JobKey);
         return part with
         {
             After = part.After < first ? first : part.After,

@@ -294,7 +294,9 @@ internal sealed class JobEndpoints(
     private static async Task<GatheredReply> GatheredAsync(
         Task<JobReply> begun, JobCallKind kind, string db, HttpContext http)
     {
+#pragma warning disable VSTHRD003 // The caller has just started the task.
         var reply = await ShowAsync(begun, kind, db, http);
+#pragma warning restore VSTHRD003
         if (reply.Error is not null)
         {
             return GatheredReply.Of(reply.Error);
