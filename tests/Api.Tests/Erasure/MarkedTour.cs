@@ -106,6 +106,7 @@ internal sealed class MarkedTour(MarkedApi api)
             [{"action":"put","id":"~gathered-schedule","idempotency_key":"~key","if_absent":true,
               "body":{"cron":"@yearly","route":"~hook","meta":"~meta"}}]
             """);
+        await api.OkAsync($"POST {Schedules}/gather", """[{"action":"delete","id":"~gathered-schedule"}]""");
     }
 
     /// <summary>The lane gets more jobs than its row lists.</summary>
