@@ -112,6 +112,7 @@ public sealed partial class DocumentTests
     [InlineData("docs/guide/daily-report.md")]
     [InlineData("docs/guide/nightly-task.md")]
     [InlineData("docs/guide/one-at-a-time.md")]
+    [InlineData("docs/guide/auction.md")]
     [InlineData("docs/guide/console.md")]
     [InlineData("docs/guide/why-it-failed.md")]
     [InlineData("docs/guide/several-instances.md")]

@@ -20,7 +20,8 @@ internal static class GrainNames
     private const int TagCharsMax = 128;
 
     /// <summary>Returns the beginning of the ids that belong to a grain, such as <c>order:42:</c>.</summary>
-    public static string PrefixOf(GrainId grain) => $"{PartOf($"{grain.Type}", TypeCharsMax)}:{PartOf($"{grain.Key}")}:";
+    public static string PrefixOf(GrainId grain) =>
+        $"{PartOf($"{grain.Type}", TypeCharsMax)}:{PartOf($"{grain.Key}")}:";
 
     /// <summary>Returns the beginning of the ids of all deadlines of a service.</summary>
     public static string DeadlinePrefixOf(string service) => $"grain:{PartOf(service, ServiceCharsMax)}:";

@@ -30,6 +30,7 @@ public static partial class TimeMachineSilos
         var settings = new ReminderSettings();
         configure(settings);
         ArgumentException.ThrowIfNullOrEmpty(settings.Route);
+        AddGuards(silo);
         AddReminderRegistry(silo.Services);
         silo.AddGrainExtension<IReminderExtension, ReminderExtension>();
         silo.Services.AddSingleton(settings).AddSingleton<ReminderStore>().AddSingleton<ReminderTicks>()

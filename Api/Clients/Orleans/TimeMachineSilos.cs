@@ -34,20 +34,30 @@ public static partial class TimeMachineSilos
 
     private static TimeMachineBuilder AddTo(ISiloBuilder silo, WorkerOptions? worker, TimeMachineBuilder builder)
     {
-        // These come first, so that all settings of the application replace them.
-        silo.Services.Insert(
-            0,
-            ServiceDescriptor.Singleton<IConfigureOptions<TimeMachineOptions>>(
-                new ConfigureOptions<TimeMachineOptions>(ShortenWaits)));
+        AddGuards(silo);
         var workers = new SiloWorkers(worker is null ? Worker : worker with { SlotsIfUnset = Worker.Slots });
-        silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().AddGrainService<StoreService>().Services
+        silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().Services
             .AddSingleton(workers)
             .AddSingleton<RunningGrainJobs>()
             .AddSingleton<IIncomingGrainCallFilter>(static services => services.GetRequiredService<RunningGrainJobs>())
-            .AddSingleton<IIncomingGrainCallFilter, ReplacedDeadlines>()
-            .AddSingleton<ILifecycleParticipant<ISiloLifecycle>, StoreCheck>();
+            .AddSingleton<IIncomingGrainCallFilter, ReplacedDeadlines>();
         return builder.DeclareRouteIfUndeclared(GrainJobs.Route, takesDefaults: true)
             .AddWorker(GrainJobs.Route, workers.Options);
+    }
+
+    /// <summary>Adds what both grain jobs and reminders need, once.</summary>
+    private static void AddGuards(ISiloBuilder silo)
+    {
+        if (silo.Services.Any(static service => service.ServiceType == typeof(StoreCheck)))
+        {
+            return;
+        }
+
+        // These come first, so that all settings of the application replace them.
+        var defaults = new ConfigureOptions<TimeMachineOptions>(ShortenWaits);
+        silo.Services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TimeMachineOptions>>(defaults));
+        silo.AddGrainService<StoreService>().Services.AddSingleton<StoreCheck>()
+            .AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static all => all.GetRequiredService<StoreCheck>());
     }
 
     /// <summary>Orleans gives a grain 30 s. Its caller must get our error before that, even if three nodes hang.

@@ -1,10 +1,8 @@
-using TimeMachine.Client;
 using TimeMachine.Orleans;
 
 var builder = Host.CreateApplicationBuilder(args);
 builder.UseOrleans(silo => silo.UseLocalhostClustering(builder.Configuration.GetValue("Port", 11111), gatewayPort: 0)
-    .AddTimeMachine(builder.Configuration.GetSection("TimeMachine"))
-    .AddRoute(GrainJobs.Route, RouteSpec.ForWorkers).AddGrainJob<PaymentTimeout>("payment-timeouts"));
+    .AddTimeMachine().AddGrainJob<PaymentTimeout>());
 using var host = builder.Build();
 await host.StartAsync();
 await host.Services.GetRequiredService<IGrainFactory>().GetGrain<IOrder>(42).PlaceAsync();
@@ -13,10 +11,9 @@ await host.WaitForShutdownAsync();
 [GenerateSerializer] public record PaymentTimeout(string Reason);
 public interface IOrder : IGrainWithIntegerKey, IGrainWithJobs<PaymentTimeout> { Task PlaceAsync(); }
 
-public class Order(IJobScheduler jobs) : Grain, IOrder
+public class Order : Grain, IOrder
 {
-    public Task PlaceAsync() =>
-        jobs.ScheduleAsync(this.JobFor(new PaymentTimeout("not paid")), TimeSpan.FromSeconds(1));
+    public Task PlaceAsync() => this.SetJobAsync(new PaymentTimeout("not paid"), TimeSpan.FromSeconds(1));
 
     public Task ReceiveJobAsync(PaymentTimeout job, GrainJobAttempt attempt, CancellationToken token) =>
         Console.Out.WriteLineAsync($"order {this.GetPrimaryKeyLong()} was {job.Reason}");

@@ -12,6 +12,7 @@ public interface IAuctionGrain : IGrainWithIntegerKey, IGrainWithJobs<AuctionEnd
 }
 
 /// <summary>Extends its auction once, while the job of the first deadline runs.</summary>
+[GrainType("extended-auction")]
 public sealed class AuctionGrain(IJobScheduler jobs, Inbox inbox) : Grain, IAuctionGrain
 {
     public Task SetEndAsync(bool isFinal) => jobs.SetAsync(

@@ -44,7 +44,8 @@ public sealed class GrainJobTypeTests
     [Fact]
     public async Task A_waiting_job_of_the_shared_route_arrives_after_its_type_has_got_its_own()
     {
-        await using var silos = await TwoSilos.StartAsync(builder => builder.AddGrainJob<Close>(new() { Name = "ends" }));
+        await using var silos = await TwoSilos.StartAsync(
+            builder => builder.AddGrainJob<Close>(new() { Name = "ends" }));
         const string Meta = """{"grain":"script/a","data":{"text":"old"}}""";
         var stored = new JobSpec { Id = "a", Route = GrainJobs.Route, Meta = Meta, Delay = Second };
         await silos.Server.Client.Jobs("ends").CreateManyAsync([stored, stored with { Id = "b" }]);

@@ -82,6 +82,22 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
             $"dotnet out/Silo.dll --Port={_port} --TimeMachine:Urls={node.Url} --TimeMachine:Database=silo");
     }
 
+    [Fact, Long]
+    public async Task The_auction_of_the_guide_closes_with_a_local_node()
+    {
+        await RunAsync($"cp '{Repository.Root}'/docs/samples/auction/{{Program,Auction}}.cs .");
+        await BuildAsync("Auctions", "Web", "Orleans;Local", "Microsoft.Orleans.Server");
+        var url = $"http://127.0.0.1:{_port}";
+        using var auctions = Start($"dotnet out/Auctions.dll --urls {url} --Port={_port + 1}");
+        await auctions.WaitForOutputAsync("Application started");
+        using var bidder = new NodeProbe(url);
+
+        var bid = await bidder.SendAsync(HttpMethod.Post, "/vase/100", null);
+
+        Assert.Equal("""{"price":100,"isClosed":false}""", bid.Text);
+        await bidder.WaitForAsync("/vase", () => auctions.HasEnded, """{"price":100,"isClosed":true}""");
+    }
+
     [Fact]
     public async Task A_TypeScript_project_schedules_cancels_and_receives_with_the_packed_package()
     {
@@ -142,8 +158,8 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
         return RunAsync($"cd '{Repository.Root}'\npython3 docs/site/fields.py --check");
     }
 
-    /// <summary>Builds the sample with one of our packages. Others come from those that the repository has restored.
-    /// </summary>
+    /// <summary>Builds the sample with our packages, which are separated by semicolons. Others come from those that the
+    /// repository has restored.</summary>
     private async Task BuildAsync(string name, string sdk, string ours, string? other = null) => await RunAsync($$"""
         echo '<Project Sdk="Microsoft.NET.Sdk.{{sdk}}">
           <PropertyGroup>
@@ -151,8 +167,8 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
             <ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup>
-            <PackageReference Include="TimeMachine.{{ours}}" Version="*-*" />
-            {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"11.*\" />")}}
+            <PackageReference Include="TimeMachine.{{ours.Replace(";", ";TimeMachine.")}}" Version="*-*" />
+            {{(other is null ? "" : $"<PackageReference Include=\"{other}\" Version=\"*\" />")}}
           </ItemGroup>
         </Project>' > {{name}}.csproj
         dotnet build {{name}}.csproj --packages cache -o out --disable-build-servers \
