@@ -74,7 +74,8 @@ internal static partial class Vocabulary
     private static partial Regex WordEnd();
 
     [GeneratedRegex(
-        "(HTTP|web|name|test) servers?|(create|make|simple) server|server-sent|(?-i:SQL Server)|/device/callback",
+        "(HTTP|web|name|test) servers?|(create|make|simple) server|server-sent|(?-i:SQL Server)|/device/callback"
+            + "|(?-i:Microsoft.Orleans.Server)",
         RegexOptions.IgnoreCase)]
     private static partial Regex Allowed();
 }

@@ -21,7 +21,7 @@ public static class GrainDeadlines
         DateTimeOffset at,
         string? name = null,
         CancellationToken cancellationToken = default) =>
-        JobsOf(grain).SetAsync(grain.GrainContext.GrainId.JobFor(job), at, IdOf<T>(grain, name), cancellationToken);
+        SetAsync(grain, job, new() { Id = IdOf<T>(grain, name), At = at }, cancellationToken);
 
     /// <summary>Sets or moves a deadline that is due after a delay. The rules are those of the overload with a time.
     /// </summary>
@@ -31,42 +31,55 @@ public static class GrainDeadlines
         TimeSpan after,
         string? name = null,
         CancellationToken cancellationToken = default) =>
-        JobsOf(grain).SetAsync(grain.GrainContext.GrainId.JobFor(job), after, IdOf<T>(grain, name), cancellationToken);
+        SetAsync(grain, job, new() { Id = IdOf<T>(grain, name), After = after }, cancellationToken);
 
     /// <summary>Cancels a deadline. The grain no longer receives its job, even if that is already on its way.</summary>
     /// <returns>False if the deadline was not set, or has finished.</returns>
     public static async Task<bool> CancelJobAsync<T>(
-        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default) =>
-        await JobsOf(grain).CancelAsync<GrainJob<T>>(IdOf<T>(grain, name), cancellationToken).ConfigureAwait(false)
-            is CancelOutcome.Won or CancelOutcome.Stopped;
+        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default)
+    {
+        var id = IdOf<T>(grain, name);
+        var outcome = await InTurnAsync(grain, id, jobs => jobs.CancelAsync<GrainJob<T>>(id, cancellationToken))
+            .ConfigureAwait(false);
+        return outcome is CancelOutcome.Won or CancelOutcome.Stopped;
+    }
 
     /// <summary>Returns when a deadline is or was due; null if it was not set, or has finished.</summary>
     public static async Task<DateTimeOffset?> GetJobTimeAsync<T>(
-        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default) =>
-        await JobsOf(grain).GetAsync<GrainJob<T>>(IdOf<T>(grain, name), cancellationToken).ConfigureAwait(false)
-            switch
+        this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default)
+    {
+        var id = IdOf<T>(grain, name);
+        var stored = await InTurnAsync(grain, id, jobs => jobs.GetAsync<GrainJob<T>>(id, cancellationToken))
+            .ConfigureAwait(false);
+        return stored?.Details switch
         {
-            { Details.Successor: { } next } => next.TriggerTime,
-            { Details: { IsStopped: false } job } when job.State.IsUnfinished() => job.TriggerTime,
+            { Successor: { } next } => next.TriggerTime,
+            { IsStopped: false } job when job.State.IsUnfinished() => job.TriggerTime,
             _ => null,
         };
+    }
 
     /// <summary>Returns a filter for all jobs of a grain, for <see cref="IJobScheduler.SearchAsync"/>.</summary>
     public static JobSearch JobsOfGrain(this GrainId grain) =>
         JobSearch.ByTag(GrainNames.GrainTag, GrainNames.TagOf($"{grain}"));
 
-    private static IJobScheduler JobsOf(IGrainBase grain)
+    private static Task<SetOutcome> SetAsync<T>(
+        IGrainBase grain, T job, NewJobOptions options, CancellationToken token) =>
+        InTurnAsync(grain, options.Id!, jobs => jobs.SetAsync(grain.GrainContext.GrainId.JobFor(job), options, token));
+
+    private static Task<TResult> InTurnAsync<TResult>(
+        IGrainBase grain, string id, Func<IJobScheduler, Task<TResult>> call)
     {
-        ArgumentNullException.ThrowIfNull(grain);
-        return grain.GrainContext.ActivationServices.GetService<IJobScheduler>()
-            ?? throw new InvalidOperationException("The silo has no scheduler. Call silo.AddTimeMachine().");
+        var services = grain.GrainContext.ActivationServices;
+        var jobs = services.GetRequiredService<IJobScheduler>();
+        return services.GetRequiredService<DeadlineTurns>().RunAsync(id, () => call(jobs));
     }
 
     private static string IdOf<T>(IGrainBase grain, string? name)
     {
+        ArgumentNullException.ThrowIfNull(grain);
         var context = grain.GrainContext;
-        var types = context.ActivationServices.GetRequiredService<JobTypes>();
-        var type = types.Find<GrainJob<T>>();
+        var type = context.ActivationServices.GetService<JobTypes>()?.Find<GrainJob<T>>();
         var problem = type switch
         {
             null => $"Call AddGrainJob<{typeof(T).Name}>() after silo.AddTimeMachine().",

@@ -12,6 +12,8 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
     private const string ReturnedAfterStop = "The grain has returned after it was told to stop. To say that its work "
         + "is finished, implement IGrainJobHandler, and return JobOutcome.Done.";
 
+    private static readonly TimeSpan PauseAfterOutage = TimeSpan.FromSeconds(1);
+
     public override async Task<JobOutcome> HandleAsync(
         GrainJob<T> job, AttemptContext context, CancellationToken cancellationToken)
     {
@@ -41,7 +43,9 @@ internal sealed class GrainJobHandler<T>(IServiceProvider services) : JobHandler
             await giveUp.CancelAsync().ConfigureAwait(false);
         }
 
-        return await call.ConfigureAwait(false);
+        return call.Exception?.InnerException is UncheckedDeadlineException outage
+            ? JobOutcome.Postpone(PauseAfterOutage).Because(outage.Message)
+            : await call.ConfigureAwait(false);
 
         async Task<JobOutcome> ReceiveAsync(CancellationToken token)
         {

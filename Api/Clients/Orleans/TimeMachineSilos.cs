@@ -38,6 +38,7 @@ public static partial class TimeMachineSilos
         var workers = new SiloWorkers(worker is null ? Worker : worker with { SlotsIfUnset = Worker.Slots });
         silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().Services
             .AddSingleton(workers)
+            .AddSingleton<DeadlineTurns>()
             .AddSingleton<RunningGrainJobs>()
             .AddSingleton<IIncomingGrainCallFilter>(static services => services.GetRequiredService<RunningGrainJobs>())
             .AddSingleton<IIncomingGrainCallFilter, ReplacedDeadlines>();

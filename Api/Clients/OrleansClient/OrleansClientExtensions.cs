@@ -52,7 +52,6 @@ public static class OrleansClientExtensions
         options.ForgetCluster();
         GatewayHandler.Urls.ForEach(options.Urls.Add);
         options.Handler = services.GetRequiredService<GatewayHandler>();
-        options.Gather ??= true;
         if (purpose.IsTest && !DeveloperSettings.AsksForWorkers(services.GetService<IConfiguration>()))
         {
             options.Refused = new(GatewayHandler.Urls, Inherited);

@@ -11,6 +11,9 @@ internal sealed partial class ScheduleEndpoints
     /// <summary>A larger response is left out, so that a small request cannot take much memory.</summary>
     private const int GatheredBytesMax = 16 * 1024;
 
+    /// <summary>The reads that run at once. Each holds a whole schedule before its size is known.</summary>
+    private const int GatheredReadsMax = 16;
+
     private static readonly WithoutReadAttribute Written = new(WrittenSchedule, OwnDefinition);
     private static readonly GatheredReply LeftOut = new(StatusCodes.Status303SeeOther, RawJson.Of("{}"));
 
@@ -29,17 +32,35 @@ internal sealed partial class ScheduleEndpoints
         DocumentedAs = typeof(GatheredScheduleCallRequest))]
     private IResult Gather(string db, string collection, ScheduleGatheringRequest body, ApiCall call, HttpContext http)
     {
+        var resultCount = body.Calls.Count(static one => one.IsRead || one.Content is not null);
         var refusal = CheckScopes(db, body, call.Caller)
-            ?? (call.Response.TryReserve(body.Calls.Count * GatheredBytesMax) ? null : Refusals.TooManyResponses);
+            ?? (call.Response.TryReserve(resultCount * GatheredBytesMax) ? null : Refusals.TooManyResponses);
         if (refusal is not null)
         {
             return (ApiResult<object>)refusal;
         }
 
         GatheringHeaders.ReportLeads(http, jobs);
-        Task<GatheredReply>[] replies =
-            [.. body.Calls.Select((one, index) => RunGatheredAsync(new(db, collection), one, index, call))];
+
+        // It has no handle, and reads may still use it after the request has ended.
+        var reads = new SemaphoreSlim(GatheredReadsMax);
+        Task<GatheredReply>[] replies = [.. body.Calls.Select((one, index) => one.IsRead
+            ? ReadInTurnAsync(one, index)
+            : RunGatheredAsync(new(db, collection), one, index, call))];
         return new GatheringResult(replies, index => body.Calls[index].OperationId, pipeline, meter, clock);
+
+        async Task<GatheredReply> ReadInTurnAsync(GatheredScheduleCallRequest read, int index)
+        {
+            await reads.WaitAsync(CancellationToken.None);
+            try
+            {
+                return await RunGatheredAsync(new(db, collection), read, index, call);
+            }
+            finally
+            {
+                reads.Release();
+            }
+        }
     }
 
     private static ErrorReply? CheckScopes(string db, ScheduleGatheringRequest body, Caller caller)

@@ -17,7 +17,7 @@ public sealed class SleeperGrain(Ticks ticks) : Grain, ISleeperGrain, IRemindabl
         if (ticks.Count < 100)
         {
             await this.RegisterOrUpdateReminder("x", TimeSpan.Zero, Period, cancellationToken);
-            await this.RegisterOrUpdateReminder("y", TimeSpan.Zero, Period, cancellationToken);
+            await this.RegisterOrUpdateReminder("y", TimeSpan.Zero, 1.25 * Period, cancellationToken);
         }
     }
 

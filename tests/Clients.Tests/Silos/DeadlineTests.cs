@@ -1,3 +1,4 @@
+using TimeMachine.Clients.Tests.Client;
 using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Silos;
@@ -90,6 +91,38 @@ public sealed class DeadlineTests
         await silos.Server.AdvanceAsync(2 * Hour);
 
         Assert.Equal(isSetAgain ? ["a: new"] : [], silos.Received);
+    }
+
+    [Fact]
+    public async Task A_deadline_that_cannot_be_read_at_its_time_uses_up_no_attempt()
+    {
+        using var network = new FaultyNetwork();
+        await using var silos = await TwoSilos.StartAsync(
+            builder => builder.AddGrainJob<Close>(new() { Retries = RetryPlan.None }), network);
+        await silos.RunAsync("a", grain => grain.SetJobAsync(new Close("end"), Hour));
+        network.Before = request => request.Method == HttpMethod.Get ? FaultyNetwork.BreakAsync() : Task.CompletedTask;
+        await silos.Server.AdvanceAsync(Hour);
+        Assert.Empty(silos.Received);
+
+        network.Before = _ => Task.CompletedTask;
+        await silos.Server.AdvanceAsync(Hour);
+
+        Assert.Equal(["a: end"], silos.Received);
+    }
+
+    [Fact]
+    public async Task The_work_for_one_deadline_takes_turns_and_other_deadlines_do_not_wait()
+    {
+        var (turns, first) = (new DeadlineTurns(), new TaskCompletionSource<int>());
+        var failed = turns.RunAsync("a", () => first.Task.WaitAsync(CancellationToken.None));
+        var second = turns.RunAsync("a", () => Task.FromResult(2));
+
+        Assert.Equal(3, await turns.RunAsync("b", () => Task.FromResult(3)));
+        Assert.False(second.IsCompleted);
+        first.SetException(new IOException());
+
+        Assert.Equal(2, await second);
+        await Assert.ThrowsAsync<IOException>(() => failed.WaitAsync(CancellationToken.None));
     }
 
     [Fact]

@@ -12,6 +12,7 @@ public sealed record Settle(string Text);
 
 public interface IScriptGrain : IGrainWithStringKey, IGrainWithJobs<Close>, IGrainJobHandler<Settle>
 {
+    [ResponseTimeout("00:05:00")]
     public Task RunAsync(int script);
 }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
+using TimeMachine.Clients.Tests.Start;
 using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Silos;
@@ -46,13 +47,11 @@ public sealed class StoreCheckTests
         Assert.False(stopping.IsCancellationRequested);
 
         outage.IsOver = true;
-        while (!stopping.IsCancellationRequested)
-        {
-            await Task.Delay(10);
-        }
+        await StartingApplication.UntilAsync(() => Task.FromResult(stopping.IsCancellationRequested));
 
-        Assert.Equal(1, Environment.ExitCode);
+        var status = Environment.ExitCode;
         Environment.ExitCode = 0;
+        Assert.Equal(1, status);
     }
 
     private static async Task<InProcessTestCluster> StartAsync(

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Orleans.Runtime.Placement;
 using Orleans.TestingHost;
+using TimeMachine.Clients.Tests.Start;
 using TimeMachine.Clients.Tests.Typed;
 using TimeMachine.Orleans;
 
@@ -24,7 +25,8 @@ internal sealed class TwoSilos : IAsyncDisposable
     /// <summary>What the grains have received, each as <c>key: text</c>.</summary>
     public IEnumerable<string> Received => _inbox.Cast<string>();
 
-    public static async Task<TwoSilos> StartAsync(Action<TimeMachineBuilder>? configure = null)
+    public static async Task<TwoSilos> StartAsync(
+        Action<TimeMachineBuilder>? configure = null, HttpMessageHandler? network = null)
     {
         configure ??= builder => builder.AddGrainJob<Close>().AddGrainJob<Settle>();
         var two = new TwoSilos { Server = await TimeMachineTestServer.StartAsync() };
@@ -34,6 +36,7 @@ internal sealed class TwoSilos : IAsyncDisposable
             configure(silo.AddTimeMachine());
             two.Server.AddTo(silo.Services);
             silo.Services.AddSingleton(two._scripts).AddSingleton(two._inbox)
+                .PostConfigure<TimeMachineOptions>(options => options.Handler = network)
                 .UseTimeProviderForBackgroundAreas(TimeProvider.System);
         });
         two._silos = builder.Build();
@@ -63,11 +66,8 @@ internal sealed class TwoSilos : IAsyncDisposable
         var call = RunAsync(key, async grain =>
         {
             hasBegun.SetResult();
-            while (!await Server.Client.SearchAsync(new() { States = [JobState.Running] }).AnyAsync())
-            {
-                await Task.Delay(10);
-            }
-
+            await StartingApplication.UntilAsync(
+                async () => await Server.Client.SearchAsync(new() { States = [JobState.Running] }).AnyAsync());
             await script(grain);
         });
         await Task.WhenAny(hasBegun.Task, call);

@@ -62,14 +62,6 @@ internal sealed class ReminderStore(
         return new StoredReminder(meta, stored.Version);
     }
 
-    /// <summary>Stores a grain's registration from its second tick on.</summary>
-    public async Task<StoredReminder> RegisterWithoutFirstTickAsync(ReminderMeta meta, CancellationToken token)
-    {
-        var spec = SpecOf(meta, meta.NextTick(meta.First.AddTicks(1)));
-        var stored = await Schedules.PutAsync(spec, null, token).ConfigureAwait(false);
-        return new StoredReminder(meta, stored.Version);
-    }
-
     /// <summary>Converts a schedule of release 0.5.0, whose ticks expire after a period. It keeps its times, its route
     /// and its pause.</summary>
     /// <exception cref="TimeMachineException">For example, the reminder was changed or removed meanwhile.</exception>

@@ -90,9 +90,14 @@ internal class ScheduledReminders(
             return await orleans.RegisterAsync(meta, dueTime).ConfigureAwait(false);
         }
 
-        var stored = dueTime == TimeSpan.Zero && ActivatingTick.IsFor(meta.Grain)
-            ? await store.RegisterWithoutFirstTickAsync(meta, token).ConfigureAwait(false)
-            : await store.RegisterAsync(meta, token).ConfigureAwait(false);
+        if (dueTime == TimeSpan.Zero && ActivatingTick.IsFor(meta.Grain)
+            && await store.FindAsync(grain, meta.Name, token).ConfigureAwait(false) is { } existing
+            && existing.Meta.Period == meta.Period)
+        {
+            return Reminder.Of(existing);
+        }
+
+        var stored = await store.RegisterAsync(meta, token).ConfigureAwait(false);
         if (!settings.PrefersOrleansTable)
         {
             await orleans.RemoveAsync(grain, meta.Name).ConfigureAwait(false);

@@ -28,6 +28,12 @@ internal sealed partial class StoreCheck(
         var others = members.CurrentSnapshot.Members.Keys.Where(silo => !silo.Equals(self.SiloAddress) && Runs(silo));
         var checks = others.Select(silo => CheckAsync(silo, lifetime.ApplicationStopping)).ToList();
         var first = FindRefusalAsync(checks);
+        if (checks.Count > 0 && client.Connection.Gate is { HasNode: true } gate)
+        {
+            // A local node is the likeliest mistake, and its start has its own limit.
+            await gate.WaitForNodeAsync(token).ConfigureAwait(false);
+        }
+
         await ((Task)first.WaitAsync(StartWait, client.Time, token))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!first.IsCompleted)
@@ -68,9 +74,9 @@ internal sealed partial class StoreCheck(
     /// <returns>Null if the silo has the same store, or if one of the two silos has stopped.</returns>
     private async Task<string?> CheckAsync(SiloAddress silo, CancellationToken stopping)
     {
-        while (Runs(silo) && !stopping.IsCancellationRequested)
+        for (var level = LogLevel.Warning; Runs(silo) && !stopping.IsCancellationRequested; level = LogLevel.Debug)
         {
-            if (await TryDescribeAsync(silo, stopping).ConfigureAwait(false) is ({ } own, { } other))
+            if (await TryDescribeAsync(silo, level, stopping).ConfigureAwait(false) is ({ } own, { } other))
             {
                 return own == other
                     ? null
@@ -85,7 +91,8 @@ internal sealed partial class StoreCheck(
         return null;
     }
 
-    private async Task<(string? Own, string? Other)> TryDescribeAsync(SiloAddress silo, CancellationToken token)
+    private async Task<(string? Own, string? Other)> TryDescribeAsync(
+        SiloAddress silo, LogLevel level, CancellationToken token)
     {
         try
         {
@@ -96,7 +103,7 @@ internal sealed partial class StoreCheck(
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            LogUnknown(silo, error);
+            LogUnknown(level, silo, error);
             return default;
         }
     }
@@ -107,6 +114,6 @@ internal sealed partial class StoreCheck(
     [LoggerMessage(LogLevel.Critical, "{Refusal} The silo stops.")]
     private partial void LogRefused(string refusal);
 
-    [LoggerMessage(LogLevel.Debug, "The store of the silo {Silo} is not known yet.")]
-    private partial void LogUnknown(SiloAddress silo, Exception error);
+    [LoggerMessage("It is not known yet whether the silo {Silo} uses the same store. The check goes on.")]
+    private partial void LogUnknown(LogLevel level, SiloAddress silo, Exception error);
 }

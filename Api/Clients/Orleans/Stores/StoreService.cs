@@ -12,7 +12,7 @@ internal sealed class StoreService(GrainId id, Silo silo, ILoggerFactory logs, T
     public static async Task<string?> DescribeAsync(TimeMachineClient client, CancellationToken token)
     {
         var request = new RestRequest(HttpMethod.Get, RestPath.Of("database", client.Database));
-        var response = await client.SendAsync(request, token).ConfigureAwait(false);
+        var response = await client.SendAsync(request, token).ConfigureAwait(true);
         return JsonNode.Parse(response.Body)?["fingerprint"] is { } fingerprint
             ? $"the database '{client.Database}' of the store {fingerprint}"
             : null;

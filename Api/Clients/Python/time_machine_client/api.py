@@ -330,6 +330,8 @@ class Database(TypedDict):
     """The present usage."""
     version: 'int'
     """The version of the limits. Each change increases it. 0 if no limits were set."""
+    fingerprint: NotRequired['str | None']
+    """The same as the cluster's `fingerprint`, for a key that may only read this database. Absent in lists."""
 
 
 class DatabaseChange(TypedDict):
@@ -4145,7 +4147,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "GET /activity/{db}/workers": ["complete", "now", "workers"],
     "GET /activity/{db}/links": ["logs", "trace"],
     "GET /database": ["cursor", "databases"],
-    "GET /database/{db}": ["allow_networks", "claims_max", "db", "dead_retention_ms", "effective", "finished_retention_ms", "job_bytes_max", "jobs_max", "keep_delivered", "request_bytes_max", "routes_max", "usage", "version"],
+    "GET /database/{db}": ["allow_networks", "claims_max", "db", "dead_retention_ms", "effective", "fingerprint", "finished_retention_ms", "job_bytes_max", "jobs_max", "keep_delivered", "request_bytes_max", "routes_max", "usage", "version"],
     "PUT /database/{db}": ["db", "version", "warning"],
     "DELETE /database/{db}": ["db"],
     "POST /key": ["created_at", "expires_at", "key", "name", "scopes", "source"],

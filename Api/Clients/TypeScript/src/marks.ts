@@ -63,7 +63,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "GET /activity/{db}/workers": ["complete","now","workers"],
   "GET /activity/{db}/links": ["logs","trace"],
   "GET /database": ["cursor","databases"],
-  "GET /database/{db}": ["allow_networks","claims_max","db","dead_retention_ms","effective","finished_retention_ms","job_bytes_max","jobs_max","keep_delivered","request_bytes_max","routes_max","usage","version"],
+  "GET /database/{db}": ["allow_networks","claims_max","db","dead_retention_ms","effective","fingerprint","finished_retention_ms","job_bytes_max","jobs_max","keep_delivered","request_bytes_max","routes_max","usage","version"],
   "PUT /database/{db}": ["db","version","warning"],
   "DELETE /database/{db}": ["db"],
   "POST /key": ["created_at","expires_at","key","name","scopes","source"],

@@ -2004,6 +2004,11 @@ export interface components {
              * @description The version of the limits. Each change increases it. 0 if no limits were set.
              */
             version: number;
+            /**
+             * @description The same as the cluster's `fingerprint`, for a key that may only read this database. Absent in lists.
+             * @example 3fa85f64
+             */
+            fingerprint?: string | null;
         };
         /** @description The result of a change. */
         DatabaseChange: {

@@ -67,7 +67,7 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
     public Task Answered => HasAny ? _answered.Task : Task.CompletedTask;
 
     /// <summary>Whether a node may refuse the name of a job type, because another application has it.</summary>
-    public bool ClaimsNames => _routes.Exists(route => _handled.ContainsKey(route.Id));
+    public bool ClaimsNames => _routes.Exists(route => route.JobType is not null || _handled.ContainsKey(route.Id));
 
     /// <summary>Why the last try to apply them has failed; null once they are applied.</summary>
     public TimeMachineException? Failure { get; private set; }

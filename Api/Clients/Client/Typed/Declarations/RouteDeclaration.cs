@@ -41,11 +41,12 @@ internal sealed record RouteDeclaration(string Id, RouteSpec Route) : Declaratio
         return new(Id, fields.ToJson(), defaults.ToJson(), jobClass, Named: IsNamed || JobType is null);
     }
 
-    /// <summary>Types of two programs can have the same full name, so this includes the assembly.</summary>
+    /// <summary>Types of two programs can have the same full name, so this includes the assemblies.</summary>
     private static string ClassOf(Type type)
     {
         const int LengthMax = 256;
-        var name = $"{type}, {type.Assembly.GetName().Name}";
+        var assemblies = type.GenericTypeArguments.Prepend(type).Select(static part => part.Assembly.GetName().Name);
+        var name = $"{type}, {string.Join(", ", assemblies.Distinct())}";
         return name.Length <= LengthMax ? name : ApplicationIdentity.HashOf(name);
     }
 }
