@@ -49,8 +49,8 @@ public static class GrainDeadlines
         this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default)
     {
         var id = IdOf<T>(grain, name);
-        var stored = await InTurnAsync(grain, id, jobs => jobs.GetAsync<GrainJob<T>>(id, cancellationToken))
-            .ConfigureAwait(false);
+        var stored = await grain.GrainContext.ActivationServices.GetRequiredService<IJobScheduler>()
+            .GetAsync<GrainJob<T>>(id, cancellationToken).ConfigureAwait(false);
         return stored?.Details switch
         {
             { Successor: { } next } => next.TriggerTime,
@@ -72,7 +72,7 @@ public static class GrainDeadlines
     {
         var services = grain.GrainContext.ActivationServices;
         var jobs = services.GetRequiredService<IJobScheduler>();
-        return services.GetRequiredService<DeadlineTurns>().RunAsync(id, () => call(jobs));
+        return services.GetRequiredService<DeadlineTurns>().RunAsync(id, isChange: true, () => call(jobs));
     }
 
     private static string IdOf<T>(IGrainBase grain, string? name)

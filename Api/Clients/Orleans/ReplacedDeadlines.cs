@@ -8,16 +8,28 @@ internal sealed class ReplacedDeadlines(TimeMachineClient client, DeadlineTurns 
 {
     public Task Invoke(IIncomingGrainCallContext context) =>
         GrainJobAttempt.Of(context) is { DeadlineCollection: not null } attempt
-            ? turns.RunAsync(attempt.JobId, () => BeginIfCurrentAsync(context, attempt)).Unwrap()
+            ? InvokeIfCurrentAsync(context, attempt)
             : context.Invoke();
 
-    /// <returns>The handler, which may still run.</returns>
-    private async Task<Task> BeginIfCurrentAsync(IIncomingGrainCallContext context, GrainJobAttempt attempt)
+    /// <summary>The grain's code must stay in its context.</summary>
+    private async Task InvokeIfCurrentAsync(IIncomingGrainCallContext context, GrainJobAttempt attempt)
     {
-        // The grain's code must stay in its context.
+        Task? handler = null;
+        while (handler is null)
+        {
+            handler = await turns.RunAsync(attempt.JobId, isChange: false, () => TryBeginAsync(context, attempt))
+                .ConfigureAwait(true);
+        }
+
+        await handler.WaitAsync(CancellationToken.None).ConfigureAwait(true);
+    }
+
+    /// <returns>The handler, which may still run. Null if the grain has asked for a change during the read.</returns>
+    private async Task<Task?> TryBeginAsync(IIncomingGrainCallContext context, GrainJobAttempt attempt)
+    {
         if (await IsCurrentAsync(attempt).ConfigureAwait(true))
         {
-            return context.Invoke();
+            return turns.HasChange(attempt.JobId) ? null : context.Invoke();
         }
 
         context.Result = JobOutcome.Done;

@@ -6,9 +6,16 @@ public sealed class ReminderContractTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
+    /// <summary>Orleans' newest provider is the reference. Its oldest one sometimes repeats a tick.</summary>
+    public static TheoryData<bool> Providers =>
+#if OLDEST_ORLEANS
+        [true];
+#else
+        [false, true];
+#endif
+
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Providers))]
     public async Task With_both_providers_only_the_current_handle_unregisters(bool isOurs)
     {
         await using var server = await TimeMachineTestServer.StartAsync();
@@ -25,8 +32,7 @@ public sealed class ReminderContractTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Providers))]
     public async Task With_both_providers_the_longest_period_ticks_once(bool isOurs)
     {
         await using var server = await TimeMachineTestServer.StartAsync();
@@ -54,8 +60,7 @@ public sealed class ReminderContractTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Providers))]
     public async Task With_both_providers_a_predicate_lets_a_tick_into_a_busy_grain(bool isOurs)
     {
         await using var server = await TimeMachineTestServer.StartAsync();

@@ -111,18 +111,21 @@ public sealed class DeadlineTests
     }
 
     [Fact]
-    public async Task The_work_for_one_deadline_takes_turns_and_other_deadlines_do_not_wait()
+    public async Task A_reentrant_grain_that_moves_its_deadline_during_the_check_of_the_job_does_not_receive_it()
     {
-        var (turns, first) = (new DeadlineTurns(), new TaskCompletionSource<int>());
-        var failed = turns.RunAsync("a", () => first.Task.WaitAsync(CancellationToken.None));
-        var second = turns.RunAsync("a", () => Task.FromResult(2));
+        using var network = new FaultyNetwork();
+        await using var silos = await TwoSilos.StartAsync(network: network);
+        await silos.RunAsync("a", grain => grain.SetJobAsync(new Close("old"), Hour));
+        Task? move = null;
+        network.After = request => request.Method == HttpMethod.Get && move is null
+            ? silos.InterleaveAsync("a", grain => move = grain.SetJobAsync(new Close("new"), Hour))
+            : Task.CompletedTask;
 
-        Assert.Equal(3, await turns.RunAsync("b", () => Task.FromResult(3)));
-        Assert.False(second.IsCompleted);
-        first.SetException(new IOException());
+        await silos.Server.AdvanceAsync(Hour);
+        await move!;
+        await silos.Server.AdvanceAsync(Hour);
 
-        Assert.Equal(2, await second);
-        await Assert.ThrowsAsync<IOException>(() => failed.WaitAsync(CancellationToken.None));
+        Assert.Equal(["a: new"], silos.Received);
     }
 
     [Fact]

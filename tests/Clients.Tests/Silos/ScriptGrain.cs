@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Orleans.Concurrency;
 using TimeMachine.Clients.Tests.Typed;
 using TimeMachine.Orleans;
 
@@ -14,6 +15,10 @@ public interface IScriptGrain : IGrainWithStringKey, IGrainWithJobs<Close>, IGra
 {
     [ResponseTimeout("00:05:00")]
     public Task RunAsync(int script);
+
+    /// <summary>Begins a script beside a running call, as in a reentrant grain, and does not wait for it.</summary>
+    [AlwaysInterleave]
+    public Task BeginAsync(int script);
 }
 
 /// <summary>Runs a test's code in its turn. A job with the text <c>broken</c> fails.</summary>
@@ -27,6 +32,12 @@ public sealed class ScriptGrain(ConcurrentDictionary<int, Func<ScriptGrain, Task
     public GrainJob<Close> JobOf(string text) => this.GetGrainId().JobFor(new Close(text));
 
     public Task RunAsync(int script) => scripts[script](this);
+
+    public Task BeginAsync(int script)
+    {
+        scripts[script](this).Ignore();
+        return Task.CompletedTask;
+    }
 
     public Task ReceiveJobAsync(Close job, GrainJobAttempt attempt, CancellationToken cancellationToken)
     {

@@ -54,11 +54,38 @@ public sealed class StoreCheckTests
         Assert.Equal(1, status);
     }
 
+    [Fact]
+    public async Task A_silo_with_a_local_node_does_not_start_while_the_store_of_another_silo_is_down()
+    {
+        await using var first = await TimeMachineTestServer.StartAsync();
+        await using var second = await TimeMachineTestServer.StartAsync();
+        using var outage = new Outage();
+        var gate = new StartGate();
+        gate.HoldForNode(Task.FromResult<string?>(null));
+        await using var silos = await StartAsync(first, AddLocalNode, outage);
+
+        var start = silos.StartAdditionalSiloAsync();
+        await StartingApplication.UntilAsync(() => Task.FromResult(start.IsCompleted || outage.FailureCount > 3));
+        outage.IsOver = true;
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => start.WaitAsync(CancellationToken.None));
+
+        void AddLocalNode(IServiceCollection services)
+        {
+            second.AddTo(services);
+            services.PostConfigure<TimeMachineOptions>(options => options.Gate = gate);
+        }
+    }
+
     private static async Task<InProcessTestCluster> StartAsync(
-        TimeMachineTestServer first, Action<IServiceCollection> configureSecond)
+        TimeMachineTestServer first, Action<IServiceCollection> configureSecond, Outage? ofFirst = null)
     {
         var builder = new InProcessTestClusterBuilder(1) { Options = { ConfigureFileLogging = false } };
-        var configure = first.AddTo;
+        Action<IServiceCollection> configure = services =>
+        {
+            first.AddTo(services);
+            services.PostConfigure<TimeMachineOptions>(options => options.Handler = ofFirst);
+        };
         builder.ConfigureSilo((_, silo) =>
         {
             silo.AddTimeMachine();
@@ -75,7 +102,17 @@ public sealed class StoreCheckTests
     {
         public bool IsOver { get; set; }
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken token) =>
-            IsOver ? base.SendAsync(request, token) : throw new HttpRequestException("The node is down.");
+        public int FailureCount { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken token)
+        {
+            if (IsOver)
+            {
+                return base.SendAsync(request, token);
+            }
+
+            FailureCount++;
+            throw new HttpRequestException("The node is down.");
+        }
     }
 }

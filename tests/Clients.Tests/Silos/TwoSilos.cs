@@ -58,6 +58,14 @@ internal sealed class TwoSilos : IAsyncDisposable
         await Services.GetRequiredService<IGrainFactory>().GetGrain<IScriptGrain>(key).RunAsync(number);
     }
 
+    /// <inheritdoc cref="IScriptGrain.BeginAsync"/>
+    public Task InterleaveAsync(string key, Func<ScriptGrain, Task> script)
+    {
+        var number = Interlocked.Increment(ref _scriptCount);
+        _scripts[number] = script;
+        return Services.GetRequiredService<IGrainFactory>().GetGrain<IScriptGrain>(key).BeginAsync(number);
+    }
+
     /// <summary>Advances the clock until a job is on its way to the grain, and runs a script just before it arrives.
     /// </summary>
     public async Task RunBeforeJobAsync(string key, TimeSpan advance, Func<ScriptGrain, Task> script)

@@ -7,7 +7,7 @@ namespace TimeMachine.Orleans;
 /// <summary>Refuses a silo whose store differs from that of the silos before it. A grain would otherwise miss the jobs
 /// and reminders that it has set on another silo.</summary>
 /// <remarks>It runs when the silo is listed as joining, and has no grains yet. So of two silos that start together, at
-/// least one sees the other. If a store or a silo does not respond, the start goes on, and so does the check.</remarks>
+/// least one sees the other. If a shared store or a silo does not respond, the start and the check go on.</remarks>
 internal sealed partial class StoreCheck(
     IServiceProvider services,
     TimeMachineClient client,
@@ -26,12 +26,20 @@ internal sealed partial class StoreCheck(
     {
         await members.Refresh(cancellationToken: token).ConfigureAwait(false);
         var others = members.CurrentSnapshot.Members.Keys.Where(silo => !silo.Equals(self.SiloAddress) && Runs(silo));
-        var checks = others.Select(silo => CheckAsync(silo, lifetime.ApplicationStopping)).ToList();
-        var first = FindRefusalAsync(checks);
-        if (checks.Count > 0 && client.Connection.Gate is { HasNode: true } gate)
+        var checks = new List<Task<string?>>();
+        var storeWaits = new List<Task>();
+        foreach (var silo in others)
         {
-            // A local node is the likeliest mistake, and its start has its own limit.
-            await gate.WaitForNodeAsync(token).ConfigureAwait(false);
+            var noAnswer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            checks.Add(CheckAsync(silo, noAnswer, lifetime.ApplicationStopping));
+            storeWaits.Add(Task.WhenAny(checks[^1], noAnswer.Task));
+        }
+
+        var first = FindRefusalAsync(checks);
+        if (client.Connection.Gate is { HasNode: true })
+        {
+            // A second local node is the likeliest mistake, so this start waits until both stores respond.
+            await Task.WhenAny(first, Task.WhenAll(storeWaits)).WaitAsync(token).ConfigureAwait(false);
         }
 
         await ((Task)first.WaitAsync(StartWait, client.Time, token))
@@ -72,17 +80,23 @@ internal sealed partial class StoreCheck(
     }
 
     /// <returns>Null if the silo has the same store, or if one of the two silos has stopped.</returns>
-    private async Task<string?> CheckAsync(SiloAddress silo, CancellationToken stopping)
+    private async Task<string?> CheckAsync(SiloAddress silo, TaskCompletionSource noAnswer, CancellationToken stopping)
     {
         for (var level = LogLevel.Warning; Runs(silo) && !stopping.IsCancellationRequested; level = LogLevel.Debug)
         {
-            if (await TryDescribeAsync(silo, level, stopping).ConfigureAwait(false) is ({ } own, { } other))
+            var (own, other, isStoreDown) = await TryDescribeAsync(silo, level, stopping).ConfigureAwait(false);
+            if (own is not null && other is not null)
             {
                 return own == other
                     ? null
                     : $"This silo keeps its jobs in {own}, but the silo {silo} keeps them in {other}. All silos of a "
-                        + "cluster need the same database of one store. On several machines, set TimeMachine:Urls to a "
-                        + "shared node instead of using a local one.";
+                        + "cluster need the same database of one store. Local nodes need the same directory, so silos "
+                        + "on several machines need a shared node in TimeMachine:Urls.";
+            }
+
+            if (!isStoreDown)
+            {
+                noAnswer.TrySetResult();
             }
 
             await Task.Delay(Pause, client.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -91,20 +105,20 @@ internal sealed partial class StoreCheck(
         return null;
     }
 
-    private async Task<(string? Own, string? Other)> TryDescribeAsync(
+    private async Task<(string? Own, string? Other, bool IsStoreDown)> TryDescribeAsync(
         SiloAddress silo, LogLevel level, CancellationToken token)
     {
         try
         {
             var other = await GetGrainService(silo).DescribeStoreAsync().ConfigureAwait(false);
-            return (await StoreService.DescribeAsync(client, token).ConfigureAwait(false), other);
+            return (await StoreService.DescribeAsync(client, token).ConfigureAwait(false), other, false);
         }
 #pragma warning disable CA1031 // A silo without this service fails in a way that depends on its version of Orleans.
         catch (Exception error)
 #pragma warning restore CA1031
         {
             LogUnknown(level, silo, error);
-            return default;
+            return (null, null, error is TimeMachineException { Error.IsTransient: true });
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class RoundTripTests : IAsyncLifetime
     private static readonly string[] Credentials = ["secrets", "headers.value", "authorities", "client_certificate"];
 
     /// <summary>Each cluster has its own.</summary>
-    private static readonly string[] OfCluster = ["version", "usage"];
+    private static readonly string[] OfCluster = ["version", "usage", "fingerprint"];
 
     /// <summary>They depend on the time of the read, or on when the thing was created.</summary>
     private static readonly string[] OfTime = ["open_now", "opens_at", "closes_at"];
