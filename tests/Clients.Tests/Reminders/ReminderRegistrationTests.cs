@@ -30,10 +30,12 @@ public sealed class ReminderRegistrationTests : TwoSiloTests
         await Shop.Services.GetRequiredService<IGrainFactory>().GetGrain<ISleeperGrain>("a").WakeAsync();
         await Server.AdvanceAsync(SleeperGrain.Period / 2);
         Assert.Equal(["a: x", "a: y"], Shop.Ticks.Texts.Order(StringComparer.Ordinal));
+        var first = Shop.Ticks.First().Status.FirstTickTime;
 
         await Server.AdvanceAsync(SleeperGrain.Period);
 
         Assert.Equal(["a: x", "a: x", "a: y", "a: y"], Shop.Ticks.Texts.Order(StringComparer.Ordinal));
+        Assert.All(Shop.Ticks, tick => Assert.Equal(first, tick.Status.FirstTickTime));
     }
 
     [Fact]
