@@ -16,7 +16,7 @@ internal sealed class ActivityGrain(
     ISystemGroup systemGroup, IVNodes vnodes, INodes nodes, Searches searches, TimeProvider time)
     : Grain, IActivityGrain
 {
-    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    /// <summary>The grain's key. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public async Task<ActivityReply> GetAsync()

@@ -34,7 +34,7 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
     /// <summary>The maximum time for counting jobs before a start without a limit.</summary>
     private static readonly TimeSpan ProgressCountTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>The database that the grain's key names. The test server sets it.</summary>
+    /// <summary>The database that the grain's key names. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     private VNodeQuery ListQuery => new(QueryKind.Operations, new JobFilter { Database = Database });

@@ -15,8 +15,12 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class ClusterGrain(
-    LocalNode local, NodeSurvey survey, HealthSurvey health, ISystemGroup systemGroup, NodeServiceOptions options)
-    : Grain, IClusterGrain
+    LocalNode local,
+    NodeSurvey survey,
+    HealthSurvey health,
+    ISystemGroup systemGroup,
+    NodeServiceOptions options,
+    IGrainFactory grains) : Grain, IClusterGrain
 {
     private string Fingerprint => field ??= ClusterFingerprint.Of(options);
 
@@ -100,7 +104,7 @@ internal sealed class ClusterGrain(
 
     private NodeStops Stops() => new(survey);
 
-    private IPlanGrain PlanGrain() => GrainFactory.GetGrain<IPlanGrain>(0);
+    private IPlanGrain PlanGrain() => grains.GetGrain<IPlanGrain>(0);
 
     private Node NodeOf(PlannedNode planned, List<DescribedNode> described, ClusterReports reports)
     {

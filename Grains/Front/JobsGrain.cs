@@ -9,8 +9,7 @@ namespace TimeMachine.Grains.Front;
 [Reentrant]
 internal sealed class JobsGrain(NodeJobs node) : Grain, IJobsGrain
 {
-    /// <summary>The collection that the grain's key names. The test server sets it, because it runs grains without
-    /// Orleans.</summary>
+    /// <summary>The collection that the grain's key names. A node without a silo sets it.</summary>
     public CollectionJobs Jobs { get => field ??= node.Of(CollectionName.Parse(this.GetPrimaryKeyString())); init; }
 
     public Task<JobReply> CreateAsync(JobSpec job, RequestOptions? options = null) => Jobs.CreateAsync(job, options);

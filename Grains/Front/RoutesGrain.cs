@@ -37,7 +37,7 @@ internal sealed class RoutesGrain(
     /// </summary>
     private const int EditTriesMax = 256;
 
-    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    /// <summary>The grain's key. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     private UnixMs Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -30,8 +30,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
 
     private CollectionName? _name;
 
-    /// <summary>The collection that the grain's key names. The test server sets it, because it runs grains without
-    /// Orleans.</summary>
+    /// <summary>The collection that the grain's key names. A node without a silo sets it.</summary>
     public CollectionName Name
     {
         get => _name ??= CollectionName.Parse(this.GetPrimaryKeyString());

@@ -14,7 +14,7 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
 {
     private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>The database that the grain's key names. The test server sets it.</summary>
+    /// <summary>The database that the grain's key names. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public Task<JobPage> FindAsync(JobSelector selector, PageQuery query)

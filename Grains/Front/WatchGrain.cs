@@ -14,7 +14,7 @@ namespace TimeMachine.Grains.Front;
 [Reentrant]
 internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster roster) : Grain, IWatchGrain
 {
-    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    /// <summary>The grain's key. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public async Task<WatchReply> WatchAsync(WatchSpec watch, CancellationToken cancellationToken = default)

@@ -14,7 +14,7 @@ namespace TimeMachine.Grains.Front;
 internal sealed class WorkerListGrain(ISystemGroup systemGroup, IVNodes vnodes, INodes nodes, TimeProvider time)
     : Grain, IWorkerListGrain
 {
-    /// <summary>The grain's key. The test server sets it, because it runs grains without Orleans.</summary>
+    /// <summary>The grain's key. A node without a silo sets it.</summary>
     public string Database { get => field ??= this.GetPrimaryKeyString(); init; }
 
     public async Task<WorkerList> ListAsync()

@@ -26,6 +26,7 @@ internal sealed class NodeGrain(
     WorkerRoster roster,
     NodeServiceOptions options,
     BackupStatus backups,
+    IGrainFactory grains,
     IEnumerable<CertificateCheck> certificates,
     IEnumerable<StartCheck> startChecks) : Grain, INodeGrain
 {
@@ -44,7 +45,7 @@ internal sealed class NodeGrain(
     {
         var statuses = Task.WhenAll(
             from handle in local.Host?.Replicas.All ?? []
-            select GrainFactory.Vnode(handle.Group, local.Name).ReadStatusAsync());
+            select grains.Vnode(handle.Group, local.Name).ReadStatusAsync());
         var (report, replicas) = (await BuildReportAsync(), await statuses);
         return report is null ? null : new NodeDescription
         {

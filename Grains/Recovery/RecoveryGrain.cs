@@ -6,12 +6,16 @@ using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Recovery;
 
-/// <summary>Runs a <see cref="ClusterRecovery"/>, and carries its calls through Orleans.</summary>
+/// <summary>Runs a <see cref="ClusterRecovery"/>, and carries its calls to the nodes' grains.</summary>
 [StatelessWorker]
 [Reentrant]
-internal sealed class RecoveryGrain(LocalNode local, ILogger<RecoveryGrain> log) : Grain, IRecoveryGrain, IRecoveryPorts
+internal sealed class RecoveryGrain(LocalNode local, IGrainFactory grains, ILogger<RecoveryGrain> log)
+    : Grain, IRecoveryGrain, IRecoveryPorts
 {
-    private IPlanGrain Plans => GrainFactory.GetGrain<IPlanGrain>(0);
+    /// <summary>Limits the calls of a node without a silo. Orleans' response timeouts are shorter.</summary>
+    private static readonly TimeSpan CallMax = TimeSpan.FromSeconds(10);
+
+    private IPlanGrain Plans => grains.GetGrain<IPlanGrain>(0);
 
     public Task<RecoveryReply> RecoverAsync(string? confirmation) =>
         new ClusterRecovery(this, log).RecoverAsync(confirmation);
@@ -28,12 +32,13 @@ internal sealed class RecoveryGrain(LocalNode local, ILogger<RecoveryGrain> log)
         return [.. plan.Nodes.Select(static node => node.Name).Where(name => members.Find(name) is not null)];
     }
 
-    public Task<byte[]> DescribeAsync(string node) => GrainOf(node).DescribeAsync();
+    public Task<byte[]> DescribeAsync(string node) => GrainOf(node).DescribeAsync().WaitAsync(CallMax);
 
-    public Task SupersedeAsync(string node, int[] generations) => GrainOf(node).SupersedeAsync(generations);
+    public Task SupersedeAsync(string node, int[] generations) =>
+        GrainOf(node).SupersedeAsync(generations).WaitAsync(CallMax);
 
-    public Task<bool> RestartAsync(string node, byte[] order) => GrainOf(node).RestartAsync(order);
+    public Task<bool> RestartAsync(string node, byte[] order) => GrainOf(node).RestartAsync(order).WaitAsync(CallMax);
 
     private INodeRecoveryGrain GrainOf(string node) =>
-        GrainFactory.GetGrain<INodeRecoveryGrain>(PinnedKey.Of("recovery", node));
+        grains.GetGrain<INodeRecoveryGrain>(PinnedKey.Of("recovery", node));
 }

@@ -38,7 +38,7 @@ internal sealed partial class ClusterNodes(LocalNode local, IGrainFactory grains
 
         try
         {
-            return await ask(grains.Node(node));
+            return await ask(grains.Node(node)).WaitAsync(NodeGrainExtensions.CallMax);
         }
         catch (Exception error) when (Outages.IsOutage(error))
         {

@@ -8,6 +8,9 @@ namespace TimeMachine.Grains.Routing;
 /// <summary>Passes polls and watches to the node's host, which exists only while the node is open.</summary>
 internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls, IWatches
 {
+    /// <summary>The node's thread ends each watch. This limit holds if that thread hangs.</summary>
+    private static readonly TimeSpan OverdueMax = TimeSpan.FromSeconds(30);
+
     public bool IsPullRoute(RouteKey key) => local.Host is { } host && host.Routes.TryGet(key, out var route)
         && route.IsPull;
 
@@ -28,5 +31,7 @@ internal sealed class LocalPolls(LocalNode local, LocalRouter router) : IPolls, 
     }
 
     public Task<JobAnswer> WatchAsync(WatchRequest watch, CancellationToken cancellation) =>
-        local.Host?.Polls.WatchAsync(watch, cancellation) ?? Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
+        local.Host?.Polls.WatchAsync(watch, cancellation)
+            .WaitAsync(TimeSpan.FromMilliseconds(watch.WaitMs) + OverdueMax, CancellationToken.None)
+        ?? Task.FromResult(new JobAnswer(ErrorCode.Unavailable));
 }

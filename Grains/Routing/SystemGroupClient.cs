@@ -18,6 +18,9 @@ internal sealed partial class SystemGroupClient(
 {
     private static readonly TimeSpan TableWait = TimeSpan.FromMilliseconds(RouteProof.WaitMsMax);
 
+    /// <summary>The node's thread enforces <see cref="TableWait"/>. This limit holds if that thread hangs.</summary>
+    private static readonly TimeSpan ProofMax = TableWait + TimeSpan.FromSeconds(5);
+
     private readonly List<TaskCompletionSource<RouteTable?>> _readers = [];
     private bool _isProving;
 
@@ -56,7 +59,8 @@ internal sealed partial class SystemGroupClient(
             RouteTable? routes = null;
             try
             {
-                if (local.Host is { } host && await host.ConfirmRoutesAsync(TableWait).ConfigureAwait(false))
+                if (local.Host is { } host
+                    && await host.ConfirmRoutesAsync(TableWait).WaitAsync(ProofMax).ConfigureAwait(false))
                 {
                     routes = host.Routes;
                 }
@@ -118,7 +122,7 @@ internal sealed partial class SystemGroupClient(
 
         try
         {
-            return await count(grains.Node(node)).ConfigureAwait(false);
+            return await count(grains.Node(node)).WaitAsync(NodeGrainExtensions.CallMax).ConfigureAwait(false);
         }
         catch (Exception error) when (Outages.IsOutage(error))
         {

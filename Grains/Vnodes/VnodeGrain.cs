@@ -31,12 +31,17 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
     private GroupId _group;
     private ReplicaHandle? _replica;
     private IGrainTimer? _idle;
+    private bool _isActivated;
+
+    /// <summary>The group that the grain's key names. A node without a silo sets it.</summary>
+    public GroupId Group { init => _group = value; }
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         var key = this.GetPrimaryKeyString();
         var number = int.Parse(PinnedKey.NameOf(key), NumberStyles.None, CultureInfo.InvariantCulture);
         _group = new GroupId(number);
+        _isActivated = true;
         return local.CheckHomeAsync(key);
     }
 
@@ -88,7 +93,9 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
         }
 
         _idle?.Dispose();
-        _idle = _replica is null ? this.RegisterGrainTimer(DeactivateAsync, IdleMax, Timeout.InfiniteTimeSpan) : null;
+        _idle = _replica is null && _isActivated
+            ? this.RegisterGrainTimer(DeactivateAsync, IdleMax, Timeout.InfiniteTimeSpan)
+            : null;
         return _replica;
     }
 

@@ -1,7 +1,8 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
+using TimeMachine.Grains.Delivery;
+using TimeMachine.Grains.Direct;
 using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Routing;
@@ -10,44 +11,39 @@ using TimeMachine.Grains.TimeZones;
 
 namespace TimeMachine.Testing.Node;
 
-/// <summary>An <see cref="IGrainFactory"/> that returns the product's grains as plain objects.</summary>
-[SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it at run time.")]
-internal class LocalGrains : DispatchProxy
+/// <summary>Puts the grains of a local node in front of a node in memory.</summary>
+internal static class LocalGrains
 {
-    private Func<Type, string, object> _create = null!;
-
     public static IGrainFactory Create<TNode>(
         TNode node, WorkerRoster workers, RecordingSender sender, RouteSeal seal, TimeProvider time)
-        where TNode : IVNodes, ISystemGroup, IPolls, IWatches, INode, INodes
+        where TNode : class, IVNodes, ISystemGroup, IPolls, IWatches, INode, INodes
     {
         var options = new NodeServiceOptions { Node = new NodeSettings(), ClusterIdentity = $"{Guid.NewGuid()}" };
         options.Webhooks.Cluster = RecordingSender.Cluster;
-        var jobs = new NodeJobs(node, options, time);
-        var (tests, searches) = (new RouteTests(time), new Searches(node, time));
-        var factory = Create<IGrainFactory, LocalGrains>();
-        ((LocalGrains)factory)._create = (type, key) => type.Name switch
-        {
-            nameof(IJobsGrain) => new JobsGrain(jobs) { Jobs = jobs.Of(CollectionName.Parse(key)) },
-            nameof(ISchedulesGrain) =>
-                new SchedulesGrain(node, node, TimeZoneData.BuiltIn, time) { Name = CollectionName.Parse(key) },
-            nameof(IRoutesGrain) =>
-                new RoutesGrain(node, node, sender, tests, seal, TimeZoneData.BuiltIn, time) { Database = key },
-            nameof(IWorkersGrain) => new RecordingWorkers(
-                new WorkersGrain(node, node, workers, options, time) { Database = key }, sender.Log, time),
-            nameof(IWatchGrain) => new WatchGrain(node, node, workers) { Database = key },
-            nameof(IActivityGrain) => new ActivityGrain(node, node, node, searches, time) { Database = key },
-            nameof(IWorkerListGrain) => new WorkerListGrain(node, node, node, time) { Database = key },
-            nameof(ISearchGrain) => new SearchGrain(searches) { Database = key },
-            nameof(IBulkGrain) => new BulkGrain(searches, node, time) { Database = key },
-            nameof(IDatabasesGrain) => new DatabasesGrain(node, searches, options),
-            nameof(IKeysGrain) => new KeysGrain(node, node, time),
-            nameof(IBackupGrain) => new BackupGrain(node, node, node, time),
-            nameof(IFillGrain) => new FillGrain(node, node, node, time),
-            _ => throw new NotSupportedException($"The test server has no {type.Name}."),
-        };
-        return factory;
+        var services = new ServiceCollection()
+            .AddSingleton<IVNodes>(node)
+            .AddSingleton<ISystemGroup>(node)
+            .AddSingleton<IWatches>(node)
+            .AddSingleton<INode>(node)
+            .AddSingleton<INodes>(node)
+            .AddSingleton<IRouteSender>(sender)
+            .AddSingleton<IWorkerCalls>(
+                new RecordedCalls(new NodeWorkers(node, node, workers, options, time), sender.Log, time))
+            .AddSingleton<RouteTests>()
+            .AddSingleton<Searches>()
+            .AddSingleton<NodeJobs>()
+            .AddSingleton(workers)
+            .AddSingleton(seal)
+            .AddSingleton(time)
+            .AddSingleton(options)
+            .AddSingleton(TimeZoneData.BuiltIn);
+
+        // The provider creates nothing that must be disposed of.
+        return DirectGrains.AddTo(services).BuildServiceProvider().GetRequiredService<IGrainFactory>();
     }
 
-    protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
-        _create(targetMethod!.ReturnType, args![0] as string ?? "");
+    private sealed class RecordedCalls(NodeWorkers workers, DeliveryLog log, TimeProvider time) : IWorkerCalls
+    {
+        public IWorkersGrain Of(string database) => new RecordingWorkers(workers.Of(database), database, log, time);
+    }
 }

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Text;
-using TimeMachine.Grains.Front;
 using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Testing.Node;
 
 /// <summary>Records the jobs that workers pull, and their reports. It sees workers in any language.</summary>
-internal sealed class RecordingWorkers(WorkersGrain grain, DeliveryLog log, TimeProvider time) : IWorkersGrain
+internal sealed class RecordingWorkers(IWorkersGrain grain, string database, DeliveryLog log, TimeProvider time)
+    : IWorkersGrain
 {
     public async Task<PullReply> PullAsync(string route, PullSpec pull, CancellationToken cancellationToken = default)
     {
@@ -48,7 +48,7 @@ internal sealed class RecordingWorkers(WorkersGrain grain, DeliveryLog log, Time
 
     private Delivery DeliveryOf(string route, LeasedJob job) => new()
     {
-        Database = grain.Database,
+        Database = database,
         Collection = job.Collection,
         JobId = job.Id,
         Route = route,
