@@ -41,7 +41,25 @@ public static class TimeMachineSiloExtensions
         }
 
         ArgumentException.ThrowIfNullOrEmpty(options.AuditCategory);
-        var services = silo.Services;
+        AddServices(silo.Services, options);
+        silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
+        silo.AddIncomingGrainCallFilter<IdleGrains>();
+        silo.AddIncomingGrainCallFilter<ClientFilter>();
+        silo.AddIncomingGrainCallFilter<ClientAudit>();
+        silo.Services.AddSingleton<IBackgroundLoop, VnodeActivations>();
+        silo.Services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
+        silo.Services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());
+        if (!options.HostRunsSteps)
+        {
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedNode>();
+        }
+
+        return silo;
+    }
+
+    /// <summary>Adds the services that a node has with and without a silo.</summary>
+    internal static void AddServices(IServiceCollection services, NodeServiceOptions options)
+    {
         services.AddSingleton(options);
         options.Webhooks.HasDescriptor = options.HasDescriptorForWebhook;
         services.AddSingleton(options.Webhooks);
@@ -54,10 +72,6 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<IRouteSender>(provider => provider.GetRequiredService<LocalSenders>());
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeMetrics>(provider, options.Node));
         AddLifecycle(services, options);
-        silo.AddOutgoingGrainCallFilter<NodeCallFilter>();
-        silo.AddIncomingGrainCallFilter<IdleGrains>();
-        silo.AddIncomingGrainCallFilter<ClientFilter>();
-        silo.AddIncomingGrainCallFilter<ClientAudit>();
         services.AddSingleton<ISystemGroup, SystemGroupClient>();
         services.AddSingleton<RouteTests>();
         services.AddSingleton<INodes, ClusterNodes>();
@@ -69,9 +83,6 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<Searches>();
         services.AddSingleton<IJobCalls>(provider => provider.GetRequiredService<NodeJobs>());
         services.AddSingleton<IWorkerCalls, NodeWorkers>();
-        services.AddPlacementDirector<NodePinnedStrategy, NodePinnedDirector>();
-        services.AddGrainDirectory(EmptyDirectory.Name, (_, _) => new EmptyDirectory());
-        return silo;
     }
 
     private static RecentAttempts HistoryOf(IServiceProvider provider)
@@ -108,7 +119,6 @@ public static class TimeMachineSiloExtensions
         services.AddSingleton<IBackgroundLoop, SampleLoop>();
         services.AddSingleton<IBackgroundLoop, PlanLoop>();
         services.AddSingleton<IBackgroundLoop, KeeperLoop>();
-        services.AddSingleton<IBackgroundLoop, VnodeActivations>();
         services.AddSingleton<IBackgroundLoop, LostLogWatch>();
         services.AddSingleton<IBackgroundLoop, DiskMarkLoop>();
         services.AddSingleton<IBackgroundLoop, EncryptionLoop>();
@@ -119,9 +129,5 @@ public static class TimeMachineSiloExtensions
         HealthServices.AddTo(services);
         services.AddSingleton<NodeService>();
         services.AddSingleton<INode>(provider => provider.GetRequiredService<NodeService>());
-        if (!options.HostRunsSteps)
-        {
-            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedNode>();
-        }
     }
 }

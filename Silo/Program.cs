@@ -1,3 +1,4 @@
+using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
@@ -10,13 +11,13 @@ if (args is ["--help" or "-h" or "help"])
 }
 
 var parent = ParentProcess.Watch(ref args);
-StartWarmUp.Begin();
+var use = parent?.Use ?? NodeUse.Cluster;
+StartWarmUp.Begin(use);
 try
 {
-    var settings = SettingsReader.Read(args);
-    settings.Use = parent?.Use ?? default;
+    var settings = SettingsReader.Read(args, use);
     settings.AreSchedulesHeld = parent is null ? null : parent.HoldsSchedules;
-    using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
+    using var logs = LoggerFactory.Create(logging => ProcessHost.AddLogging(logging, settings.Console));
     var logger = logs.CreateLogger<SiloProcess>();
     SettingsLog.WriteWarnings(settings, logger);
     return await new SiloProcess(settings, logger, new ProcessClock()).RunAsync(parent);

@@ -19,7 +19,7 @@ namespace TimeMachine.Grains.Direct;
 
 /// <summary>Returns the grains as plain objects, for a node without a silo. Thread-safe.</summary>
 /// <remarks>A call runs on its caller's thread, beside any other call, and has no response timeout. So a grain keeps no
-/// state between calls, and limits each of its waits.</remarks>
+/// state between calls, and limits each of its waits. Source: docs/adr/0099-a-local-node-has-no-silo.md.</remarks>
 internal sealed class DirectGrains(IServiceProvider services) : IGrainFactory
 {
     private IVNodes VNodes => Get<IVNodes>();

@@ -26,12 +26,13 @@ public sealed record ClusterCopy(string Identity, ClusterPlan Plan, long Members
     /// <summary>Reads the copy; null if it is missing or damaged.</summary>
     /// <exception cref="InvalidDataException">The file has a newer format.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static ClusterCopy? Read(string dataDirectory) =>
-        ClusterFile.Read(Disk, dataDirectory) is { } json ? JsonSerializer.Deserialize<ClusterCopy>(json) : null;
+    public static ClusterCopy? Read(string dataDirectory) => ClusterFile.Read(Disk, dataDirectory) is { } json
+        ? JsonSerializer.Deserialize(json, PlanJson.Default.ClusterCopy)
+        : null;
 
     /// <summary>Replaces the copy with the result of <see cref="Encode"/>.</summary>
     /// <exception cref="IOException">The file cannot be written; the previous copy remains.</exception>
     public static void Write(string dataDirectory, byte[] encoded) => ClusterFile.Write(Disk, dataDirectory, encoded);
 
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, PlanJson.Default.ClusterCopy);
 }

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Children;
@@ -20,7 +19,7 @@ internal static partial class LocalSocket
     /// <summary>Must follow the other settings of the ports.</summary>
     public static void AddTo(IServiceCollection services, SiloSettings settings)
     {
-        if (settings.Use == NodeUse.Cluster || !OperatingSystem.IsLinux())
+        if (!OperatingSystem.IsLinux())
         {
             return;
         }

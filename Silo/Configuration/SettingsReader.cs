@@ -12,11 +12,11 @@ internal static class SettingsReader
 {
     /// <summary>Reads the settings with the environment variables of this process.</summary>
     /// <exception cref="BadSettingsException">A setting is unknown, malformed or out of range.</exception>
-    public static SiloSettings Read(IReadOnlyList<string> args)
+    public static SiloSettings Read(IReadOnlyList<string> args, NodeUse use = NodeUse.Cluster)
     {
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "");
-        return Read(args, variables);
+        return Read(args, variables, use);
     }
 
     /// <summary>The variable that names the file, if the command line does not.</summary>
@@ -34,7 +34,8 @@ internal static class SettingsReader
 
     /// <summary>Reads and validates all settings.</summary>
     /// <exception cref="BadSettingsException">A setting is unknown, malformed or out of range.</exception>
-    public static SiloSettings Read(IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment)
+    public static SiloSettings Read(
+        IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment, NodeUse use = NodeUse.Cluster)
     {
         var problems = new List<string>();
         var commandLine = CommandLine.Parse(args, problems);
@@ -45,7 +46,7 @@ internal static class SettingsReader
         var ofNode = OfNode(file, name, problems);
         var merged = Merge(OfAllNodes(file), ofNode, variables, commandLine.Values);
 
-        var settings = new SiloSettings();
+        var settings = new SiloSettings { Use = use };
         var sections = settings.Sections();
         new SettingsBinder(problems).BindAll(SectionOf(merged), sections);
         TakeDefaults(settings, merged);

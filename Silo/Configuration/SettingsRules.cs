@@ -14,13 +14,12 @@ internal static class SettingsRules
     public static IEnumerable<string> ProblemsOf(SiloSettings settings) =>
     [
         .. RestProblems(settings),
-        .. SiloProblems(settings),
-        .. PortProblems(settings.Listen),
+        .. settings.Use == NodeUse.Cluster ? SiloProblems(settings).Concat(PortProblems(settings.Listen)) : [],
         .. settings.Tls.FindProblems(),
         .. KeyProblems(settings.Api),
         .. DirectoryProblems(settings.Node),
         .. BackupProblems(settings.NodeOptions.Backup, settings.Node),
-        .. SqlProblems(settings.Sql, settings.Node),
+        .. settings.Use == NodeUse.Cluster ? SqlProblems(settings.Sql, settings.Node) : [],
     ];
 
     private static IEnumerable<string> RestProblems(SiloSettings settings)

@@ -1,5 +1,4 @@
 using TimeMachine.Api;
-using TimeMachine.Api.Gateways;
 using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 
@@ -17,12 +16,5 @@ internal static class RestEndpoints
         services.AddSingleton<ProcessEnded>(
             static provider => process => provider.GetRequiredService<INode>().HasProcessEnded(process));
         services.AddTimeMachineApi(settings);
-        GatewayRequests.AddTo(services);
-    }
-
-    public static void Map(WebApplication app)
-    {
-        app.MapTimeMachine();
-        app.Services.GetRequiredService<GatewayRequests>().ShareOperationsOf(app);
     }
 }

@@ -25,6 +25,9 @@ internal sealed partial class SiloProcess
         "One of the ports {SiloPort} (nodes), {GatewayPort} (clients), {RestPort} (HTTP) is in use: {Reason}")]
     private partial void LogPortInUse(int siloPort, int gatewayPort, int restPort, string reason);
 
+    [LoggerMessage(15, LogLevel.Error, "The port {RestPort} (HTTP) is in use: {Reason}")]
+    private partial void LogRestPortInUse(int restPort, string reason);
+
     [LoggerMessage(10, LogLevel.Information,
         "The settings have no API key, so the node has its own. 'tm node first-key' prints it, in a container "
         + "'docker exec CONTAINER tm node first-key'. Or use its file: {Command}")]

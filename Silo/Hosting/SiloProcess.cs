@@ -218,7 +218,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     private (ProcessSteps Process, StepRunner Runner) CreateSteps(CancellationTokenSource stop)
     {
-        var process = new ProcessSteps(settings, stop, EndWith, logger, time);
+        ProcessSteps process = settings.Use == NodeUse.Cluster
+            ? new SiloSteps(settings, stop, EndWith, logger, time)
+            : new LocalSteps(settings, stop, EndWith, logger, time);
         return (process, new StepRunner(Steps, new NodeParts(process), time, logger));
 
         void EndWith(NodeStartProblem problem)
@@ -307,6 +309,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             case var _ when SqlDatabase.IsMisconfigured(error):
                 LogMisconfigured(SqlSettings.Section + ":ConnectionString", PostgresTls.Explain(error));
                 return BadConfiguration;
+            case var _ when IsPortInUse(error) && process is LocalSteps:
+                LogRestPortInUse(settings.Listen.RestPort, error.Message);
+                return Failed;
             case var _ when IsPortInUse(error):
                 var listen = settings.Listen;
                 LogPortInUse(listen.SiloPort, listen.GatewayPort, listen.RestPort, error.Message);

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Sql;
@@ -13,12 +12,8 @@ internal static class StartObstacles
 {
     public static void AddTo(IServiceCollection services, SiloSettings settings)
     {
-        // The start of a local node writes its SQLite file and its keys again.
-        if (settings.Use == NodeUse.Cluster)
-        {
-            services.AddSingleton<StartCheck>(static found => found.GetRequiredService<SqlRepairLoop>().FindObstacle);
-            services.AddSingleton<StartCheck>(() => FindInFiles(settings)?.TrimEnd('.'));
-        }
+        services.AddSingleton<StartCheck>(static found => found.GetRequiredService<SqlRepairLoop>().FindObstacle);
+        services.AddSingleton<StartCheck>(() => FindInFiles(settings)?.TrimEnd('.'));
     }
 
     private static string? FindInFiles(SiloSettings settings)

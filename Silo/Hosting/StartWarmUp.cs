@@ -9,19 +9,23 @@ namespace TimeMachine.Silo.Hosting;
 /// the earlier ones run. It uses no file, port or setting, so no step waits for it, and a stop abandons it.</summary>
 internal static class StartWarmUp
 {
-    public static void Begin()
+    public static void Begin(NodeUse use)
     {
         // With one core, it would only delay the steps.
         if (Environment.ProcessorCount > 1)
         {
-            new Thread(Run) { IsBackground = true, Name = "warm-up" }.Start();
+            new Thread(() => Run(use)) { IsBackground = true, Name = "warm-up" }.Start();
         }
     }
 
-    private static void Run()
+    private static void Run(NodeUse use)
     {
-        CopyPlanAsMessage();
-        CopyPlanAsJson();
+        if (use == NodeUse.Cluster)
+        {
+            CopyPlanAsMessage();
+            CopyPlanAsJson();
+        }
+
         NodeCode.CompileForStart();
         TimeMachineApi.PrepareJson();
     }

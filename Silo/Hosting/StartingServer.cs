@@ -4,14 +4,12 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Options;
 using TimeMachine.Api.Hosting;
-using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
 
 namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Serves the HTTP port until the node's host takes it over. That host cannot be built without the SQL
 /// database. <c>/livez</c> returns 200, and all other paths return 503 with what the node waits for.</summary>
-/// <remarks>A node that runs alone waits for nothing, and starts sooner without this second host.</remarks>
 internal sealed class StartingServer : IConnectionListenerFactory, IAsyncDisposable
 {
     /// <summary>How long accepted connections are still served after the handover. They are then closed, because the
@@ -21,7 +19,7 @@ internal sealed class StartingServer : IConnectionListenerFactory, IAsyncDisposa
     /// <summary>How long open requests may take when the server stops.</summary>
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(1);
 
-    private readonly WebApplication? _app;
+    private readonly WebApplication _app;
     private readonly bool _hasRest;
     private volatile string _reason = "the node is starting";
     private StartingListener? _listener;
@@ -30,12 +28,7 @@ internal sealed class StartingServer : IConnectionListenerFactory, IAsyncDisposa
     /// <exception cref="BadSettingsException">The certificate of the port is invalid.</exception>
     public StartingServer(SiloSettings settings)
     {
-        if (settings.Use != NodeUse.Cluster)
-        {
-            return;
-        }
-
-        var builder = SiloHost.CreateBuilder(settings);
+        var builder = ProcessHost.CreateBuilder(settings);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = StopMax);
 
         // Kestrel uses the transport that was added last.
@@ -48,11 +41,11 @@ internal sealed class StartingServer : IConnectionListenerFactory, IAsyncDisposa
     /// <summary>What the node waits for. Any client can read it, so it must not hold a secret.</summary>
     public string Reason { get => _reason; set => _reason = value; }
 
-    public Task OpenAsync(CancellationToken cancellation) => _app?.StartAsync(cancellation) ?? Task.CompletedTask;
+    public Task OpenAsync(CancellationToken cancellation) => _app.StartAsync(cancellation);
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        var sockets = _app!.Services.GetRequiredService<IOptions<SocketTransportOptions>>();
+        var sockets = _app.Services.GetRequiredService<IOptions<SocketTransportOptions>>();
         _listener = new StartingListener(endpoint, sockets.Value);
         return ValueTask.FromResult<IConnectionListener>(_listener);
     }
@@ -71,7 +64,7 @@ internal sealed class StartingServer : IConnectionListenerFactory, IAsyncDisposa
 
     public async ValueTask DisposeAsync()
     {
-        if (_app is null || Interlocked.Exchange(ref _isDisposed, true))
+        if (Interlocked.Exchange(ref _isDisposed, true))
         {
             return;
         }

@@ -1,7 +1,6 @@
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Offline;
 using TimeMachine.Grains.Sealing;
-using TimeMachine.Silo.Links;
 
 namespace TimeMachine.Silo.Sql;
 
@@ -36,12 +35,12 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
     }
 
     /// <summary>Adds the keeper. <paramref name="copy"/> is the copy that the disk has at the start.</summary>
-    public static void AddTo(IServiceCollection services, string directory, ClusterSecret secret, ClusterCopy? copy)
+    public static void AddTo(IServiceCollection services, NodeServiceOptions node, ClusterCopy? copy)
     {
-        var unused = new KeyUse(KeyUse.IdOf(secret.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
+        var unused = new KeyUse(KeyUse.IdOf(node.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
         var defaultKey = copy?.DefaultKey is { } stored && stored.KeyId == unused.KeyId ? stored : unused;
-        services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(provider, directory, secret.Identity, defaultKey));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(
+            provider, node.Node.DataDirectory, node.ClusterIdentity, defaultKey));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)

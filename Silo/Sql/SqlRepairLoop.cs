@@ -9,9 +9,6 @@ namespace TimeMachine.Silo.Sql;
 /// <summary>Compares the SQL database with the knowledge of a running node, and writes back what it has lost.</summary>
 internal sealed partial class SqlRepairLoop : BackgroundService
 {
-    /// <summary>After this many consecutive failed checks, a local node replaces its file.</summary>
-    private const int LocalFailuresMax = 3;
-
     /// <summary>A new connection costs the server a process, so only one check in this many makes one.</summary>
     private const int ChecksPerAccessCheck = 5;
 
@@ -33,14 +30,12 @@ internal sealed partial class SqlRepairLoop : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private (long At, string Warning)? _lastRepair;
-    private LocalSqlFile? _localFile;
     private SqliteReserve? _reserve;
     private volatile bool _isUsable = true;
     private volatile string? _obstacle;
     private long _checkBeganAt;
     private long _checkCount;
     private int _repairCount;
-    private int _failureCount;
 
     public SqlRepairLoop(
         SqlCluster cluster, NodeKnowledge node, IMeterFactory meters, TimeProvider time, ILogger<SqlRepairLoop> logger)
@@ -65,7 +60,6 @@ internal sealed partial class SqlRepairLoop : BackgroundService
         services.AddSingleton(provider =>
         {
             var loop = ActivatorUtilities.CreateInstance<SqlRepairLoop>(provider);
-            loop._localFile = LocalSqlFile.Of(settings, sql, loop._logger, loop._time);
             loop._reserve = sql.CreateReserve(loop._logger);
             return loop;
         });
@@ -103,17 +97,11 @@ internal sealed partial class SqlRepairLoop : BackgroundService
             catch (Exception error) when (error is not OutOfMemoryException && !stoppingToken.IsCancellationRequested)
             {
                 NoteError(error);
-                if (SqlDatabase.IsOfDisk(error))
-                {
-                    continue;
-                }
             }
             finally
             {
                 Volatile.Write(ref _checkBeganAt, 0);
             }
-
-            ReplaceUnusableFile();
         }
     }
 
@@ -136,25 +124,6 @@ internal sealed partial class SqlRepairLoop : BackgroundService
 
         // Only the message: the exception's data may hold the connection string.
         NoteUnusable(reason, $" ({error.GetBaseException().Message})");
-    }
-
-    private void ReplaceUnusableFile()
-    {
-        _failureCount = _isUsable ? 0 : _failureCount + 1;
-        if (_localFile is null || _failureCount < LocalFailuresMax)
-        {
-            return;
-        }
-
-        _failureCount = 0;
-        try
-        {
-            _localFile.SetAside(_state.Warning);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            LogUnusable(_logger, error.Message);
-        }
     }
 
     private async Task CheckAsync(CancellationToken cancellation)

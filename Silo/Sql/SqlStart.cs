@@ -25,7 +25,7 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
     /// <exception cref="BadSettingsException">The database belongs to another application.</exception>
     public async Task<ClusterSecret> PrepareAsync(Action<string> noteWaiting, CancellationToken cancellation)
     {
-        var node = await PrepareNodeAsync(noteWaiting, cancellation);
+        var node = ReadNode();
         var (found, repair) = await RepairAsync(node, noteWaiting, cancellation);
         if (repair.Refusal is { } refusal)
         {
@@ -50,19 +50,6 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             RouteKeys = [.. node.FileKeys, Convert.FromBase64String(secrets[ClusterSecret.RouteKeyName])],
             Identity = secrets[SqlContent.IdentityName],
         };
-    }
-
-    private async Task<StartingNode> PrepareNodeAsync(Action<string> noteWaiting, CancellationToken cancellation)
-    {
-        if (LocalSqlFile.Of(settings, sql, logger, time) is not { } file)
-        {
-            return ReadNode();
-        }
-
-        await file.WaitUntilUnusedAsync(noteWaiting, cancellation);
-        var node = ReadNode();
-        await file.RenewAsync(node, cancellation);
-        return node;
     }
 
     private async Task<(SqlContent Found, SqlRepair Repair)> RepairAsync(

@@ -19,7 +19,7 @@ internal static class NodeVariables
         NodeFolder.EnsureEncryptionKey(directory);
 
         var variables = context.EnvironmentVariables;
-        foreach (var (name, value) in NodeFolder.SettingsOf(directory))
+        foreach (var (name, value) in NodeFolder.SiloSettingsOf(directory))
         {
             variables[NodeFolder.VariableOf(name)] = value;
         }

@@ -11,7 +11,7 @@ public interface INodeProcess
 
     public Task ClosePortAsync();
 
-    public Task PrepareSqlAsync(CancellationToken token);
+    public Task ReadPlanAsync(CancellationToken token);
 
     public Task BuildServicesAsync();
 

@@ -23,8 +23,8 @@ public static class NodeSteps
             open: (process, token) => process.OpenPortAsync(token),
             close: (process, _) => process.ClosePortAsync()),
 
-        // Compares the SQL database with the disk, and reads the cluster's secrets.
-        NodeStep.OfProcess("sql", needs: ["port"], open: (process, token) => process.PrepareSqlAsync(token)),
+        // Compares the SQL database, or the file of a local node, with the disk. Reads the cluster's secrets.
+        NodeStep.OfProcess("sql", needs: ["port"], open: (process, token) => process.ReadPlanAsync(token)),
 
         // The links and the router close only with the services. Until then, the node forwards or refuses requests.
         NodeStep.OfProcess(

@@ -162,7 +162,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
 
     private Dictionary<string, string> SettingsOf(int node, string directory, string key)
     {
-        var settings = NodeFolder.SettingsOf(directory, $"node{node + 1}");
+        var settings = NodeFolder.SiloSettingsOf(directory, $"node{node + 1}");
         LocalSettings.AddKey(settings, ProfileName, key);
         settings["Listen:RestPort"] = $"{firstPort + node}";
         settings["Listen:SiloPort"] = $"{firstPort + nodeCount + node}";

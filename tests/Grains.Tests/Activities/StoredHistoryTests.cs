@@ -1,8 +1,8 @@
-using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Activities;
+using TimeMachine.Grains.Direct;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Tests.Delivery;
 
@@ -33,8 +33,8 @@ public sealed class StoredHistoryTests
 
     private static readonly RouteKey Hook = RouteKey.Of("shop", "hook");
 
-    private static readonly Serializer Serializer =
-        new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
+    /// <summary>A local node's serializer knows fewer types than a silo's.</summary>
+    private static readonly Serializer Serializer = HistorySerializer.Create();
 
     private readonly ManualTime _time = new();
     private readonly RecentAttempts _node;

@@ -16,7 +16,7 @@ public sealed class LogTextTests
     {
         const string Name = "a\u202Eb\u2028c\u009Bd\u001Be";
         using var services = new ServiceCollection()
-            .AddLogging(logging => SiloHost.AddLogging(logging, new ConsoleSettings { Format = format }))
+            .AddLogging(logging => ProcessHost.AddLogging(logging, new ConsoleSettings { Format = format }))
             .BuildServiceProvider();
         var formatter = services.GetServices<ConsoleFormatter>().Single(known => known.Name == formatterName);
         var entry = new LogEntry<string>(

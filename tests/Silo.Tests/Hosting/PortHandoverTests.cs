@@ -121,7 +121,7 @@ public sealed class PortHandoverTests : IDisposable
     /// <summary>Starts a host that gets its port like a node's host, and responds with 200.</summary>
     private static async Task<WebApplication> StartNodeAsync(SiloSettings settings, StartingServer starting)
     {
-        var builder = SiloHost.CreateBuilder(settings);
+        var builder = ProcessHost.CreateBuilder(settings);
         PortHandover.AddTo(builder.Services);
         var app = builder.Build();
         app.Services.GetRequiredService<PortHandover>().From = starting;

@@ -60,7 +60,7 @@ public sealed class LocalFileTests : IDisposable
         var key = Convert.FromBase64String(await File.ReadAllTextAsync($"{data}/encryption.key", Token));
         key[0] ^= 1;
         await File.WriteAllTextAsync($"{data}/encryption.key", Convert.ToBase64String(key), Token);
-        File.Delete($"{data}/cluster.db");
+        File.Delete($"{data}/cluster.plan");
         await using var application = new LocalApplication(data);
 
         await application.StartAsync();

@@ -49,10 +49,10 @@ public sealed class LocalNodeTests : IDisposable
         Assert.DoesNotContain(
             (await File.ReadAllTextAsync($"{Data}/key", Token)).Split(' ')[2].Trim(), application.Log.All);
 
-        // SQLite deletes two of its files whenever its last connection closes. Exists also reads and keeps the mode.
+        // A file that is being replaced may disappear. Exists also reads and keeps the mode.
         var folder = new DirectoryInfo(Data);
         var entries = folder.GetFileSystemInfos().Append(folder).Where(static entry => entry.Exists).ToList();
-        Assert.Contains(entries, static entry => entry.Name == "cluster.db");
+        Assert.Contains(entries, static entry => entry.Name == "cluster.plan");
         Assert.All(entries, static entry => Assert.Equal(0, (int)entry.UnixFileMode & 0b000_111_111));
 
         using var stranger = new HttpClient(new SocketsHttpHandler { UseProxy = false });
@@ -225,6 +225,32 @@ public sealed class LocalNodeTests : IDisposable
         await application.StartAsync();
         await application.WaitForHealthAsync(HealthStatus.Healthy);
         Assert.NotNull(await application.Client.Routes("dev").GetAsync("catcher", cancellationToken: Token));
+    }
+
+    [Fact]
+    public async Task Tm_dev_opens_the_directory_of_an_application_and_gives_it_back()
+    {
+        await using (var before = new LocalApplication(Data))
+        {
+            await before.Jobs.ScheduleAsync(
+                new Greeting("Ada"), after: TimeSpan.FromDays(1), id: "ada", cancellationToken: Token);
+        }
+
+        var port = FreePorts.First();
+        using (var dev = _tm.Start($"dev --data '{Data}' --port {port} --listen-port {port + 3}"))
+        {
+            await dev.WaitForOutputAsync("Try this");
+            await dev.TerminateAsync();
+            await dev.StatusAsync();
+        }
+
+        await using var after = new LocalApplication(Data);
+        await after.Jobs.RunAsync<Greeting>("ada", Token);
+        await after.StartAsync();
+
+        await after.WaitForGreetingAsync("Ada");
+        Assert.NotNull(await after.Client.Routes("dev").GetAsync("catcher", cancellationToken: Token));
+        Assert.Empty(Directory.GetFiles(Data, "cluster.db*"));
     }
 
     /// <summary>Another test's connection may have the port for a moment.</summary>

@@ -1,11 +1,12 @@
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using TimeMachine.Client;
+using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Tests.Cli;
 using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Local;
 
-/// <summary>A local node depends on nothing in its SQLite file.</summary>
+/// <summary>A local node has no silo and no SQL database.</summary>
 [Extended]
 public sealed class OnlyMemberTests : IDisposable
 {
@@ -19,10 +20,8 @@ public sealed class OnlyMemberTests : IDisposable
 
     public void Dispose() => _tm.Dispose();
 
-    /// <summary>The copy lists an active member whose port is open, as after a kill if another program has taken it.
-    /// </summary>
     [Fact]
-    public async Task A_copy_of_a_running_directory_starts_without_its_members()
+    public async Task A_copy_of_a_running_directory_starts_beside_the_original()
     {
         await using var original = await StartWithJobAsync();
         var copy = Path.Combine(_tm.Directory, "copy");
@@ -36,38 +35,34 @@ public sealed class OnlyMemberTests : IDisposable
         await staging.Jobs.RunAsync<Greeting>("ada", Token);
 
         await staging.WaitForGreetingAsync("Ada");
-        Assert.Equal(1L, await QueryAsync($"{copy}/cluster.db", "SELECT count(*) FROM OrleansMembershipTable"));
         Assert.DoesNotContain("Error: ", staging.Log.All + original.Log.All);
         Assert.Contains("scheduled", await _tm.OutputAsync($"job get default greeting ada --local '{Data}'"));
     }
 
     [Fact]
-    public async Task A_file_that_is_damaged_or_locked_while_the_node_runs_is_replaced()
+    public async Task A_new_node_loads_no_SQLite_and_serves_the_operations_of_a_cluster()
     {
-        await using var application = await StartWithJobAsync();
-        await QueryAsync($"{Data}/cluster.db", "UPDATE TimeMachineSecrets SET Value = 'other' WHERE Name = 'identity'");
-        await application.Log.SeenAsync("The node has written again");
-
-        await using var stranger = new SqliteConnection($"Data Source={Data}/cluster.db;Pooling=false");
-        await stranger.OpenAsync(Token);
-        await using var exclusive = new SqliteCommand("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE", stranger);
-        await exclusive.ExecuteNonQueryAsync(Token);
-        application.KillNode();
-        await application.Log.SeenAsync("database is locked");
-        await application.Jobs.RunAsync<Greeting>("ada", Token);
-
-        await application.WaitForGreetingAsync("Ada");
+        await using var application = new LocalApplication(Data);
+        await application.StartAsync();
         await application.WaitForHealthAsync(HealthStatus.Healthy);
-        Assert.True(File.Exists($"{Data}/cluster.db.damaged"));
+
+        Assert.Contains("\"leader\":\"node1\"", await SendAsync(application, HttpMethod.Get, "/cluster"));
+        Assert.Contains("unavoidable", await SendAsync(application, HttpMethod.Get, "/cluster/nodes/node1/may-stop"));
+        Assert.Contains("openapi", await SendAsync(application, HttpMethod.Get, "/swagger/v1/swagger.json"));
+        await SendAsync(application, HttpMethod.Post, "/cluster/recover", "{}");
+        await SendAsync(application, HttpMethod.Post, "/key", """{"name":"shop","scopes":["read:shop"]}""");
+        await _tm.OutputAsync($"backup create jobs.backup --local '{Data}'");
+
+        Assert.NotEqual(0, PlanRecord.Read(Data)!.Plan!.BackedUpAtMs);
+        var node = Assert.Single(LocalApplication.NodesOf(Data));
+        Assert.DoesNotContain("e_sqlite3", await File.ReadAllTextAsync($"/proc/{node}/maps", Token));
+        Assert.Empty(Directory.GetFiles(Data, "cluster.db*"));
+        Assert.DoesNotContain("Error: ", application.Log.All);
     }
 
-    private static async Task<object?> QueryAsync(string file, string query)
-    {
-        await using var connection = new SqliteConnection($"Data Source={file};Pooling=false");
-        await connection.OpenAsync(Token);
-        await using var command = Silo.Sql.SqlSchema.Command(connection, transaction: null, query);
-        return await command.ExecuteScalarAsync(Token);
-    }
+    private static async Task<string> SendAsync(
+        LocalApplication application, HttpMethod method, string path, string? body = null) =>
+        (await application.Client.SendAsync(new RestRequest(method, path, body), Token)).Body;
 
     private async Task<int> CopyAsync(string target)
     {

@@ -27,7 +27,7 @@ public sealed class MetricNamesTests : IDisposable
     [InlineData("0.0.0.0")]
     [InlineData("::")]
     public void Others_can_reach_a_node_that_listens_on_all_addresses(string address) =>
-        Assert.True(SiloHost.IsReachedByOthers(SettingsReader.Read(
+        Assert.True(ProcessHost.IsReachedByOthers(SettingsReader.Read(
             _place.Args($"--Listen:Address={address}", "--Listen:SiloAddress=127.0.0.1"),
             new Dictionary<string, string>())));
 

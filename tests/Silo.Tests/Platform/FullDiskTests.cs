@@ -109,7 +109,8 @@ public sealed class FullDiskTests : IDisposable
         using var second = disk.Run(command);
 
         await WaitForJobAsync(second, records);
-        await second.WaitForOutputAsync(InLog);
+        using var published = disk.Run(["test", "-s", $"{Folder}/address"]);
+        Assert.Equal(0, await published.StatusAsync());
     }
 
     private static string JobOf(string id) => $"/job/shop/orders/{id}";

@@ -44,6 +44,8 @@ public sealed class LocalDirectoryTests : IDisposable
         await application.WaitForGreetingAsync("Ada");
         await application.WaitForGreetingAsync("Grace");
         Assert.Equal("a token", await header.Task.WaitAsync(TimeSpan.FromMinutes(5), Token));
+        Assert.Empty(Directory.GetFiles(directory, "cluster.db*"));
+        Assert.DoesNotContain("Warning: Local node", application.Log.All);
         Assert.Equal(key, await File.ReadAllTextAsync(Path.Combine(directory, "key"), Token));
     }
 

@@ -109,8 +109,7 @@ internal sealed class LocalDirectory(string path)
         return new KeyFiles(this).Prepare(warn);
     }
 
-    /// <summary>Returns a sentence if the disk is nearly full, or else an empty text. SQLite reports a full disk only
-    /// as an error of I/O.</summary>
+    /// <summary>Returns a sentence if the disk is nearly full, or else an empty text.</summary>
     public string DescribeShortage()
     {
         try
@@ -127,7 +126,19 @@ internal sealed class LocalDirectory(string path)
         }
     }
 
-    public void Publish(string url) => NodeFolder.WriteFile(AddressFile, url + "\n");
+    /// <summary>A node that has kept its port is published even on a full disk, where <c>tm</c> must reach it.
+    /// </summary>
+    public void Publish(string url)
+    {
+        if (ReadText(LastAddressFile) == url + "\n")
+        {
+            HeldFiles.Retry(() => File.Move(LastAddressFile, AddressFile, overwrite: true));
+        }
+        else
+        {
+            NodeFolder.WriteFile(AddressFile, url + "\n");
+        }
+    }
 
     /// <summary>Makes sure that no process sends the key to a port that the node has given up.</summary>
     public void Withdraw()

@@ -48,17 +48,16 @@ internal static class LocalSettings
         LocalDirectory directory, string key, IReadOnlyDictionary<string, string> chosen)
     {
         var settings = Combine(directory, chosen);
-        AddPorts(settings, directory.ReadLastPort());
+        AddPort(settings, directory.ReadLastPort());
         AddKey(settings, "local", key);
         return settings;
     }
 
-    /// <summary>Returns the settings without the API key, and without the ports that each start chooses.</summary>
+    /// <summary>Returns the settings without the API key, and without the port that each start chooses.</summary>
     public static Dictionary<string, string> Combine(
         LocalDirectory directory, IReadOnlyDictionary<string, string> chosen)
     {
         var settings = NodeFolder.SettingsOf(directory.FullPath);
-        settings["Listen:UsesLinks"] = "false";
         settings["Node:Replicas"] = "1";
         settings["Console:Format"] = "json";
         settings[MemoryLimit] = ShareMibOf(MachineMib).ToString(CultureInfo.InvariantCulture);
@@ -83,16 +82,12 @@ internal static class LocalSettings
         }
     }
 
-    /// <summary>The console keeps its address while that port is free. If another program takes a port before the
-    /// node does, the next start has other ones.</summary>
-    private static void AddPorts(Dictionary<string, string> settings, int? lastRestPort)
+    /// <summary>The console keeps its address while that port is free. If another program takes the port before the
+    /// node does, the next start has another one.</summary>
+    private static void AddPort(Dictionary<string, string> settings, int? lastRestPort)
     {
         using var rest = Bind(lastRestPort ?? 0);
-        using var silo = Bind(0);
-        using var gateway = Bind(0);
         settings.TryAdd(RestPort, PortOf(rest));
-        settings["Listen:SiloPort"] = PortOf(silo);
-        settings["Listen:GatewayPort"] = PortOf(gateway);
     }
 
     private static Socket Bind(int port)

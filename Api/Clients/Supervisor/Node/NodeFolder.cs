@@ -11,21 +11,32 @@ internal static class NodeFolder
 {
     public const string Loopback = "127.0.0.1";
     public const string FirstNode = "node1";
-    public const string SqlFile = "cluster.db";
     public const string EncryptionKeyFile = "encryption.key";
+    private const string SqlFile = "cluster.db";
     private const int KeyBytes = 32;
+
+    /// <summary>Adds the settings of a silo to those of <see cref="SettingsOf"/>.</summary>
+    public static Dictionary<string, string> SiloSettingsOf(string directory, string node = FirstNode)
+    {
+        var sql = new DbConnectionStringBuilder { ["Data Source"] = Path.Combine(directory, SqlFile) };
+        return new(SettingsOf(directory, node), StringComparer.OrdinalIgnoreCase)
+        {
+            ["Sql:Provider"] = "sqlite",
+            ["Sql:ConnectionString"] = sql.ConnectionString,
+            ["Listen:SiloAddress"] = Loopback,
+
+            // A local node leaves no SQL database.
+            ["Sql:Rebuild"] = "true",
+        };
+    }
 
     /// <summary>Returns the settings of one node, without its ports and API keys.</summary>
     /// <remarks>Some repeat a default, because a node may inherit variables that belong to a real cluster.</remarks>
     public static Dictionary<string, string> SettingsOf(string directory, string node = FirstNode)
     {
-        var sql = new DbConnectionStringBuilder { ["Data Source"] = Path.Combine(directory, SqlFile) };
         return new(StringComparer.OrdinalIgnoreCase)
         {
-            ["Sql:Provider"] = "sqlite",
-            ["Sql:ConnectionString"] = sql.ConnectionString,
             ["Listen:Address"] = Loopback,
-            ["Listen:SiloAddress"] = Loopback,
             ["Encryption:KeyFile"] = Path.Combine(directory, EncryptionKeyFile),
             ["Node:Name"] = node,
             ["Node:DataDirectory"] = Path.Combine(directory, node, "data"),

@@ -45,7 +45,7 @@ internal sealed class PausingNode(StreamReader orders, StreamWriter reports, Pau
         var node = new PausingNode(orders, reports, Enum.Parse<Closing>(closing));
 
         var settings = SettingsReader.Read(args, new Dictionary<string, string>());
-        using var logs = LoggerFactory.Create(logging => SiloHost.AddLogging(logging, settings.Console));
+        using var logs = LoggerFactory.Create(logging => ProcessHost.AddLogging(logging, settings.Console));
         var process = new SiloProcess(settings, logs.CreateLogger<SiloProcess>(), new ProcessClock())
         {
             Steps = [.. NodeSteps.All.SelectMany(node.WithPause)],
