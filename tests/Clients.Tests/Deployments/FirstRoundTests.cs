@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using TimeMachine.Clients.Tests.Client;
 
 namespace TimeMachine.Clients.Tests.Deployments;
 
@@ -22,6 +23,29 @@ public sealed class FirstRoundTests : DeploymentTestBase
         await old.RunRoundAsync();
 
         Assert.Equal(2, (await RouteAsync()).Concurrency);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Neither_a_failed_round_nor_a_stop_releases_the_schedules_of_a_local_node(bool stops)
+    {
+        await DeployAsync(Code(Daily));
+        var next = Build(Code());
+        var started = next.App.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted;
+        next.Network.Before = _ => started.IsCancellationRequested ? FaultyNetwork.BreakAsync() : Task.CompletedTask;
+        await next.StartAsync();
+        var release = next.Declarations.FirstSuccess!.Task;
+
+        await (stops ? next.App.StopAsync() : Task.CompletedTask);
+
+        Assert.False(release.IsCompleted);
+        if (!stops)
+        {
+            next.Network.Before = _ => Task.CompletedTask;
+            await next.RunUntilAsync(() => Task.FromResult(release.IsCompleted));
+            Assert.Null(await ScheduleAsync());
+        }
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 using TimeMachine.Cli.Local;
 using TimeMachine.Client;
 using TimeMachine.Silo.Tests.Cli;
@@ -16,8 +17,10 @@ public sealed class RemovedScheduleTests : IDisposable
 {
     private const string Record = "/schedule/default/timemachine-declarations/shop";
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HoldMax = TimeSpan.FromMinutes(2);
 
     private readonly TmShell _tm = new();
+    private readonly HoldClock _retryClock = new();
     private readonly TaskCompletionSource _migrated = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A job without a schedule has an empty id here.</summary>
@@ -60,7 +63,7 @@ public sealed class RemovedScheduleTests : IDisposable
         var start = application.StartAsync();
         await application.Jobs.ScheduleAsync(new Tick(), after: TimeSpan.Zero, cancellationToken: Token);
 
-        application.Time.Advance(TimeSpan.FromMinutes(2));
+        _retryClock.OfHold.Advance(HoldMax);
 
         await WaitForRunAsync("kept", DateTimeOffset.MinValue);
         Assert.False(start.IsCompleted);
@@ -80,7 +83,7 @@ public sealed class RemovedScheduleTests : IDisposable
         Path.Combine(_tm.Directory, "jobs"),
         services =>
         {
-            var code = services.AddTimeMachine(static _ => { })
+            var code = services.AddTimeMachine(options => options.RetryClock = _retryClock)
                 .AddRoute("hook", $"{recipient.Url}")
                 .AddJob<Tick>("ticks", route: "hook");
             Array.ForEach(schedules, id => code.AddSchedule(new Tick(), new Recurrence { Every = Second }, id));
@@ -106,6 +109,15 @@ public sealed class RemovedScheduleTests : IDisposable
     }
 
     private sealed record Tick;
+
+    /// <summary>Calls are repeated in real time, but the limit of the hold waits for the test.</summary>
+    private sealed class HoldClock : TimeProvider
+    {
+        public FakeTimeProvider OfHold { get; } = new();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            (dueTime == HoldMax ? OfHold : System).CreateTimer(callback, state, dueTime, period);
+    }
 
     private sealed class Migration(Task work) : IHostedService
     {

@@ -20,22 +20,29 @@ internal sealed class ScheduleHold(IServiceProvider services)
     /// <summary>Runs the node, and passes it a token that is canceled at the end of the hold.</summary>
     public async Task RunAsync(Func<CancellationToken, Task> runNode)
     {
-        using var release = new CancellationTokenSource(
-            HoldMax, services.GetService<TimeProvider>() ?? TimeProvider.System);
+        var options = services.GetRequiredService<IOptions<TimeMachineOptions>>().Value;
+        using var release = new CancellationTokenSource(HoldMax, options.RetryClock);
         var node = runNode(release.Token);
-        await Task.WhenAny(node, WaitForRemovalsAsync(release.Token)).ConfigureAwait(false);
-        await release.CancelAsync().ConfigureAwait(false);
+        var removals = options.RunsJobs ? WaitForRemovalsAsync(release.Token) : Task.CompletedTask;
+        await Task.WhenAny(node, removals).ConfigureAwait(false);
+
+        // The wait fails if the application is disposed of during its start. Its node is then about to stop.
+        if (!removals.IsFaulted)
+        {
+            await release.CancelAsync().ConfigureAwait(false);
+        }
+
         await node.ConfigureAwait(false);
     }
 
     private async Task WaitForRemovalsAsync(CancellationToken token)
     {
-        if (services.GetService<IHostApplicationLifetime>() is not null
-            && services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs)
+        if (services.GetService<IHostApplicationLifetime>() is not null)
         {
             await _hostBegins.Task.WaitAsync(token).ConfigureAwait(false);
-            await services.GetRequiredService<ApplicationStart>().WaitUntilReadyForJobsAsync(token)
-                .ConfigureAwait(false);
+            await services.GetRequiredService<ApplicationStart>().WaitAsync(token).ConfigureAwait(false);
+            var round = services.GetRequiredService<Declarations>().FirstSuccess?.Task ?? Task.CompletedTask;
+            await round.WaitAsync(token).ConfigureAwait(false);
         }
     }
 }

@@ -39,6 +39,7 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         {
             var declarations = services.GetRequiredService<Declarations>();
             _declarations = declarations;
+            declarations.FirstSuccess = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var time = services.GetRequiredService<TimeMachineClient>().Time;
             var started = services.GetService<IHostApplicationLifetime>()?.ApplicationStarted ?? default;
 
@@ -76,7 +77,7 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
     {
         _rounds = Task.Run(() => RunAsync(declarations, time));
 
-        // A local node's schedules begin with the workers, and this code may have removed the last one.
+        // A local node's schedules wait for a round, and this code may have removed the last one.
         if (!declarations.HasAny && services.GetRequiredService<TimeMachineClient>().Connection.Gate is null)
         {
             return;
@@ -121,6 +122,8 @@ internal sealed partial class DeclarationWatch(IServiceProvider services) : IHos
         try
         {
             await declarations.RunRoundAsync(pause, _stop.Token).ConfigureAwait(false);
+            ObjectDisposedException.ThrowIf(declarations.IsDisposed, declarations); // Such a round does nothing.
+            declarations.FirstSuccess!.TrySetResult();
             return true;
         }
 #pragma warning disable CA1031 // The application must go on, and the next round tries again.

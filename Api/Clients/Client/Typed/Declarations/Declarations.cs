@@ -66,6 +66,9 @@ internal sealed partial class Declarations : IAsyncDisposable, IDisposable
     /// <summary>Completes when a node has applied all declarations, or has said why it cannot do so now.</summary>
     public Task Answered => HasAny ? _answered.Task : Task.CompletedTask;
 
+    /// <summary>Completes when a round has removed what the code lacks; null unless a host runs rounds.</summary>
+    public TaskCompletionSource? FirstSuccess { get; set; }
+
     /// <summary>Whether a node may refuse the name of a job type, because another application has it.</summary>
     public bool ClaimsNames => _routes.Exists(route => route.JobType is not null || _handled.ContainsKey(route.Id));
 
