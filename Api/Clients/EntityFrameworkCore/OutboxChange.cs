@@ -49,6 +49,12 @@ internal sealed class OutboxChange(
         if (await TryCreateAsync(jobs, id, token).ConfigureAwait(false) is { } other
             && await row.AnyAsync(token).ConfigureAwait(false))
         {
+            if (cluster.TypeOf(entry) is { } type
+                && await type.Accept(new RecipientCheck(jobs, JobOf(id), token)).ConfigureAwait(false) is { } conflict)
+            {
+                return conflict;
+            }
+
             // A debounce stores the job as the successor of one that is running.
             var unchanged = Traced with { IfVersion = other.Version!.Value };
             await (other.State == JobState.Running

@@ -8,7 +8,7 @@ internal interface IStoredJobs
     public BatchJob ToBatchJob(JobSpec job);
 
     public Task<TResult> WriteAsync<TResult>(
-        JobSpec job, Func<JobsClient, ChangeOptions?, Task<TResult>> write, CancellationToken token);
+        JobSpec job, Func<JobsClient, ChangeOptions?, Job?, Task<TResult>> write, CancellationToken token);
 
     public Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token);
 }

@@ -40,8 +40,13 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<JobChange> ReplaceAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
     {
         var spec = specs.Create(job, options);
-        return Of(job).WriteAsync(
-            spec, (jobs, condition) => jobs.PutAsync(spec, condition, cancellationToken), cancellationToken);
+        return Of(job).WriteAsync(spec, WriteAsync, cancellationToken);
+
+        // With a condition, the node would also replace a job whose attempt has failed.
+        Task<JobChange> WriteAsync(JobsClient jobs, ChangeOptions? condition, Job? stored) =>
+            stored is { State: JobState.Running } or { State: JobState.Retrying, Successor: null }
+                ? throw TooLate(stored)
+                : jobs.PutAsync(spec, condition, cancellationToken);
     }
 
     public Task<CancelOutcome> CancelAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -78,7 +83,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     {
         var spec = specs.Create(job, options);
         return Of(job).WriteAsync(
-            spec, (jobs, condition) => jobs.SetAsync(spec, condition, cancellationToken), cancellationToken);
+            spec, (jobs, condition, _) => jobs.SetAsync(spec, condition, cancellationToken), cancellationToken);
     }
 
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken) =>
@@ -113,7 +118,7 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         var spec = specs.Create(job, options);
         return Of(job).WriteAsync(
             spec,
-            (jobs, condition) => jobs.DebounceAsync(spec, waitMax, condition, cancellationToken),
+            (jobs, condition, _) => jobs.DebounceAsync(spec, waitMax, condition, cancellationToken),
             cancellationToken);
     }
 
@@ -133,11 +138,11 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
 
         return await Stored(type).WriteAsync(spec, WriteAsync, cancellationToken).ConfigureAwait(false);
 
-        async Task<bool> WriteAsync(JobsClient jobs, ChangeOptions? condition)
+        async Task<bool> WriteAsync(JobsClient jobs, ChangeOptions? condition, Job? stored)
         {
-            if (condition is null)
+            if (condition is null || stored?.State.IsUnfinished() == true)
             {
-                return await jobs.EnqueueAsync(spec, cancellationToken).ConfigureAwait(false);
+                return stored is null && await jobs.EnqueueAsync(spec, cancellationToken).ConfigureAwait(false);
             }
 
             await jobs.PutAsync(spec, condition, cancellationToken).ConfigureAwait(false);
@@ -153,6 +158,14 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         Of(job).RepeatAsync(specs.CreateSchedule(job, recurrence, id, client.Warnings), cancellationToken);
 
     public SchedulesClient SchedulesOf<T>() => client.Schedules(types.Of<T>().Collection);
+
+    private static TimeMachineException TooLate(Job job) => new(new RequestError
+    {
+        Message = $"An attempt of the job '{job.Id}' has begun, so only SetAsync or DebounceAsync can replace it.",
+        Status = (int)System.Net.HttpStatusCode.Conflict,
+        Code = RequestError.TooLate,
+        Details = new() { State = job.State, Version = job.Successor?.Version ?? job.Version },
+    });
 
     private StoredJobs<T> Of<T>() => new(client, types.Of<T>());
 

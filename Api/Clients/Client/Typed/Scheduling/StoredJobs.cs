@@ -5,7 +5,8 @@ namespace TimeMachine.Client;
 /// <remarks>A key without the scope <c>read</c> can still change jobs. Their owner is then not checked.</remarks>
 internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) : IStoredJobs
 {
-    private const int TriesMax = 8;
+    /// <summary>A try fails only if another write has won, so this many concurrent writes of an id succeed.</summary>
+    private const int TriesMax = 256;
 
     private IEnumerable<JobsClient> OwnCollections =>
         type.FormerCollections.Prepend(type.Collection).Select(name => client.Jobs(name).ByFullId);
@@ -64,23 +65,29 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
     }
 
-    /// <summary>Stores a job that may replace another one. If others may use its id too, a free id is taken only on
-    /// the condition that it is still free.</summary>
+    /// <summary>Stores a job that may replace another one. If others may use its id too, the write gets the stored job,
+    /// and the condition that this has not changed.</summary>
     /// <exception cref="InvalidOperationException">The id belongs to another service or recipient.</exception>
     public async Task<TResult> WriteAsync<TResult>(
-        JobSpec job, Func<JobsClient, ChangeOptions?, Task<TResult>> write, CancellationToken token)
+        JobSpec job, Func<JobsClient, ChangeOptions?, Job?, Task<TResult>> write, CancellationToken token)
     {
+        ChangeOptions? condition = null;
         for (var tryCount = 1; ; tryCount++)
         {
             var (jobs, stored) = await LocateAsync(job.Id!, token).ConfigureAwait(false);
             RequireOwn(job.Id!, stored?.Meta);
-            var condition = type.Format.MayBeOfOthers(job.Id) ? ConditionOf(job, stored, tryCount) : null;
+            if (stored is { State: not (JobState.Succeeded or JobState.Cancelled or JobState.Expired) })
+            {
+                type.Format.RequireSameRecipient(job.Id!, stored.Meta!, job.Meta);
+            }
+
+            var version = stored?.Successor?.Version ?? stored?.Version;
+            condition = type.Format.MayBeOfOthers(job.Id) ? ConditionOf(version, condition) : null;
             try
             {
-                return await write(jobs, condition).ConfigureAwait(false);
+                return await write(jobs, condition, condition is null ? null : stored).ConfigureAwait(false);
             }
-            catch (TimeMachineException refusal)
-                when (refusal.Code == RequestError.VersionMismatch && condition is not null && tryCount < TriesMax)
+            catch (TimeMachineException refusal) when (MayRepeat(refusal, condition, tryCount))
             {
                 continue;
             }
@@ -90,24 +97,22 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
     /// <exception cref="InvalidOperationException">The schedule belongs to another service or recipient.</exception>
     public async Task<Schedule> RepeatAsync(ScheduleSpec schedule, CancellationToken token)
     {
-        var schedules = client.Schedules(type.Collection);
-        if (!type.Format.MayBeOfOthers(schedule.Id))
+        var (schedules, id) = (client.Schedules(type.Collection), schedule.Id);
+        var condition = type.Format.MayBeOfOthers(id) ? new ChangeOptions { IfAbsent = true } : null;
+        for (var tryCount = 1; ; tryCount++)
         {
-            return await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
+            try
+            {
+                return await schedules.PutAsync(schedule, condition, token).ConfigureAwait(false);
+            }
+            catch (TimeMachineException refusal) when (MayRepeat(refusal, condition, tryCount))
+            {
+                var stored = await RestReads.IfAllowedAsync(() => schedules.GetAsync(id, token)).ConfigureAwait(false);
+                RequireOwn(id, stored?.Meta);
+                type.Format.RequireSameRecipient(id, stored?.Meta ?? schedule.Meta, schedule.Meta);
+                condition = ConditionOf(stored?.Version, condition);
+            }
         }
-
-        var created = await RestReads.OrNullAsync(
-            RequestError.VersionMismatch, () => schedules.PutAsync(schedule, new() { IfAbsent = true }, token))
-            .ConfigureAwait(false);
-        if (created is null
-            && await RestReads.IfAllowedAsync(() => schedules.GetAsync(schedule.Id, token)).ConfigureAwait(false)
-                is { } stored)
-        {
-            RequireOwn(schedule.Id, stored.Meta);
-            type.Format.RequireSameRecipient(schedule.Id, stored.Meta, schedule.Meta);
-        }
-
-        return created ?? await schedules.PutAsync(schedule, null, token).ConfigureAwait(false);
     }
 
     /// <exception cref="InvalidOperationException">The schedule belongs to another service.</exception>
@@ -189,20 +194,12 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
         }
     }
 
-    /// <summary>If the id was taken, but no job is found, the key may not read it.</summary>
-    private ChangeOptions? ConditionOf(JobSpec job, Job? stored, int tryCount)
-    {
-        switch (stored)
-        {
-            case null:
-                return tryCount == 1 ? new() { IfAbsent = true } : null;
-            case { State: JobState.Succeeded or JobState.Cancelled or JobState.Expired }:
-                return new() { IfVersion = stored.Version };
-            default:
-                type.Format.RequireSameRecipient(job.Id!, stored.Meta!, job.Meta);
-                return null;
-        }
-    }
+    /// <summary>If the id was taken, but nothing is found, the key may not read it.</summary>
+    private static ChangeOptions? ConditionOf(long? version, ChangeOptions? last) =>
+        version is null && last?.IfAbsent == true ? null : new() { IfVersion = version, IfAbsent = version is null };
+
+    private static bool MayRepeat(TimeMachineException refusal, ChangeOptions? condition, int tryCount) =>
+        refusal.Code == RequestError.VersionMismatch && condition is not null && tryCount < TriesMax;
 
     private async Task<BatchResult> MendAsync(JobSpec job, BatchResult result, CancellationToken token) =>
         RepeatedCreate.MayMatch(type, job, result.Error)
