@@ -9,6 +9,8 @@ namespace TimeMachine.Clients.Tests.Silos;
 [Collection(nameof(Environment.ExitCode))]
 public sealed class StoreCheckTests
 {
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
     [Theory]
     [InlineData(true, "default")]
     [InlineData(false, "other")]
@@ -77,25 +79,115 @@ public sealed class StoreCheckTests
         }
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_change_waits_until_the_stores_are_compared(bool isOwnDown, bool isSame)
+    {
+        await using var first = await TimeMachineTestServer.StartAsync();
+        await using var second = await TimeMachineTestServer.StartAsync();
+        var own = isSame ? first : second;
+        using var outage = new Outage();
+        await own.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
+        await using var silos = await (isOwnDown
+            ? StartAsync(first, Joins(own, Day, outage))
+            : StartAsync(first, Joins(own, Day), outage));
+        var joined = (await silos.StartAdditionalSiloAsync()).ServiceProvider;
+        var stopping = joined.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await StartingApplication.UntilAsync(() => Task.FromResult(outage.FailureCount > 0));
+
+        var change = ChangeAsync(joined);
+        outage.IsOver = true;
+
+        var failure = await Record.ExceptionAsync(() => change);
+        await StartingApplication.UntilAsync(() => Task.FromResult(isSame || stopping.IsCancellationRequested));
+        Environment.ExitCode = 0;
+        Assert.Equal(isSame ? 1 : 0, await own.Client.Schedules("c").ListAsync().CountAsync());
+        Assert.Equal(isSame ? null : "This silo keeps its jobs in", failure?.Message[..27]);
+    }
+
+    [Fact]
+    public async Task A_held_change_fails_after_its_time_and_a_silo_that_has_gone_holds_nothing()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        using var outage = new Outage();
+        await server.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
+        await using var silos = await StartAsync(server, Joins(server, TimeSpan.Zero), outage);
+        var (other, joined) = (silos.Silos[0], (await silos.StartAdditionalSiloAsync()).ServiceProvider);
+        await StartingApplication.UntilAsync(() => Task.FromResult(outage.FailureCount > 0));
+
+        var failure = await Assert.ThrowsAsync<TimeMachineException>(() => ChangeAsync(joined));
+
+        Assert.Contains($"does not respond, or that of {other.SiloAddress}.", failure.Message);
+        Assert.Equal((true, false), (failure.Error.IsTransient, failure.Error.MayHaveTakenEffect));
+        await silos.KillSiloAsync(other);
+        await StartingApplication.UntilAsync(
+            async () => await Record.ExceptionAsync(() => ChangeAsync(joined)) is null);
+    }
+
+    [Fact]
+    public async Task A_silo_without_the_check_holds_nothing()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        await server.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
+        await using var silos = await StartAsync(first: null, Joins(server, TimeSpan.Zero));
+
+        var joined = await silos.StartAdditionalSiloAsync();
+
+        Assert.Null(await Record.ExceptionAsync(() => ChangeAsync(joined.ServiceProvider)));
+    }
+
+    private static Action<IServiceCollection> Joins(
+        TimeMachineTestServer server, TimeSpan retryFor, Outage? outage = null) => services =>
+    {
+        server.AddTo(services);
+        services.PostConfigure<TimeMachineOptions>(options =>
+        {
+            options.Handler = outage;
+            options.RetryClock = new HastyClock();
+            options.RetryFor = retryFor;
+            options.TryTimeout = Day;
+        });
+    };
+
+    private static Task<Schedule> ChangeAsync(IServiceProvider silo) => silo.GetRequiredService<TimeMachineClient>()
+        .Schedules("c").PutAsync(new() { Id = "a", Route = "work", Meta = "1", Cron = "@daily" });
+
+    /// <param name="first">Null for a silo without the package.</param>
+    /// <param name="configureSecond">Configures the silo that joins.</param>
+    /// <param name="ofFirst">The network of the first silo.</param>
     private static async Task<InProcessTestCluster> StartAsync(
-        TimeMachineTestServer first, Action<IServiceCollection> configureSecond, Outage? ofFirst = null)
+        TimeMachineTestServer? first, Action<IServiceCollection> configureSecond, Outage? ofFirst = null)
     {
         var builder = new InProcessTestClusterBuilder(1) { Options = { ConfigureFileLogging = false } };
-        Action<IServiceCollection> configure = services =>
+        Action<IServiceCollection>? configure = first is null ? null : services =>
         {
             first.AddTo(services);
             services.PostConfigure<TimeMachineOptions>(options => options.Handler = ofFirst);
         };
         builder.ConfigureSilo((_, silo) =>
         {
-            silo.AddTimeMachine();
-            configure(silo.Services);
+            if (configure is not null)
+            {
+                silo.AddTimeMachine();
+                configure(silo.Services);
+            }
+
             silo.Services.UseTimeProviderForBackgroundAreas(TimeProvider.System);
         });
         var silos = builder.Build();
         await silos.DeployAsync();
         configure = configureSecond;
         return silos;
+    }
+
+    /// <summary>Shortens the wait of the start, and the pauses of the check.</summary>
+    private sealed class HastyClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            System.CreateTimer(callback, state, dueTime > TimeSpan.Zero ? dueTime / 20 : dueTime, period);
     }
 
     private sealed class Outage() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })

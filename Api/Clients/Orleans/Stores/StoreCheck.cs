@@ -7,7 +7,8 @@ namespace TimeMachine.Orleans;
 /// <summary>Refuses a silo whose store differs from that of the silos before it. A grain would otherwise miss the jobs
 /// and reminders that it has set on another silo.</summary>
 /// <remarks>It runs when the silo is listed as joining, and has no grains yet. So of two silos that start together, at
-/// least one sees the other. If a shared store or a silo does not respond, the start and the check go on.</remarks>
+/// least one sees the other. If a shared store or a silo does not respond, the start and the check go on, and
+/// <see cref="StoreHold"/> holds the changes.</remarks>
 internal sealed partial class StoreCheck(
     IServiceProvider services,
     TimeMachineClient client,
@@ -18,6 +19,8 @@ internal sealed partial class StoreCheck(
 {
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    private readonly StoreHold _hold = new(client);
 
     public void Participate(ISiloLifecycle observer) =>
         observer.Subscribe(nameof(StoreCheck), ServiceLifecycleStage.BecomeActive - 1, StartAsync);
@@ -31,7 +34,7 @@ internal sealed partial class StoreCheck(
         foreach (var silo in others)
         {
             var noAnswer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            checks.Add(CheckAsync(silo, noAnswer, lifetime.ApplicationStopping));
+            checks.Add(CheckAsync(silo, noAnswer, lifetime.ApplicationStopped));
             storeWaits.Add(Task.WhenAny(checks[^1], noAnswer.Task));
         }
 
@@ -46,6 +49,7 @@ internal sealed partial class StoreCheck(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!first.IsCompleted)
         {
+            _hold.Enforce(first);
             _ = StopIfRefusedAsync(first);
         }
         else if (await first.ConfigureAwait(false) is { } refusal)
@@ -80,28 +84,33 @@ internal sealed partial class StoreCheck(
     }
 
     /// <returns>Null if the silo has the same store, or if one of the two silos has stopped.</returns>
-    private async Task<string?> CheckAsync(SiloAddress silo, TaskCompletionSource noAnswer, CancellationToken stopping)
+    private async Task<string?> CheckAsync(SiloAddress silo, TaskCompletionSource noAnswer, CancellationToken stopped)
     {
-        for (var level = LogLevel.Warning; Runs(silo) && !stopping.IsCancellationRequested; level = LogLevel.Debug)
+        for (var level = LogLevel.Warning; Runs(silo) && !stopped.IsCancellationRequested; level = LogLevel.Debug)
         {
-            var (own, other, isStoreDown) = await TryDescribeAsync(silo, level, stopping).ConfigureAwait(false);
+            var (own, other, isStoreDown) = await TryDescribeAsync(silo, level, stopped).ConfigureAwait(false);
+            if (own is not null && other is not null && own != other)
+            {
+                return $"This silo keeps its jobs in {own}, but the silo {silo} keeps them in {other}. All silos of a "
+                    + "cluster need the same database of one store. Local nodes need the same directory, so silos "
+                    + "on several machines need a shared node in TimeMachine:Urls.";
+            }
+
             if (own is not null && other is not null)
             {
-                return own == other
-                    ? null
-                    : $"This silo keeps its jobs in {own}, but the silo {silo} keeps them in {other}. All silos of a "
-                        + "cluster need the same database of one store. Local nodes need the same directory, so silos "
-                        + "on several machines need a shared node in TimeMachine:Urls.";
+                break;
             }
 
             if (!isStoreDown)
             {
+                _hold.End(silo);
                 noAnswer.TrySetResult();
             }
 
-            await Task.Delay(Pause, client.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Pause, client.Time, stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        _hold.End(silo);
         return null;
     }
 
@@ -110,6 +119,9 @@ internal sealed partial class StoreCheck(
     {
         try
         {
+            // The other silo needs longer than this start to say that its store is down.
+            await GetGrainService(silo).PingAsync().ConfigureAwait(false);
+            _hold.Begin(silo);
             var other = await GetGrainService(silo).DescribeStoreAsync().ConfigureAwait(false);
             return (await StoreService.DescribeAsync(client, token).ConfigureAwait(false), other, false);
         }

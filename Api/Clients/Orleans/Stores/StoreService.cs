@@ -18,5 +18,7 @@ internal sealed class StoreService(GrainId id, Silo silo, ILoggerFactory logs, T
             : null;
     }
 
+    public Task PingAsync() => Task.CompletedTask;
+
     public Task<string?> DescribeStoreAsync() => DescribeAsync(client, CancellationToken.None);
 }
