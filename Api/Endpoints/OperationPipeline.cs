@@ -1,5 +1,6 @@
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Jobs;
+using TimeMachine.Api.Endpoints.Schedules;
 using TimeMachine.Api.Http;
 
 namespace TimeMachine.Api.Endpoints;
@@ -49,7 +50,8 @@ internal sealed partial class OperationPipeline(
                 // The limits of a database must not block the request that changes them.
                 using var body = new RequestBody(budget, operation.IsOfCluster ? "" : database ?? "", clock)
                 {
-                    MayUseReserve = operation.IsGathering || operation.Scope == ApiScope.Work,
+                    MayUseReserve = operation.IsGathering || operation.IsScheduleGathering
+                        || operation.Scope == ApiScope.Work,
                 };
                 refusal = QueryChecks.CheckValues(http.Request, operation.Query)
                     ?? await ReadBodyAsync(http.Request, operation, body, call)
@@ -114,9 +116,10 @@ internal sealed partial class OperationPipeline(
         var refusal = await body.ReadAsync(request, operation.BodyBytesMax);
         call.Body = refusal is null ? operation.ReadBody(body.Span, request.ContentType, out refusal) : null;
         body.DropBytes();
-        if (body.UsesReserve && call.Body is GatheringRequest gathering)
+        if (body.UsesReserve)
         {
-            gathering.RefuseJobs();
+            (call.Body as GatheringRequest)?.RefuseJobs();
+            (call.Body as ScheduleGatheringRequest)?.RefusePuts();
         }
 
         if (operation.Body.IsFreedEarly)

@@ -8,9 +8,6 @@ namespace TimeMachine.Api.Endpoints.Schedules;
 /// <content>Runs the calls of a gathering through the handlers of their own operations.</content>
 internal sealed partial class ScheduleEndpoints
 {
-    /// <summary>A larger response is left out, so that a small request cannot take much memory.</summary>
-    private const int GatheredBytesMax = 16 * 1024;
-
     /// <summary>The reads that run at once. Each holds a whole schedule before its size is known.</summary>
     private const int GatheredReadsMax = 16;
 
@@ -24,7 +21,7 @@ internal sealed partial class ScheduleEndpoints
     ///
     /// The calls run in no particular order. Each result is on a line that starts with <c>{"index":</c>, and does
     /// not wait for slow calls. The status 303 means that the call has succeeded, but its response has more than
-    /// 16 KiB or a line break. To get it, repeat the call alone, with its idempotency key.
+    /// 16 KiB or a line break, or memory is short. To get it, repeat the call alone, with its idempotency key.
     /// </remarks>
     /// <response code="200">One result for each call.</response>
     [Body(
@@ -32,21 +29,19 @@ internal sealed partial class ScheduleEndpoints
         DocumentedAs = typeof(GatheredScheduleCallRequest))]
     private IResult Gather(string db, string collection, ScheduleGatheringRequest body, ApiCall call, HttpContext http)
     {
-        var resultCount = body.Calls.Count(static one => one.IsRead || one.Content is not null);
-        var refusal = CheckScopes(db, body, call.Caller)
-            ?? (call.Response.TryReserve(resultCount * GatheredBytesMax) ? null : Refusals.TooManyResponses);
-        if (refusal is not null)
+        if (CheckScopes(db, body, call.Caller) is { } refusal)
         {
             return (ApiResult<object>)refusal;
         }
 
         GatheringHeaders.ReportLeads(http, jobs);
+        var room = new ResultRoom(call.Response, body.Calls);
 
         // It has no handle, and reads may still use it after the request has ended.
         var reads = new SemaphoreSlim(GatheredReadsMax);
         Task<GatheredReply>[] replies = [.. body.Calls.Select((one, index) => one.IsRead
             ? ReadInTurnAsync(one, index)
-            : RunGatheredAsync(new(db, collection), one, index, call))];
+            : RunGatheredAsync(new(db, collection), one, index, call, room))];
         return new GatheringResult(replies, index => body.Calls[index].OperationId, pipeline, meter, clock);
 
         async Task<GatheredReply> ReadInTurnAsync(GatheredScheduleCallRequest read, int index)
@@ -54,7 +49,7 @@ internal sealed partial class ScheduleEndpoints
             await reads.WaitAsync(CancellationToken.None);
             try
             {
-                return await RunGatheredAsync(new(db, collection), read, index, call);
+                return await RunGatheredAsync(new(db, collection), read, index, call, room);
             }
             finally
             {
@@ -77,7 +72,7 @@ internal sealed partial class ScheduleEndpoints
         return null;
     }
 
-    private static GatheredReply GatheredOf(ApiResult<ScheduleResponse> result, bool mayRead)
+    private static GatheredReply GatheredOf(ApiResult<ScheduleResponse> result, bool mayRead, ResultRoom room)
     {
         if (result.Error is { } error)
         {
@@ -89,12 +84,12 @@ internal sealed partial class ScheduleEndpoints
             : Written.Reduce(result.Body, ApiJson.Strict);
 
         // A meta is returned byte for byte, and a result must be one line.
-        var fits = json.Bytes.Length <= GatheredBytesMax && !json.Bytes.Span.Contains((byte)'\n');
+        var fits = !json.Bytes.Span.Contains((byte)'\n') && room.TryTake(json.Bytes.Length);
         return fits ? GatheredReply.Of(json, result.IsNew) : LeftOut;
     }
 
     private async Task<GatheredReply> RunGatheredAsync(
-        CollectionName name, GatheredScheduleCallRequest one, int index, ApiCall request)
+        CollectionName name, GatheredScheduleCallRequest one, int index, ApiCall request, ResultRoom room)
     {
         if (one.Check(request.Options?.IdempotencyKey, index, out var options) is { } invalid)
         {
@@ -105,12 +100,12 @@ internal sealed partial class ScheduleEndpoints
         var call = new ApiCall(request.Caller, options) { Response = request.Response };
         if (one.IsRead)
         {
-            return GatheredOf(await GetAsync(db, collection, id), mayRead: true);
+            return GatheredOf(await GetAsync(db, collection, id), mayRead: true, room);
         }
 
         if (one.Content is { } content)
         {
-            return GatheredOf(await PutAsync(db, collection, id, content, call), call.MayRead(db));
+            return GatheredOf(await PutAsync(db, collection, id, content, call), call.MayRead(db), room);
         }
 
         var deletion = await DeleteAsync(db, collection, id, call);

@@ -1,4 +1,5 @@
 using TimeMachine.Api.Endpoints.Gatherings;
+using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Schedules;
@@ -19,6 +20,16 @@ internal sealed class ScheduleGatheringRequest()
         var gathering = new ScheduleGatheringRequest();
         refusal = gathering.Fill(body);
         return refusal is null ? gathering : null;
+    }
+
+    /// <summary>Refuses the puts, for lack of memory. The other calls are still carried out.</summary>
+    public void RefusePuts()
+    {
+        foreach (var call in Calls.Where(static call => call.Content is not null))
+        {
+            call.Content = null;
+            call.Refusal ??= Refusals.Busy;
+        }
     }
 
     protected override ErrorReply? ReadValue(ref Utf8JsonReader reader, string field, GatheredScheduleCallRequest call)

@@ -32,6 +32,9 @@ internal sealed class WatchedGrains
     /// <summary>Sees each reply with the hashes of keys; null for none.</summary>
     public Action<StoredKeys>? OnKeys { get; set; }
 
+    /// <summary>Runs before each call about one schedule, and gets the method's name; null for none.</summary>
+    public Func<string, Task>? BeforeSchedule { get; set; }
+
     /// <summary>Sets <see cref="Fault"/> for the calls that come after some more.</summary>
     public void FailAfter(int callCount, Exception fault)
     {
@@ -57,6 +60,17 @@ internal sealed class WatchedGrains
             return PullAsync();
 
             async Task<PullReply> PullAsync() => change(await (Task<PullReply>)method.Invoke(grain, arguments)!);
+        }
+
+        if (BeforeSchedule is { } before && method.ReturnType == typeof(Task<ScheduleReply>))
+        {
+            return CallAsync();
+
+            async Task<ScheduleReply> CallAsync()
+            {
+                await before(method.Name);
+                return await (Task<ScheduleReply>)method.Invoke(grain, arguments)!;
+            }
         }
 
         if (OnKeys is { } see && method.ReturnType == typeof(Task<StoredKeys>))

@@ -31,6 +31,29 @@ public sealed class ScheduleGatheringTests(SharedHost shared) : IClassFixture<Sh
         }
     }
 
+    [Fact]
+    public async Task At_most_16_reads_run_at_once()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var begunCount = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.Grains.BeforeSchedule = method =>
+        {
+            // The calls begin in their order, and no read ends before the delete has begun.
+            if (method == "DeleteAsync")
+            {
+                begunCount.SetResult(host.Grains.CountOf("GetAsync"));
+            }
+
+            return begunCount.Task.WaitAsync(TestContext.Current.CancellationToken);
+        };
+        var calls = Enumerable.Repeat("get", 40).Append("delete")
+            .Select(static action => $$"""{"action":"{{action}}","id":"a"}""");
+
+        await host.SendAsync("POST", Collection + "/gather", $"[{string.Join(',', calls)}]");
+
+        Assert.Equal((16, 40), (await begunCount.Task, host.Grains.CountOf("GetAsync")));
+    }
+
     [Theory]
     [InlineData(Keys.Reader, "get get", 200)]
     [InlineData(Keys.Reader, "get delete", 403)]

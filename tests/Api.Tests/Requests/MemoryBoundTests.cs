@@ -11,6 +11,8 @@ public sealed class MemoryBoundTests : IAsyncLifetime
 {
     private const int Mib = 1024 * 1024;
     private const string Route = "/route/shop/work";
+    private const string Schedules = "/schedule/shop/reports";
+    private const string Daily = """{"cron":"@daily","route":"hook","meta":1}""";
     private static readonly string LargeMeta = $"\"{new string('a', 200_000)}\"";
     private static readonly ResponseOwner Pages = new("shop", ResponseKind.Page);
     private readonly FakeTimeProvider _clock = new();
@@ -43,6 +45,34 @@ public sealed class MemoryBoundTests : IAsyncLifetime
         Assert.Equal([200, 429, 404, 429], results.Select(static result => (int)result!["status"]!));
         Assert.Equal(200, (await PullAsync()).Status);
         Assert.Equal(0, _bodies.Reserve.TakenBytes);
+    }
+
+    [Fact]
+    public async Task Gathered_reads_and_deletes_of_schedules_go_on_while_the_memory_for_bodies_is_full()
+    {
+        await _host.SendAsync("PUT", Schedules + "/a", Daily);
+        await _host.SendAsync("PUT", Schedules + "/b", Daily);
+        Assert.True(_bodies.TryTake("shop", 34 * Mib, isSmall: true));
+
+        var statuses = await GatherSchedulesAsync(
+            ["""{"action":"get","id":"a"}""", """{"action":"delete","id":"b"}""", PutOf(1)]);
+
+        Assert.Equal([200, 200, 429], statuses);
+        Assert.Equal(429, (await _host.SendAsync("PUT", Schedules + "/c", Daily)).Status);
+        Assert.Equal(0, _bodies.Reserve.TakenBytes);
+    }
+
+    [Theory]
+    [InlineData(1, new[] { 201 })]
+    [InlineData(0, new[] { 201, 303 })]
+    public async Task Gathered_puts_of_schedules_succeed_while_responses_fill_the_memory(int freeMib, int[] expected)
+    {
+        _responses.Add(Pages, (24 - freeMib) * Mib);
+
+        var statuses = await GatherSchedulesAsync(Enumerable.Range(0, 100).Select(PutOf));
+
+        Assert.Equal(expected, statuses.Distinct().Order());
+        Assert.Equal(200, (await _host.SendAsync("GET", Schedules + "/s99")).Status);
     }
 
     [Fact]
@@ -119,6 +149,16 @@ public sealed class MemoryBoundTests : IAsyncLifetime
     }
 
     private static JsonArray JobsOf(ApiAnswer answer) => answer.Json["jobs"]!.AsArray();
+
+    private static string PutOf(int number) => $$"""{"action":"put","id":"s{{number}}","body":{{Daily}}}""";
+
+    private async Task<IEnumerable<int>> GatherSchedulesAsync(IEnumerable<string> calls)
+    {
+        var answer = await _host.SendAsync("POST", Schedules + "/gather", $"[{string.Join(',', calls)}]");
+        Assert.Equal(200, answer.Status);
+        return answer.Json["results"]!.AsArray().OrderBy(static result => (int)result!["index"]!)
+            .Select(static result => (int)result!["status"]!);
+    }
 
     private Task<ApiAnswer> PullAsync() => _host.SendAsync("POST", Route + "/pull", """{"max":1000}""");
 

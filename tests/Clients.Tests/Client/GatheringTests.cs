@@ -206,6 +206,24 @@ public sealed class GatheringTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_change_whose_response_is_left_out_gets_it_alone_without_a_retry()
+    {
+        _client.Dispose();
+        Connect(gathers: true, retryFor: TimeSpan.Zero);
+        var lines = Enumerable.Range(0, 2).Select(index => $$$"""{"index":{{{index}}},"status":303,"body":{}}""");
+        (Wire.Response, Wire.Forwards) = (ScriptedNodes.Responds(200, $"[\n{string.Join(",\n", lines)}\n]"), true);
+        _ = Schedules.DeleteAsync("hangs");
+        var put = Schedules.PutAsync(Daily, new() { IfAbsent = true });
+        var cutOff = Schedules.PutAsync(Daily with { Id = "unreachable" });
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal("a", (await put).Id);
+        Assert.Equal(["a"], Wire.Singles);
+        Assert.True((await Assert.ThrowsAsync<TimeMachineException>(() => cutOff)).Error.MayHaveTakenEffect);
+    }
+
+    [Fact]
     public async Task A_node_that_refuses_gatherings_of_schedules_still_gets_those_of_jobs()
     {
         Wire.Response = ScriptedNodes.Refuses(405, "E027");
@@ -248,7 +266,7 @@ public sealed class GatheringTests : IAsyncLifetime
         return all;
     }
 
-    private void Connect(bool? gathers)
+    private void Connect(bool? gathers, TimeSpan? retryFor = null)
     {
         var patience = TimeSpan.FromMinutes(5);
         _client = new(new()
@@ -258,7 +276,7 @@ public sealed class GatheringTests : IAsyncLifetime
             Logger = _log,
             Gather = gathers,
             GatherClock = _clock,
-            RetryFor = patience,
+            RetryFor = retryFor ?? patience,
             TryTimeout = patience,
         });
         _ = Jobs.CancelAsync("hangs");
@@ -284,6 +302,10 @@ public sealed class GatheringTests : IAsyncLifetime
             if (name == "hangs")
             {
                 await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+            }
+            else if (name == "unreachable")
+            {
+                throw new HttpRequestException(HttpRequestError.ConnectionError);
             }
             else if (name == "gather")
             {

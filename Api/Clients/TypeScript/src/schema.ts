@@ -525,7 +525,7 @@ export interface paths {
          * Send up to 256 puts, reads and deletes of schedules together
          * @description The .NET client combines concurrent calls with this operation. Each call gets the response that it would get alone. The key needs the scope of each call: `read` for a `get`, and otherwise `write`.
          *
-         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls. The status 303 means that the call has succeeded, but its response has more than 16 KiB or a line break. To get it, repeat the call alone, with its idempotency key.
+         *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls. The status 303 means that the call has succeeded, but its response has more than 16 KiB or a line break, or memory is short. To get it, repeat the call alone, with its idempotency key.
          */
         post: operations["gatherScheduleCalls"];
         delete?: never;

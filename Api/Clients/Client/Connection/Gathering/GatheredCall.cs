@@ -3,8 +3,7 @@ using System.Text;
 
 namespace TimeMachine.Client;
 
-/// <summary>A call that waits for its result. A result without a response and an error means that the call has had no
-/// effect, and must be sent alone.</summary>
+/// <summary>A call that waits for its result. Without a response and an error, it must be sent alone.</summary>
 internal sealed class GatheredCall(RestRequest request, string? key)
     : TaskCompletionSource<(RestResponse? Response, RequestError? Error)>(
         TaskCreationOptions.RunContinuationsAsynchronously)
@@ -21,6 +20,8 @@ internal sealed class GatheredCall(RestRequest request, string? key)
     private readonly string _head = HeadOf(request);
 
     public bool IsChange => request.IsChange;
+
+    public bool HasTakenEffect { get; set; }
 
     public int Bytes => FrameBytes + _head.Length + Encoding.UTF8.GetByteCount(request.Json ?? "") + key.AsSpan().Length
         + _trace.Parent.AsSpan().Length + _trace.State.AsSpan().Length;

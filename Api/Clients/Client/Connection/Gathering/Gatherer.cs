@@ -50,7 +50,8 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
             SendNext(lane);
         }
 
-        return await alone.ConfigureAwait(false);
+        var (response, error) = await alone.ConfigureAwait(false);
+        return (response, error is not null && call.HasTakenEffect ? error with { MayHaveTakenEffect = true } : error);
     }
 
     private bool TryJoin(Lane lane, GatheredCall call, out bool isFirst)

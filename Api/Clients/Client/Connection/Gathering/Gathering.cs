@@ -100,11 +100,11 @@ internal sealed class Gathering(string url)
 
     private (RestResponse?, RequestError?) ResultOf(GatheredCall call, GatheredResult result, string body)
     {
-        // The response does not fit into a line. A read is sent alone at once, and a change is repeated.
+        // The node has left the response out. The call gets it alone, and a change keeps its key.
         if (result.Status == (int)HttpStatusCode.SeeOther)
         {
-            var lost = new RequestError { Message = $"{url} sent no result.", MayHaveTakenEffect = true };
-            return (null, call.IsChange ? lost : null);
+            call.HasTakenEffect = call.IsChange;
+            return (null, null);
         }
 
         var retryAfter = result.RetryAfter is { } seconds ? TimeSpan.FromSeconds(seconds) : (TimeSpan?)null;
