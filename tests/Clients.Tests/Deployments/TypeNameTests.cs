@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
+using System.Reflection.Emit;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using TimeMachine.Clients.Tests.Client;
+using TimeMachine.Clients.Tests.Start;
+using TimeMachine.Orleans;
 
 namespace TimeMachine.Clients.Tests.Deployments;
 
@@ -93,6 +96,56 @@ public sealed class TypeNameTests : DeploymentTestBase
     }
 
     [Fact]
+    public async Task After_a_start_during_an_outage_the_job_of_a_grain_also_waits_for_the_check()
+    {
+        var app = await StartDuringOutageAsync("clinic", code: AddGrainJob<Clinic.SendEmail>);
+        var sent = EndOutageAsync(app);
+
+        var job = app.App.Services.GetRequiredService<IJobScheduler>()
+            .ScheduleAsync(GrainId.Create("patient", "a").JobFor(new Clinic.SendEmail()), TimeSpan.FromHours(1));
+        await app.RunUntilAsync(() => Task.FromResult(sent.IsCompleted));
+
+        Assert.Equal("E031", (await Assert.ThrowsAsync<TimeMachineException>(() => job)).Code);
+        Assert.Equal(0, await Cluster.Client.Jobs(Name).ListAsync().CountAsync());
+    }
+
+    [Theory]
+    [InlineData("clinic", 0)]
+    [InlineData("shop", 1)]
+    public async Task A_service_that_starts_before_the_declarations_stores_a_job_only_once_its_name_is_checked(
+        string application, int storedCount)
+    {
+        await DeployAsync(Handles<Shop.SendEmail>(null), "shop");
+        var step = ServiceDescriptor.Singleton<IHostedService>(services => new StartStep(() =>
+            services.GetRequiredService<IJobScheduler>().ScheduleAsync(new Clinic.SendEmail(), TimeSpan.FromHours(1))));
+
+        var failure = await Record.ExceptionAsync(() => StartAsync(
+            Handles<Clinic.SendEmail>(null) + (builder => builder.Services.Insert(0, step)), application));
+
+        Assert.Equal(storedCount, await Cluster.Client.Jobs(Name).ListAsync().CountAsync());
+        Assert.Equal(storedCount == 0 ? "E031" : null, failure is null ? null : ((TimeMachineException)failure).Code);
+    }
+
+    [Fact]
+    public async Task The_jobs_of_grains_are_told_apart_if_their_classes_have_the_same_full_name()
+    {
+        await DeployAsync(CloseOf("Shop"), "shop");
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => DeployAsync(CloseOf("Clinic"), "clinic"));
+
+        Assert.Matches(@"\[Close\].*, Shop, and this one as .*\[Close\].*, Clinic", failure.Message);
+
+        static Action<TimeMachineBuilder> CloseOf(string assembly)
+        {
+            var close = AssemblyBuilder.DefineDynamicAssembly(new(assembly), AssemblyBuilderAccess.Run)
+                .DefineDynamicModule(assembly).DefineType("Close", System.Reflection.TypeAttributes.Public);
+            return ((Action<TimeMachineBuilder>)AddGrainJob<object>).Method.GetGenericMethodDefinition()
+                .MakeGenericMethod(close.CreateType()).CreateDelegate<Action<TimeMachineBuilder>>();
+        }
+    }
+
+    [Fact]
     public async Task A_job_waits_for_the_check_only_as_long_as_for_a_cluster()
     {
         var app = await StartDuringOutageAsync("clinic", retryFor: TimeSpan.Zero);
@@ -164,6 +217,13 @@ public sealed class TypeNameTests : DeploymentTestBase
         builder => builder.AddJobType<T>(
             () => { }, new() { Name = name, Route = Hook with { AttemptsMax = attemptsMax } });
 
+    /// <summary>Registers the type as a silo does.</summary>
+    private static void AddGrainJob<T>(TimeMachineBuilder builder)
+    {
+        builder.Services.AddSingleton(new SiloWorkers(new()));
+        builder.AddGrainJob<T>();
+    }
+
     /// <returns>Completes when the application declares itself again.</returns>
     private static Task EndOutageAsync(Deployment app)
     {
@@ -182,11 +242,12 @@ public sealed class TypeNameTests : DeploymentTestBase
 
     /// <summary>Starts a handler of the clinic's class after the shop has taken the name. The host ignores failures.
     /// </summary>
-    private async Task<Deployment> StartDuringOutageAsync(string application, TimeSpan? retryFor = null)
+    private async Task<Deployment> StartDuringOutageAsync(
+        string application, TimeSpan? retryFor = null, Action<TimeMachineBuilder>? code = null)
     {
         await DeployAsync(Handles<Shop.SendEmail>(null), "shop");
         var app = Build(
-            Handles<Clinic.SendEmail>(null) + (builder => builder.Services.Configure<HostOptions>(
+            (code ?? Handles<Clinic.SendEmail>(null)) + (builder => builder.Services.Configure<HostOptions>(
                 host => host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore)),
             options =>
             {

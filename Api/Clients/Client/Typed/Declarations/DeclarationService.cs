@@ -26,7 +26,12 @@ internal sealed partial class DeclarationService(
     /// <summary>Why the declarations will never be applied; null unless the cluster has refused them.</summary>
     public Exception? Refusal => _refusal;
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        var holdsJobs = testServer is null && declarations.IsOn && client.Connection.Gate is null;
+        client.Admit = holdsJobs && declarations.ClaimsNames ? AdmitAsync : null;
+        return Task.CompletedTask;
+    }
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -45,7 +50,7 @@ internal sealed partial class DeclarationService(
         }
 
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
-        client.Admit = declarations.ClaimsNames ? AdmitAsync : null;
+        client.Admit ??= declarations.ClaimsNames ? AdmitAsync : null;
         await WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -110,10 +115,17 @@ internal sealed partial class DeclarationService(
             return;
         }
 
+        Exception? earlyRefusal = null;
         try
         {
-            await Task.WhenAny(declarations.Answered, ExecuteTask!)
-                .WaitAsync(client.Connection.RetryFor + Pause, client.Time, token).ConfigureAwait(false);
+            // A service that starts before this one, such as a silo, must not wait for it.
+            var check = ExecuteTask is { } run ? Task.WhenAny(declarations.Answered, run) : null;
+            await (check?.WaitAsync(client.Connection.RetryFor + Pause, client.Time, token)
+                ?? declarations.WaitForRoutesAsync(token)).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException refusal)
+        {
+            earlyRefusal = refusal;
         }
         catch (TimeoutException)
         {
@@ -121,7 +133,7 @@ internal sealed partial class DeclarationService(
                 declarations.Failure?.Error ?? new() { Message = "No node has responded to the declarations." });
         }
 
-        if (Refusal?.InnerException is TimeMachineException { Code: RequestError.RouteExists } taken)
+        if ((earlyRefusal ?? Refusal)?.InnerException is TimeMachineException { Code: RequestError.RouteExists } taken)
         {
             throw new TimeMachineException(taken.Error with { IsFinal = true });
         }
