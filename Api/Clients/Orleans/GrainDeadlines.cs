@@ -39,8 +39,12 @@ public static class GrainDeadlines
         this IGrainBase grain, string? name = null, CancellationToken cancellationToken = default)
     {
         var id = IdOf<T>(grain, name);
-        var outcome = await InTurnAsync(grain, id, jobs => jobs.CancelAsync<GrainJob<T>>(id, cancellationToken))
-            .ConfigureAwait(false);
+        var outcome = CancelOutcome.NotFound;
+        await ChangeAsync<T>(grain, id, async jobs =>
+        {
+            outcome = await jobs.CancelAsync<GrainJob<T>>(id, cancellationToken).ConfigureAwait(false);
+            return null;
+        }).ConfigureAwait(false);
         return outcome is CancelOutcome.Won or CancelOutcome.Stopped;
     }
 
@@ -63,16 +67,41 @@ public static class GrainDeadlines
     public static JobSearch JobsOfGrain(this GrainId grain) =>
         JobSearch.ByTag(GrainNames.GrainTag, GrainNames.TagOf($"{grain}"));
 
-    private static Task<SetOutcome> SetAsync<T>(
-        IGrainBase grain, T job, NewJobOptions options, CancellationToken token) =>
-        InTurnAsync(grain, options.Id!, jobs => jobs.SetAsync(grain.GrainContext.GrainId.JobFor(job), options, token));
+    /// <summary>Only a replace returns the new version, but it is refused once an attempt has begun.</summary>
+    private static async Task SetAsync<T>(IGrainBase grain, T data, NewJobOptions options, CancellationToken token)
+    {
+        var job = grain.GrainContext.GrainId.JobFor(data);
+        await ChangeAsync<T>(grain, options.Id!, async jobs =>
+        {
+            var replace = RestReads.OrNullAsync(RequestError.TooLate, () => jobs.ReplaceAsync(job, options, token));
+            if (await replace.ConfigureAwait(false) is { } replaced)
+            {
+                return replaced;
+            }
 
-    private static Task<TResult> InTurnAsync<TResult>(
-        IGrainBase grain, string id, Func<IJobScheduler, Task<TResult>> call)
+            await jobs.SetAsync(job, options, token).ConfigureAwait(false);
+            return null;
+        }).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs a change in its turn. The change returns the waiting job, if it knows that.</summary>
+    private static Task<JobChange?> ChangeAsync<T>(
+        IGrainBase grain, string id, Func<IJobScheduler, Task<JobChange?>> change)
     {
         var services = grain.GrainContext.ActivationServices;
-        var jobs = services.GetRequiredService<IJobScheduler>();
-        return services.GetRequiredService<DeadlineTurns>().RunAsync(id, isChange: true, () => call(jobs));
+        var known = KnownDeadlines.Of(grain.GrainContext);
+        var collection = services.GetRequiredService<JobTypes>().Of<GrainJob<T>>().Collection;
+        return services.GetRequiredService<DeadlineTurns>().RunAsync(id, isChange: true, async () =>
+        {
+            known.Forget(collection, id);
+            var waiting = await change(services.GetRequiredService<IJobScheduler>()).ConfigureAwait(false);
+            if (waiting is not null)
+            {
+                known.Add(collection, waiting);
+            }
+
+            return waiting;
+        });
     }
 
     private static string IdOf<T>(IGrainBase grain, string? name)

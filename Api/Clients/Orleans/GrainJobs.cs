@@ -39,7 +39,7 @@ public static class GrainJobs
         }
 
         builder.AddJobs(type, options);
-        var worker = (options.Worker ?? new()).Over(silo.Options) with { SlotsIfUnset = silo.Options.SlotsIfUnset };
+        var worker = options.Worker?.Over(silo.Options) ?? silo.Options;
         return builder.AddOwnRoute(name, options with { Worker = worker });
     }
 

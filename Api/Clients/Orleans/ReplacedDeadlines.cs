@@ -2,8 +2,8 @@ namespace TimeMachine.Orleans;
 
 /// <summary>Holds back the job of a deadline that its grain has moved or cancelled while the job was on its way.
 /// </summary>
-/// <remarks>It reads the job and begins the handler in one turn, so no change comes between them. A note in memory
-/// would not do, because the grain may have been activated on another silo since.</remarks>
+/// <remarks>It checks the job and begins the handler in one turn, so no change comes between them. It reads the job
+/// unless this activation has set it, because an earlier one may have changed it.</remarks>
 internal sealed class ReplacedDeadlines(TimeMachineClient client, DeadlineTurns turns) : IIncomingGrainCallFilter
 {
     public Task Invoke(IIncomingGrainCallContext context) =>
@@ -27,7 +27,8 @@ internal sealed class ReplacedDeadlines(TimeMachineClient client, DeadlineTurns 
     /// <returns>The handler, which may still run. Null if the grain has asked for a change during the read.</returns>
     private async Task<Task?> TryBeginAsync(IIncomingGrainCallContext context, GrainJobAttempt attempt)
     {
-        if (await IsCurrentAsync(attempt).ConfigureAwait(true))
+        if (KnownDeadlines.Of(context.TargetContext).TryTake(attempt)
+            || await IsCurrentAsync(attempt).ConfigureAwait(true))
         {
             return turns.HasChange(attempt.JobId) ? null : context.Invoke();
         }

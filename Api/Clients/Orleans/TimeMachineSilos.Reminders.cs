@@ -9,7 +9,8 @@ namespace TimeMachine.Orleans;
 public static partial class TimeMachineSilos
 {
     /// <summary>Orleans does not limit the ticks that run at once, and a tick only waits for its grain.</summary>
-    private static readonly WorkerOptions TickWorker = new() { Slots = TimeMachineOptions.SlotsMax };
+    private static readonly WorkerOptions TickWorker =
+        new() { Slots = TimeMachineOptions.SlotsMax, PullInterval = PullInterval };
 
     /// <summary>Runs the reminders of all grains on the cluster's schedules, and declares their pull route
     /// <c>reminders</c>. It needs the settings of <c>AddTimeMachine</c>. If Orleans' own provider was registered

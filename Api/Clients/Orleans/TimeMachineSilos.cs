@@ -7,8 +7,11 @@ namespace TimeMachine.Orleans;
 /// <summary>Connects an application's silo to a cluster of Time Machine DB, by REST.</summary>
 public static partial class TimeMachineSilos
 {
+    /// <summary>A pull and its receipt cost several times as much as a grain's call.</summary>
+    private static TimeSpan PullInterval => TimeSpan.FromMilliseconds(25);
+
     /// <summary>A job mostly waits for its grain, so a silo runs more of them than other workers do.</summary>
-    private static readonly WorkerOptions Worker = new() { SlotsIfUnset = 128 };
+    private static readonly WorkerOptions Worker = new() { SlotsIfUnset = 128, PullInterval = PullInterval };
 
     /// <summary>Gives the grains an <see cref="IJobScheduler"/>, with the settings from the section <c>TimeMachine</c>.
     /// It declares the route <see cref="GrainJobs.Route"/>, and runs a worker on it.</summary>
@@ -35,7 +38,7 @@ public static partial class TimeMachineSilos
     private static TimeMachineBuilder AddTo(ISiloBuilder silo, WorkerOptions? worker, TimeMachineBuilder builder)
     {
         AddGuards(silo);
-        var workers = new SiloWorkers(worker is null ? Worker : worker with { SlotsIfUnset = Worker.Slots });
+        var workers = new SiloWorkers(worker?.Over(Worker) ?? Worker);
         silo.AddGrainExtension<IGrainJobExtension, GrainJobExtension>().Services
             .AddSingleton(workers)
             .AddSingleton<DeadlineTurns>()

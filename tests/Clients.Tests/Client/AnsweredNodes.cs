@@ -60,6 +60,9 @@ internal sealed class AnsweredNodes : HttpMessageHandler
         private readonly ConcurrentBag<TimeSpan> _shortened = [];
         private long _skippedTicks;
 
+        /// <summary>The length of each timer so far.</summary>
+        public ConcurrentBag<TimeSpan> TimerLengths { get; } = [];
+
         /// <summary>Makes the later timers of this length end at once.</summary>
         public void Shorten(TimeSpan length) => _shortened.Add(length);
 
@@ -70,6 +73,7 @@ internal sealed class AnsweredNodes : HttpMessageHandler
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
+            TimerLengths.Add(dueTime);
             dueTime = _shortened.Contains(dueTime) ? TimeSpan.Zero : dueTime;
             return dueTime >= TimeSpan.Zero && dueTime <= PauseMax
                 ? System.CreateTimer(callback, state, dueTime, period)

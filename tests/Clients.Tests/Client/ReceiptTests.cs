@@ -142,7 +142,7 @@ public sealed class ReceiptTests : IAsyncDisposable
         }
     }
 
-    private static object JobsOf(string[] ids, bool awaitsReceipts) => new
+    internal static object JobsOf(string[] ids, bool awaitsReceipts) => new
     {
         awaits_receipts = awaitsReceipts,
         jobs = ids.Select(id => JsonNode.Parse($$"""

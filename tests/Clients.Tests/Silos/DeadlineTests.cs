@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using TimeMachine.Clients.Tests.Client;
 using TimeMachine.Orleans;
 
@@ -94,12 +95,37 @@ public sealed class DeadlineTests
     }
 
     [Fact]
+    public async Task A_set_takes_one_request_and_only_another_activation_reads_the_job_when_it_arrives()
+    {
+        using var network = new FaultyNetwork();
+        await using var silos = await TwoSilos.StartAsync(network: network);
+        var requests = new ConcurrentQueue<string>();
+        network.Before = request =>
+        {
+            if (request.RequestUri!.AbsolutePath.StartsWith("/job/", StringComparison.Ordinal))
+            {
+                var grain = Uri.UnescapeDataString(request.RequestUri.AbsolutePath).Split(':')[^2];
+                requests.Enqueue($"{request.Method} {grain}");
+            }
+
+            return Task.CompletedTask;
+        };
+
+        await silos.RunAsync("a", grain => grain.SetJobAsync(new Close("end"), Hour));
+        await silos.RunAsync("b", grain => SetAndDeactivateAsync(grain, "end"));
+        await silos.Server.AdvanceAsync(Hour);
+
+        Assert.Equal(["PUT a", "PUT b", "GET b"], requests);
+        Assert.Equal(2, silos.Received.Count());
+    }
+
+    [Fact]
     public async Task A_deadline_that_cannot_be_read_at_its_time_uses_up_no_attempt()
     {
         using var network = new FaultyNetwork();
         await using var silos = await TwoSilos.StartAsync(
             builder => builder.AddGrainJob<Close>(new() { Retries = RetryPlan.None }), network);
-        await silos.RunAsync("a", grain => grain.SetJobAsync(new Close("end"), Hour));
+        await silos.RunAsync("a", grain => SetAndDeactivateAsync(grain, "end"));
         network.Before = request => request.Method == HttpMethod.Get ? FaultyNetwork.BreakAsync() : Task.CompletedTask;
         await silos.Server.AdvanceAsync(Hour);
         Assert.Empty(silos.Received);
@@ -115,7 +141,7 @@ public sealed class DeadlineTests
     {
         using var network = new FaultyNetwork();
         await using var silos = await TwoSilos.StartAsync(network: network);
-        await silos.RunAsync("a", grain => grain.SetJobAsync(new Close("old"), Hour));
+        await silos.RunAsync("a", grain => SetAndDeactivateAsync(grain, "old"));
         Task? move = null;
         network.After = request => request.Method == HttpMethod.Get && move is null
             ? silos.InterleaveAsync("a", grain => move = grain.SetJobAsync(new Close("new"), Hour))
@@ -170,5 +196,11 @@ public sealed class DeadlineTests
 
         async Task<string> RefusalOfAsync<T>(T job) => (await Assert.ThrowsAsync<InvalidOperationException>(
             () => silos.RunAsync("a", grain => grain.SetJobAsync(job, Hour)))).Message;
+    }
+
+    private static async Task SetAndDeactivateAsync(ScriptGrain grain, string text)
+    {
+        await grain.SetJobAsync(new Close(text), Hour);
+        grain.DeactivateOnIdle();
     }
 }

@@ -16,6 +16,7 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private static readonly TimeSpan EmptyPauseStep = TimeSpan.FromMilliseconds(100);
 
     private const int EmptyPauseStepsMax = 5;
+    private const int StreamJobsMax = 64;
 
     private TimeSpan _pause;
     private bool _isIdle = true;
@@ -51,9 +52,15 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
         try
         {
             var body = new PullBody(freeCount, Slots is null ? Wait : TimeSpan.Zero, worker.Options.Name);
+            var sentAt = worker.Now;
             var pulled = await worker.Calls.PullAsync(body, offersReceipts, stop, overdue).ConfigureAwait(false);
             NoteSuccess();
             PlanNext(hasJobs: pulled.Jobs.Count > 0);
+            if (IsOfStream(pulled, freeCount, worker.Now - sentAt))
+            {
+                _pause = worker.Options.PullInterval;
+            }
+
             return pulled;
         }
         catch (OperationCanceledException) when (overdue.IsCancellationRequested)
@@ -75,6 +82,11 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private async Task<bool> IsExcludedAsync() =>
         worker is { Exclusive: { } exclusive, Share.Watcher.IsOff: false }
         && await exclusive.IsBusyAsync(stop).ConfigureAwait(false);
+
+    /// <summary>A full or large pull may have left a backlog.</summary>
+    private bool IsOfStream(PulledJobs pulled, int freeCount, TimeSpan waited) =>
+        waited < worker.Options.PullInterval && pulled.Jobs.Count > 0
+        && pulled.Jobs.Count < Math.Min(freeCount, StreamJobsMax);
 
     private void PlanNext(bool hasJobs)
     {

@@ -64,6 +64,10 @@ public sealed record WorkerOptions
     /// <summary>A package's default, which the application's defaults replace.</summary>
     internal int SlotsIfUnset { get; init; } = SlotsDefault;
 
+    /// <summary>While single jobs arrive more often than this, the worker pauses for this time between its pulls, so
+    /// that the jobs share requests and syncs. Zero for never.</summary>
+    internal TimeSpan PullInterval { get; init; }
+
     internal IMeterFactory? Meters { get; init; }
 
     /// <summary>Whether the worker runs inside an application, and so never ends by itself.</summary>
@@ -97,6 +101,8 @@ public sealed record WorkerOptions
     internal WorkerOptions Over(WorkerOptions defaults) => this with
     {
         _slots = _slots ?? defaults._slots,
+        SlotsIfUnset = Math.Max(SlotsIfUnset, defaults.SlotsIfUnset),
+        PullInterval = PullInterval > TimeSpan.Zero ? PullInterval : defaults.PullInterval,
         _name = _name ?? defaults._name,
         _version = _version ?? defaults._version,
         _stopWithin = _stopWithin ?? defaults._stopWithin,

@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace TimeMachine.Orleans;
+
+/// <summary>The versions of the deadlines that one activation has set, and has not changed since. No other activation
+/// can have changed them either, so their jobs need no read when they arrive. Thread-safe.</summary>
+internal sealed class KnownDeadlines
+{
+    private readonly ConcurrentDictionary<(string Collection, string Id), long> _versions = new(1, 1);
+
+    /// <summary>Call it in the grain's context.</summary>
+    public static KnownDeadlines Of(IGrainContext grain)
+    {
+        if (grain.GetComponent<KnownDeadlines>() is not { } known)
+        {
+            known = new();
+            grain.SetComponent(known);
+        }
+
+        return known;
+    }
+
+    public void Add(string collection, JobChange job) => _versions[(collection, job.Id)] = job.Version;
+
+    public void Forget(string collection, string id) => _versions.TryRemove((collection, id), out _);
+
+    /// <summary>Returns whether an attempt has the known version. A repeated attempt is no longer known.</summary>
+    /// <remarks>The <c>webhook-id</c> ends with the version and a salt.</remarks>
+    public bool TryTake(GrainJobAttempt attempt) =>
+        _versions.TryRemove((attempt.DeadlineCollection!, attempt.JobId), out var version)
+        && attempt.WebhookId.Split('_') is [.., var part, _]
+        && part == version.ToString(CultureInfo.InvariantCulture);
+}
