@@ -1,6 +1,5 @@
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints.Gatherings;
-using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints.Schedules;

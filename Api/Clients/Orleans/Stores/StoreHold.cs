@@ -26,8 +26,10 @@ internal sealed class StoreHold(TimeMachineClient client)
     {
         // Both waits run at once, so that a grain still fails before Orleans' timeout.
         var other = client.Admit;
+#pragma warning disable VSTHRD003 // The check needs no particular thread.
         client.Admit = (request, token) =>
             Task.WhenAll(AdmitAsync(check, request, token), other?.Invoke(request, token) ?? Task.CompletedTask);
+#pragma warning restore VSTHRD003
     }
 
     private async Task AdmitAsync(Task<string?> check, RestRequest request, CancellationToken token)
