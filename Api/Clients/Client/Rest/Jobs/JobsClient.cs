@@ -92,7 +92,7 @@ public sealed partial class JobsClient
             catch (TimeMachineException refusal)
                 when (refusal.Error is { Code: RequestError.TooLate, Details.State: JobState.Running })
             {
-                await DebounceAsync(job, null, null, cancellationToken).ConfigureAwait(false);
+                await DebounceAsync(job, null, condition, cancellationToken).ConfigureAwait(false);
                 return SetOutcome.ReplacedWhileRunning;
             }
             catch (TimeMachineException refusal)
