@@ -33,7 +33,8 @@ public static class LocalNodeExtensions
 
         // Native AOT does not know the caller.
         var caller = RuntimeFeature.IsDynamicCodeSupported ? Assembly.GetCallingAssembly() : null;
-        services.AddSingleton<LocalNodeOffer>();
+        services.AddSingleton(static provider =>
+            new LocalNodeOffer(() => provider.GetRequiredService<LocalNodeService>().StartIfInUse()));
         services.AddSingleton(provider => new LocalNodeService(new(directory, caller, provider), provider));
         services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<LocalNodeService>());
         services.AddOptions<TimeMachineOptions>().PostConfigure<IServiceProvider>(ChooseNode);

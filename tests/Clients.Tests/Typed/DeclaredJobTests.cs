@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Collections.ObjectModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace TimeMachine.Clients.Tests.Typed;
 
@@ -74,6 +76,48 @@ public sealed class DeclaredJobTests
 
         Assert.Equal(["east", "west"], inbox.Cast<string>().Order());
         Assert.Equal(hasLaterOptions, (await server.Client.Schedules("survey").GetAsync("east"))!.Meta.Contains("pdf"));
+    }
+
+    [Fact]
+    public async Task A_schedule_keeps_the_inner_object_of_a_record_as_it_was_during_the_call()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var job = new Tour(["Oslo"]);
+
+        await using var app = await DeployAsync(server, builder =>
+        {
+            builder.AddJobType<Tour>(() => { }, new() { Name = "tour", Schedule = new(job, Hourly) });
+            job.Towns.Clear();
+        });
+
+        Assert.Contains("Oslo", (await server.Client.Schedules("tour").GetAsync("tour"))!.Meta);
+    }
+
+    [Theory]
+    [InlineData(typeof(Report), true)]
+    [InlineData(typeof(Invoice), true)]
+    [InlineData(typeof(Tour), false)]
+    [InlineData(typeof(LongTour), false)]
+    [InlineData(typeof(Leg), false)]
+    [InlineData(typeof(Counter), false)]
+    [InlineData(typeof(int[]), false)]
+    public void Only_a_job_that_cannot_change_needs_no_copy(Type job, bool isImmutable) =>
+        Assert.Equal(isImmutable, ShallowCopy.IsNeedless(job));
+
+    [Fact]
+    public async Task The_registration_of_an_immutable_job_builds_no_contract()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        var contracts = new ConcurrentBag<Type>();
+        var resolver = new DefaultJsonTypeInfoResolver { Modifiers = { contract => contracts.Add(contract.Type) } };
+
+        await using var app = await DeployAsync(server, builder =>
+        {
+            builder.UseJson(json => json.TypeInfoResolver = resolver).AddJobType(() => { }, OfReports);
+            Assert.Empty(contracts);
+        });
+
+        Assert.Contains(typeof(Report), contracts);
     }
 
     [Fact]
@@ -155,6 +199,19 @@ public sealed class DeclaredJobTests
 
         public List<string> Towns { get; init; } = [];
     }
+
+    private sealed class Counter
+    {
+        public int Count { get; set; }
+    }
+
+    private record Tour(List<string> Towns);
+
+    private sealed record LongTour(int Days) : Tour([]);
+
+    private sealed record Leg(KeyValuePair<int, List<string>> Stop);
+
+    private sealed record Invoice(string Customer, Guid Id, decimal? Amount, DateTimeOffset Date);
 
     private sealed record OldReport(int Days);
 

@@ -119,7 +119,7 @@ public sealed class EarlyServiceTests : IDisposable
         await using var application = new LocalApplication(Data, services =>
         {
             services.AddTimeMachine(static _ => { }).AddRoute("hook", "http://127.0.0.1:9/refused");
-            services.AddHostedService(_ => _last);
+            Configure(services);
         });
         var start = application.StartAsync();
         await _last.WaitForStartAsync();
@@ -176,9 +176,55 @@ public sealed class EarlyServiceTests : IDisposable
         Assert.False(_last.HasStarted);
     }
 
+    [Fact]
+    public async Task The_node_begins_while_the_host_creates_its_services()
+    {
+        await _lock.DisposeAsync();
+        using var mayCreate = new ManualResetEventSlim();
+        await using var application = new LocalApplication(Data, services => services.AddHostedService(_ =>
+        {
+            mayCreate.Wait(Token);
+            return _last;
+        }));
+
+        var start = Task.Run(() => application.StartAsync(), Token);
+        await application.Log.SeenAsync("creates a new, empty store");
+
+        Assert.False(_last.HasStarted);
+        mayCreate.Set();
+        await _last.WaitForStartAsync();
+        application.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        await start;
+    }
+
+    [Fact]
+    public async Task Services_that_are_created_without_a_start_begin_no_node()
+    {
+        await _lock.DisposeAsync();
+        Directory.Delete(Data, recursive: true);
+        var application = Create();
+
+        Assert.NotEmpty(application.Services.GetServices<IHostedService>());
+        await application.DisposeAsync();
+
+        Assert.False(Directory.Exists(Data));
+    }
+
     /// <summary>A call that did not wait would fail, because it gets only one try.</summary>
     private LocalApplication Create(params string[] settings) =>
-        new(Data, services => services.AddHostedService(_ => _last), ["RetryFor=00:00:00", .. settings]);
+        new(Data, Configure, ["RetryFor=00:00:00", .. settings]);
+
+    private void Configure(IServiceCollection services) => services.AddHostedService(_ => _last)
+        .Configure<TimeMachineOptions>(static options => options.RetryClock = new PatientClock());
+
+    /// <summary>Ends the client's pauses, but none of its limits, such as the wait for the declarations.</summary>
+    private sealed class PatientClock : TimeProvider
+    {
+        private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime > PauseMax ? Timeout.InfiniteTimeSpan : dueTime, period);
+    }
 
     /// <summary>Stands for the web server, which starts after all other services.</summary>
     private sealed class LastService : IHostedService

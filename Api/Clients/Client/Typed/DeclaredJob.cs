@@ -9,10 +9,12 @@ internal sealed class DeclaredJob<T>
 {
     private readonly JobType<T> _type;
 
-    /// <summary>A shallow copy. The application can still change its inner objects.</summary>
+    /// <summary>The job if it is immutable, or else a shallow copy, whose inner objects can still change.</summary>
     private readonly T _job;
 
-    /// <summary>Null if the first contract cannot write the job.</summary>
+    private readonly bool _isImmutable;
+
+    /// <summary>Null if the job is immutable, or the first contract cannot write it.</summary>
     private readonly string? _json;
 
     /// <summary>Whether the job can be restored from <see cref="_json"/> without a loss.</summary>
@@ -22,8 +24,9 @@ internal sealed class DeclaredJob<T>
     {
         ScheduleId = scheduleId;
         _type = type;
-        _job = type.Json.Kind == JsonTypeInfoKind.Object ? (T)ShallowCopy.Of(job!) : job;
-        _json = TrySerialize();
+        _isImmutable = ShallowCopy.IsNeedless(job!.GetType());
+        _job = !_isImmutable && type.Json.Kind == JsonTypeInfoKind.Object ? (T)ShallowCopy.Of(job) : job;
+        _json = _isImmutable ? null : TrySerialize();
         _isJsonWhole = _json is not null && TypeLosses.Find(type.Json).Count == 0 && IsReadBack(_json);
     }
 
@@ -38,7 +41,7 @@ internal sealed class DeclaredJob<T>
     {
         // This also checks the job.
         var meta = final.Format.Write(_job);
-        if (TrySerialize() == _json)
+        if (_isImmutable || TrySerialize() == _json)
         {
             return meta;
         }

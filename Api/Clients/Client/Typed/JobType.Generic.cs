@@ -9,25 +9,35 @@ public sealed class JobType<T> : JobType
 {
     private readonly Func<T, Dictionary<string, string>>? _tags;
 
+    /// <summary>Null if the type has its own contract.</summary>
+    private readonly JsonSerializerOptions? _options;
+
     internal JobType(string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags)
         : base(collection, route)
     {
         _tags = tags;
         Json = json;
-        Report = new JobDataReport(collection, log: null, refusesLosses: false);
-        Format = new JobFormat<T>(json, Report);
+    }
+
+    /// <summary>Leaves the contract to its first use, so that it is built while a local node starts.</summary>
+    internal JobType(
+        string collection, string route, JsonSerializerOptions options, Func<T, Dictionary<string, string>>? tags)
+        : base(collection, route)
+    {
+        _tags = tags;
+        _options = options;
     }
 
     /// <summary>The type's JSON contract. To convert jobs, use <see cref="SpecOf"/> and <see cref="Read"/>.</summary>
-    internal JsonTypeInfo<T> Json { get; }
+    internal JsonTypeInfo<T> Json => field ??= _options!.GetTypeInfo<T>();
 
     /// <inheritdoc/>
     public override Type DataType => typeof(T);
 
-    internal JobFormat<T> Format { get; private init; }
+    internal JobFormat<T> Format { get => field ??= new(Json, Report); private init; }
 
     /// <summary>Returns the lane of an object; null if the type declares none.</summary>
-    internal Func<T, JobLane?>? LaneOf { get; private init; }
+    internal Func<T, JobLane?>? LaneOf { get; set; }
 
     /// <summary>Creates the format of a type that is not stored as plain JSON; null for other types.</summary>
     internal Func<IServiceProvider, JobDataReport, JobFormat<T>>? FormatOf { get; init; }
@@ -37,9 +47,9 @@ public sealed class JobType<T> : JobType
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(JobHandler<T>))
         ?? services.GetServices<HandledType>().Any(static handled => handled.DataType == typeof(T));
 
-    private JobDataReport Report { get; init; }
+    internal List<DeclaredJob<T>> DeclaredJobs { get; private init; } = [];
 
-    private IReadOnlyList<DeclaredJob<T>> DeclaredJobs { get; init; } = [];
+    private JobDataReport Report { get => field ??= new(Collection, log: null, refusesLosses: false); init; }
 
     internal override TResult Accept<TResult>(IJobTypeVisitor<TResult> visitor) => visitor.Visit(this);
 
@@ -80,7 +90,7 @@ public sealed class JobType<T> : JobType
             return Read(meta);
         }
         catch (Exception error) when (error is not OutOfMemoryException
-            && DeclaredJobs.FirstOrDefault(job => job.HasRun(id)) is { } declared)
+            && DeclaredJobs.Find(job => job.HasRun(id)) is { } declared)
         {
             // Another version of the application has declared this run's data. The handler may change its copy.
             Report.OnDeclaredJobUsed(declared.ScheduleId, error);
@@ -105,22 +115,22 @@ public sealed class JobType<T> : JobType
 
     internal override IEnumerable<string> OtherFormsOf(string meta) => Format.FormsOf(meta).Except([meta]);
 
-    internal override JobType With(JsonSerializerOptions options)
-    {
-        var contract = ContractIn(options);
-        return new JobType<T>(Collection, Route, contract, _tags) { Losses = TypeLosses.Find(contract) };
-    }
+    /// <summary>Returns this type with the application's options, unless it has its own contract.</summary>
+    internal JobType<T> With(JobJson? json) =>
+        json is null || _options is null ? this : new(Collection, Route, json.Options, _tags);
 
     internal override JobType BindTo(IServiceProvider services)
     {
+        var final = With(services.GetService<JobJson>());
         var log = services.GetService<ILogger<JobTypes>>();
         var report = new JobDataReport(Collection, log, services.GetService<LossyJobs>()?.AreRefused ?? true)
         {
             HasHandler = IsHandledBy(services),
-            TypeLosses = Losses,
+            TypeLosses = final.Losses,
         };
-        var format = FormatOf?.Invoke(services, report) ?? PlainFormat(services, report);
-        var losses = Losses.Count > 0 && format.KeepsAllMembers ? [] : Losses;
+        var format = FormatOf?.Invoke(services, report)
+            ?? new(final.Json, report) { FormerJson = final == this ? null : () => Json };
+        var losses = final.Losses.Count > 0 && format.KeepsAllMembers ? [] : final.Losses;
         if (losses.Count > 0)
         {
             // A service that was taken for a job has losses too, but another remedy.
@@ -128,28 +138,21 @@ public sealed class JobType<T> : JobType
             report.OnLosses(losses);
         }
 
-        var formers = services.GetServices<FormerCollection>().Where(static former => former.DataType == typeof(T));
-        return new JobType<T>(Collection, Route, Json, _tags)
+        return new JobType<T>(Collection, Route, final.Json, _tags)
         {
             Losses = losses,
             NewerTag = NewerTag,
-            FormerCollections = [.. formers.Select(static former => former.Name)],
-            Shared = services.GetServices<SharedLanes>().FirstOrDefault(static lanes => lanes.DataType == typeof(T)),
-            LaneOf = services.GetService<DeclaredLane<T>>()?.LaneOf,
+            FormerCollections = FormerCollections,
+            Shared = Shared,
+            LaneOf = LaneOf,
             Format = format,
             Report = report,
-            DeclaredJobs = [.. services.GetServices<DeclaredJob<T>>()],
+            DeclaredJobs = DeclaredJobs,
             Services = services,
         };
     }
 
-    private JobFormat<T> PlainFormat(IServiceProvider services, JobDataReport report) =>
-        services.GetService<JobJson>() is { } json && services.GetServices<DefaultContract>().Contains(new(typeof(T)))
-            ? new(Json, report) { FormerJson = () => ContractIn(json.Former) }
-            : new(Json, report);
-
-    private static JsonTypeInfo<T> ContractIn(JsonSerializerOptions options) =>
-        options.GetTypeInfo<T>();
+    private protected override IReadOnlyList<string> FindLosses() => TypeLosses.Find(Json);
 
     private static JsonException MetaIsNull() => new($"The data is null, and not a {typeof(T).Name}.");
 }

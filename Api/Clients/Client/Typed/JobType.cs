@@ -16,7 +16,7 @@ public abstract class JobType
 
     /// <summary>One sentence for each member that would not arrive as it was scheduled. Such a type fails the
     /// application's start: see <see cref="TimeMachineBuilder.RefuseLossyJobs(bool)"/>.</summary>
-    public IReadOnlyList<string> Losses { get; internal init; } = [];
+    public IReadOnlyList<string> Losses { get => field ??= FindLosses(); internal init; }
 
     /// <summary>The services of the application; null during the registration.</summary>
     internal IServiceProvider? Services { get; private protected init; }
@@ -25,10 +25,10 @@ public abstract class JobType
     internal string? NewerTag { get; init; }
 
     /// <summary>The collections that may still have waiting jobs of this type.</summary>
-    internal IReadOnlyList<string> FormerCollections { get; private protected init; } = [];
+    internal IReadOnlyList<string> FormerCollections { get; set; } = [];
 
     /// <summary>Where its jobs with lanes are stored; null if they are in its own collection.</summary>
-    internal SharedLanes? Shared { get; private protected init; }
+    internal SharedLanes? Shared { get; set; }
 
     /// <summary>Returns the collection for the job with this full id. It differs from <see cref="Collection"/> only
     /// for a job in a shared lane: see <see cref="TimeMachineBuilder.ShareLanes"/>.</summary>
@@ -48,13 +48,12 @@ public abstract class JobType
     /// <summary>Returns the other metas with which the same job may be stored. They are computed on demand.</summary>
     internal abstract IEnumerable<string> OtherFormsOf(string meta);
 
-    /// <summary>Returns this registration with the application's JSON options.</summary>
-    internal abstract JobType With(JsonSerializerOptions options);
-
     /// <summary>Returns a copy of this registration that uses an application's services.</summary>
     /// <exception cref="InvalidOperationException">The type has <see cref="Losses"/>, which are not accepted.
     /// </exception>
     internal abstract JobType BindTo(IServiceProvider services);
+
+    private protected abstract IReadOnlyList<string> FindLosses();
 }
 
 /// <summary>Generic code for <see cref="JobType.Accept"/>.</summary>
@@ -63,12 +62,6 @@ internal interface IJobTypeVisitor<out TResult>
     /// <summary>Called once, with the job type.</summary>
     public TResult Visit<T>(JobType<T> type);
 }
-
-/// <summary>Registered by <see cref="TimeMachineBuilder.AddFormerCollection"/>.</summary>
-internal sealed record FormerCollection(Type DataType, string Name);
-
-/// <summary>Registered by <see cref="TimeMachineBuilder.AddLane"/>.</summary>
-internal sealed record DeclaredLane<T>(Func<T, JobLane?> LaneOf);
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.RefuseLossyJobs(bool)"/>.</summary>
 internal sealed record LossyJobs(bool AreRefused);

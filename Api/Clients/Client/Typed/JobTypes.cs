@@ -26,10 +26,11 @@ public sealed class JobTypes
 
     /// <summary>Returns the registration of a type.</summary>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>
-    public JobType<T> Of<T>() => Find<T>()
-        ?? throw new InvalidOperationException(
-            $"{typeof(T).Name} is not a job type. After AddTimeMachine(...), call AddJobType with its handler, or "
-            + $"AddJob<{typeof(T).Name}>(...).");
+    public JobType<T> Of<T>() => Find<T>() ?? throw NotRegistered(typeof(T));
+
+    internal static InvalidOperationException NotRegistered(Type job) => new(
+        $"{job.Name} is not a job type. After AddTimeMachine(...), call AddJobType with its handler, or "
+        + $"AddJob<{job.Name}>(...).");
 
     /// <summary>Returns the registration of a type; null if there is none.</summary>
     internal JobType<T>? Find<T>() => (JobType<T>?)_byType.GetValueOrDefault(typeof(T));

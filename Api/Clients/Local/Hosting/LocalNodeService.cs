@@ -64,6 +64,14 @@ internal sealed partial class LocalNodeService : IHostedLifecycleService, IAsync
         return _supervisor.Status;
     }
 
+    public void StartIfInUse()
+    {
+        if (IsInUse)
+        {
+            BeginSupervision();
+        }
+    }
+
     public IHealthCheck CreateHealthCheck() =>
         new LocalNodeHealth(Start(), _directory, _services.GetRequiredService<StrandedJobs>());
 

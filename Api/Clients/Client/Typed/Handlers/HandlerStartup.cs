@@ -5,7 +5,8 @@ using Microsoft.Extensions.Options;
 
 namespace TimeMachine.Client;
 
-/// <summary>Fails the start if a handler cannot run, and warns of each handler that no job can reach.</summary>
+/// <summary>Fails the start if a handler cannot run or a type would lose data, and warns of each handler that no job
+/// can reach.</summary>
 internal sealed partial class HandlerStartup(IServiceProvider services) : IHostedLifecycleService
 {
     private bool RunsJobs => services.GetRequiredService<IOptions<TimeMachineOptions>>().Value.RunsJobs;
@@ -24,7 +25,11 @@ internal sealed partial class HandlerStartup(IServiceProvider services) : IHoste
         return Task.CompletedTask;
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _ = services.GetRequiredService<JobTypes>();
+        return Task.CompletedTask;
+    }
 
     /// <summary>An application with a <c>Startup</c> class has mapped its webhooks only now.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)

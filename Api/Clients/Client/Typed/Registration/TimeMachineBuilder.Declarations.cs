@@ -35,9 +35,7 @@ public sealed partial class TimeMachineBuilder
         Services.AddSingleton<Declaration>(new ImpliedRoute(id, Complete)).AddHostedService<DeclarationService>();
         return this;
 
-        RouteSpec Complete(RouteSpec route) => takesDefaults && Registered<JobDefaults>().FirstOrDefault() is { } all
-            ? all.ApplyTo(id, route)
-            : route;
+        RouteSpec Complete(RouteSpec route) => takesDefaults ? WithDefaults(id, route) : route;
     }
 
     private TimeMachineBuilder DeclareRoute(RouteDeclaration declaration)
@@ -55,9 +53,10 @@ public sealed partial class TimeMachineBuilder
 
     private TimeMachineBuilder Declare(Declaration declaration)
     {
-        if (Registered<Declaration>().Any(other => other.Name == declaration.Name))
+        var name = declaration.Name;
+        if (Registered<Declaration>().Any(other => other.Name == name))
         {
-            throw new ArgumentException($"The {declaration.Name} is already declared.");
+            throw new ArgumentException($"The {name} is already declared.");
         }
 
         Services.AddSingleton(declaration).AddHostedService<DeclarationService>();

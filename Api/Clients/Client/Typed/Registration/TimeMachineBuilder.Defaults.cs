@@ -18,10 +18,11 @@ public sealed partial class TimeMachineBuilder
             throw new InvalidOperationException("UseDefaults was called twice. Put all defaults into one call.");
         }
 
-        if (Registered<TypeWithoutDefaults>().FirstOrDefault() is { } earlier)
+        var routes = Registered<Declaration>().OfType<RouteDeclaration>();
+        if (routes.FirstOrDefault(static route => route.JobType is not null) is { } earlier)
         {
             throw new InvalidOperationException(
-                $"Call UseDefaults before AddJobType. The job type '{earlier.Name}' would not get the defaults.");
+                $"Call UseDefaults before AddJobType. The job type '{earlier.Id}' would not get the defaults.");
         }
 
         Services.AddSingleton(defaults);
@@ -29,16 +30,6 @@ public sealed partial class TimeMachineBuilder
         return this;
     }
 
-    private RouteSpec WithDefaults(string name, RouteSpec route)
-    {
-        if (Registered<JobDefaults>().FirstOrDefault() is { } defaults)
-        {
-            return defaults.ApplyTo(name, route);
-        }
-
-        Services.AddSingleton(new TypeWithoutDefaults(name));
-        return route;
-    }
-
-    private sealed record TypeWithoutDefaults(string Name);
+    private RouteSpec WithDefaults(string name, RouteSpec route) =>
+        Registered<JobDefaults>().FirstOrDefault()?.ApplyTo(name, route) ?? route;
 }

@@ -78,8 +78,7 @@ public sealed partial class TimeMachineBuilder
         RequireFreeName(name, typeof(TJob));
         if (typeof(TJob) != typeof(JobNotification))
         {
-            var json = JsonOf<TJob>();
-            AddJobs(new JobType<TJob>(name, name, json, options.Tags) { Losses = TypeLosses.Find(json) }, options);
+            AddJobs(new JobType<TJob>(name, name, JsonSerializerOptions.Web, options.Tags), options);
         }
         else if (options is not { Lane: null, Tags: null, Schedule: null })
         {

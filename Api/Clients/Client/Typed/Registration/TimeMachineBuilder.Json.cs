@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace TimeMachine.Client;
@@ -33,37 +32,12 @@ public sealed partial class TimeMachineBuilder
             throw new InvalidOperationException("UseJson was already called. Put all settings into one call.");
         }
 
-        var json = new JobJson(new(options) { WriteIndented = false }, Former: JsonSerializerOptions.Web);
+        var json = new JobJson(new(options) { WriteIndented = false });
         json.Options.MakeReadOnly(populateMissingResolver: true);
         Services.AddSingleton(json);
-        var changed = Registered<DefaultContract>().Select(static contract => contract.DataType).ToHashSet();
-        for (var index = 0; index < Services.Count; index++)
-        {
-            if (Services[index] is { IsKeyedService: false, ImplementationInstance: JobType type }
-                && changed.Contains(type.DataType))
-            {
-                Services[index] = ServiceDescriptor.Singleton(Admit(type.With(json.Options)));
-            }
-        }
-
         return this;
-    }
-
-    /// <summary>Returns the contract of a job type whose registration names none.</summary>
-    [RequiresUnreferencedCode(UsesReflection)]
-    [RequiresDynamicCode(UsesReflection)]
-    private JsonTypeInfo<T> JsonOf<T>()
-    {
-        Services.AddSingleton(new DefaultContract(typeof(T)));
-        var options = Registered<JobJson>().FirstOrDefault()?.Options ?? JsonSerializerOptions.Web;
-        return options.GetTypeInfo<T>();
     }
 }
 
 /// <summary>Registered by <see cref="TimeMachineBuilder.UseJson(JsonSerializerOptions)"/>.</summary>
-/// <param name="Options">The application's options.</param>
-/// <param name="Former">The options that they replace.</param>
-internal sealed record JobJson(JsonSerializerOptions Options, JsonSerializerOptions Former);
-
-/// <summary>Registered for each job type that has no contract of its own.</summary>
-internal sealed record DefaultContract(Type DataType);
+internal sealed record JobJson(JsonSerializerOptions Options);

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace TimeMachine.Client;
 
 public sealed partial class TimeMachineBuilder
@@ -22,10 +20,10 @@ public sealed partial class TimeMachineBuilder
     private TimeMachineBuilder DeclareSchedule<T>(T job, Recurrence recurrence, string id, bool isOwn)
     {
         ArgumentNullException.ThrowIfNull(recurrence);
-        var type = new JobTypes(Registered<JobType>()).Of<T>();
+        var type = TypeOf<T>();
         var spec = type.SpecWith(job, meta: "null");
-        var declared = new DeclaredJob<T>(id, job, type);
-        Services.AddSingleton(declared);
+        var declared = new DeclaredJob<T>(id, job, type.With(Registered<JobJson>().FirstOrDefault()));
+        type.DeclaredJobs.Add(declared);
         var tags = spec.WithTags(recurrence.Tags).Tags;
         var schedule = new ScheduleSpec(recurrence) { Id = id, Route = spec.Route, Meta = spec.Meta, Tags = tags };
         _ = RestPath.Of(type.Collection, id);

@@ -11,9 +11,9 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddFormerCollection<T>(string collection)
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
-        _ = new JobTypes(Registered<JobType>()).Of<T>();
+        var type = TypeOf<T>();
         RequireFree(collection, dataType: null);
-        Services.AddSingleton(new FormerCollection(typeof(T), collection));
+        type.FormerCollections = [.. type.FormerCollections, collection];
         return this;
     }
 
@@ -26,13 +26,13 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder AddLane<T>(Func<T, JobLane?> lane)
     {
         ArgumentNullException.ThrowIfNull(lane);
-        _ = new JobTypes(Registered<JobType>()).Of<T>();
-        if (Registered<DeclaredLane<T>>().Any())
+        var type = TypeOf<T>();
+        if (type.LaneOf is not null)
         {
             throw new ArgumentException($"{typeof(T).Name} already has a lane.");
         }
 
-        Services.AddSingleton(new DeclaredLane<T>(lane));
+        type.LaneOf = lane;
         return this;
     }
 
@@ -46,19 +46,20 @@ public sealed partial class TimeMachineBuilder
     public TimeMachineBuilder ShareLanes<T>(string collection)
     {
         ArgumentException.ThrowIfNullOrEmpty(collection);
-        var name = new JobTypes(Registered<JobType>()).Of<T>().Collection;
+        var type = TypeOf<T>();
+        var name = type.Collection;
         if (name.Contains(SharedLanes.Separator, StringComparison.Ordinal))
         {
             throw new ArgumentException($"The collection '{name}' has a colon, so its type cannot share lanes.");
         }
 
-        if (Registered<SharedLanes>().Any(static lanes => lanes.DataType == typeof(T)))
+        if (type.Shared is not null)
         {
             throw new ArgumentException($"{typeof(T).Name} already shares its lanes.");
         }
 
         RequireNoOwner(collection, dataType: null);
-        Services.AddSingleton(new SharedLanes(typeof(T), name, collection));
+        type.Shared = new(typeof(T), name, collection);
         return this;
     }
 
@@ -79,24 +80,17 @@ public sealed partial class TimeMachineBuilder
         ArgumentException.ThrowIfNullOrEmpty(type.Collection, "collection");
         ArgumentException.ThrowIfNullOrEmpty(type.Route, "route");
         RequireFree(type.Collection, type.DataType);
-        Services.AddSingleton(Admit(type));
+        Services.AddSingleton(type).AddHostedService<HandlerStartup>();
         return this;
     }
 
-    /// <summary>Has the losses of a type judged at the start, when all registrations are known.</summary>
-    private JobType Admit(JobType type)
-    {
-        if (type.Losses.Count > 0)
-        {
-            Services.AddHostedService<JobTypeStartup>();
-        }
-
-        return type;
-    }
+    private JobType<T> TypeOf<T>() =>
+        (JobType<T>?)Registered<JobType>().LastOrDefault(static type => type is JobType<T>)
+        ?? throw JobTypes.NotRegistered(typeof(T));
 
     private void RequireFree(string collection, Type? dataType)
     {
-        if (Registered<SharedLanes>().Any(lanes => lanes.Collection == collection))
+        if (Registered<JobType>().Any(type => type.Shared?.Collection == collection))
         {
             throw new ArgumentException($"The collection '{collection}' is already registered for shared lanes.");
         }
@@ -106,13 +100,13 @@ public sealed partial class TimeMachineBuilder
 
     private void RequireNoOwner(string collection, Type? dataType)
     {
-        var taken = Registered<JobType>().Select(static type => (type.DataType, Name: type.Collection))
-            .Concat(Registered<FormerCollection>().Select(static former => (former.DataType, former.Name)))
-            .FirstOrDefault(other => other.Name == collection || other.DataType == dataType);
-        if (taken.DataType is not null)
+        var taken = Registered<JobType>().FirstOrDefault(type =>
+            type.DataType == dataType || type.Collection == collection || type.FormerCollections.Contains(collection));
+        if (taken is not null)
         {
+            var name = taken.DataType == dataType ? taken.Collection : collection;
             throw new ArgumentException(
-                $"{taken.DataType.Name} is already registered with the collection '{taken.Name}'. "
+                $"{taken.DataType.Name} is already registered with the collection '{name}'. "
                 + "Each job type needs exactly one collection, which it does not share.");
         }
     }

@@ -44,7 +44,7 @@ public sealed partial class TimeMachineBuilder
     [RequiresDynamicCode(UsesReflection)]
     public TimeMachineBuilder AddJob<T>(
         string collection, string route, Func<T, Dictionary<string, string>>? tags = null) =>
-        AddJob(collection, route, JsonOf<T>(), tags);
+        Add(new JobType<T>(collection, route, JsonSerializerOptions.Web, tags));
 
     /// <summary>Registers a job type with its own serialization. This overload works with trimming and Native AOT.
     /// </summary>
@@ -58,7 +58,7 @@ public sealed partial class TimeMachineBuilder
         string collection, string route, JsonTypeInfo<T> json, Func<T, Dictionary<string, string>>? tags = null)
     {
         ArgumentNullException.ThrowIfNull(json);
-        return Add(new JobType<T>(collection, route, json, tags) { Losses = TypeLosses.Find(json) });
+        return Add(new JobType<T>(collection, route, json, tags));
     }
 
     /// <summary>Registers the handler of a job type as a scoped service. It serves webhooks and workers. The

@@ -73,11 +73,23 @@ public static class TimeMachineServices
         var isOfFactory = TestFactory.IsCaller();
         services.AddSingleton(_ => new HostPurpose(services, isOfFactory));
         services.AddSingleton<ApplicationStart>().AddSingleton<RunningJobs>().AddSingleton<StrandedJobs>();
-        services.AddHostedService(static provider => provider.GetRequiredService<ApplicationStart>());
+        services.AddHostedService(BeginStart);
         services.AddHostedService(static provider => provider.GetRequiredService<StrandedJobs>());
         services.AddHostedService<DeadJobs>();
         services.AddSingleton<IPostConfigureOptions<TimeMachineOptions>, SettingsByPurpose>();
         JobsFirstHost.AddTo(services);
+    }
+
+    /// <summary>A host creates all its services before it starts one, and so builds the contracts of all job types. A
+    /// local node starts meanwhile.</summary>
+    private static ApplicationStart BeginStart(IServiceProvider provider)
+    {
+        if (provider.GetRequiredService<HostPurpose>().IsToRun)
+        {
+            provider.GetService<LocalNodeOffer>()?.StartIfInUse();
+        }
+
+        return provider.GetRequiredService<ApplicationStart>();
     }
 
     private sealed class OfInstance(IConfiguration? configuration = null) : IConfigureOptions<TimeMachineOptions>

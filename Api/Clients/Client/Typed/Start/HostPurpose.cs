@@ -40,6 +40,9 @@ internal sealed class HostPurpose
     /// <summary>Whether a test runs the program's own entry point, and has not assembled the host itself.</summary>
     public bool IsOfFactory { get; }
 
+    /// <summary>Whether the host's start was called. A tool or a test may create its services without that.</summary>
+    public bool IsToRun { get; set; }
+
     /// <summary>Returns whether an assembly is compiled against the test hosts of ASP.NET Core.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Tests are not trimmed.")]
     public static bool IsTestCode(Assembly assembly) =>

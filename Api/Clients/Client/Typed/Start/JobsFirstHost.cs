@@ -32,7 +32,11 @@ internal sealed class JobsFirstHost(IHost host) : IHost, IAsyncDisposable
         }
     }
 
-    public Task StartAsync(CancellationToken cancellationToken = default) => host.StartAsync(cancellationToken);
+    public Task StartAsync(CancellationToken cancellationToken = default)
+    {
+        host.Services.GetRequiredService<HostPurpose>().IsToRun = true;
+        return host.StartAsync(cancellationToken);
+    }
 
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
