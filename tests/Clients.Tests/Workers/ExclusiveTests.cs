@@ -215,7 +215,7 @@ public sealed class ExclusiveTests : IAsyncLifetime
         await _first.Scans.RunOneAsync();
         await _second.Cleanups.RunOneAsync();
         _clientTime.Advance(TimeSpan.FromSeconds(2));
-        await _first.Scans.Worker.Exclusive!.WaitAsync(default).WaitAsync(Patience);
+        await _first.Scans.Worker.Parts.Exclusive!.WaitAsync(default).WaitAsync(Patience);
         await _first.Scans.RunOneAsync();
 
         Assert.Equal((2, 4), (_begun.ToList().IndexOf("cleanup 1"), _begun.Count));
@@ -267,7 +267,7 @@ public sealed class ExclusiveTests : IAsyncLifetime
         _clientTime.Advance(Hour);
         await WaitForAsync(IsHealthy);
 
-        bool IsHealthy() => !_first.Scans.Worker.FindProblems().Any();
+        bool IsHealthy() => !_first.Scans.Worker.Parts.Health.FindProblems().Any();
     }
 
     [Fact]

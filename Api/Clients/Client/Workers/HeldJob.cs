@@ -35,6 +35,8 @@ internal sealed class HeldJob
 
     public PulledJob Job { get; }
 
+    public TaskCompletionSource<JobVerdict> Verdict { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>The collection and the id, for messages.</summary>
     public string Name => $"{Job.Collection}/{Job.Id}";
 

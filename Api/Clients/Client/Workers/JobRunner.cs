@@ -171,7 +171,8 @@ internal sealed class JobRunner(WorkerParts worker)
     private async Task WatchAbandonedAsync(HeldJob held, Task<(JobOutcome?, Exception?)> call)
     {
         // The handler may block a thread of the pool, but no longer has a slot.
-        using var thread = new ReservedThreads(1);
+        using var thread = new ReservedThreads();
+        thread.RaiseTo(1);
         worker.Health.AddAbandoned(held);
         worker.Meter.AddAbandoned(1);
         var (_, error) = await call.WaitAsync(CancellationToken.None).ConfigureAwait(false);

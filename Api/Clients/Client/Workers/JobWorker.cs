@@ -17,22 +17,16 @@ public sealed class JobWorker : IHealthCheck
     /// <summary>The name of the <c>ActivitySource</c> and of the <c>Meter</c> of all workers.</summary>
     public const string TelemetryName = "TimeMachine.Client";
 
-    private readonly WorkerParts _parts;
     private readonly JobRunner _runner;
 
     internal JobWorker(string route, WorkerOptions options, WorkerCalls calls, TimeProvider time, WorkerShare share)
     {
         options.Check();
-        _parts = new WorkerParts(route, options, calls, time, share);
-        _runner = new JobRunner(_parts);
+        Parts = new WorkerParts(route, options, calls, time, share);
+        _runner = new JobRunner(Parts);
     }
 
-    internal WorkerLog Log => _parts.Log;
-
-    internal RepeatedFailure LockFailures => _parts.Health.Locks;
-
-    /// <inheritdoc cref="WorkerParts.Exclusive"/>
-    internal ExclusiveWorker? Exclusive { get => _parts.Exclusive; set => _parts.Exclusive = value; }
+    internal WorkerParts Parts { get; }
 
     /// <summary>The <c>ApplicationStopping</c> of its host. A callback of that token may make a handler fail before
     /// another one has stopped the worker.</summary>
@@ -52,9 +46,7 @@ public sealed class JobWorker : IHealthCheck
     /// failed for 10 s. During those 10 s, the worker is degraded.</summary>
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(WorkerHealth.ResultOf(FindProblems(), context));
-
-    internal IEnumerable<WorkerProblem> FindProblems() => _parts.Health.FindProblems();
+        Task.FromResult(WorkerHealth.ResultOf(Parts.Health.FindProblems(), context));
 
     /// <param name="handler">The handler of all jobs.</param>
     /// <param name="stop">Begins the stop.</param>
@@ -62,10 +54,10 @@ public sealed class JobWorker : IHealthCheck
     internal async Task RunAsync(JobHandler handler, CancellationToken stop, CancellationToken hurry)
     {
         ArgumentNullException.ThrowIfNull(handler);
-        using var stages = new WorkerStop(_parts.Options.StopWithin, _parts.Time, stop);
+        using var stages = new WorkerStop(Parts.Options.StopWithin, Parts.Time, stop);
         using var hurrying = hurry.Register(stages.Hurry);
         _runner.IsStopping = () => stages.HasBegun || HostStopping.IsCancellationRequested;
-        using var run = new WorkerRun(_parts, _runner, handler, stages);
+        using var run = new WorkerRun(Parts, _runner, handler, stages);
         await run.RunAsync().ConfigureAwait(false);
     }
 
@@ -74,17 +66,17 @@ public sealed class JobWorker : IHealthCheck
     /// <returns>False if no job was due.</returns>
     internal async Task<bool> RunOneAsync(JobHandler handler, CancellationToken cancellationToken)
     {
-        var pulled = await _parts.Calls.PullOneAsync(_parts.Options.Name, cancellationToken).ConfigureAwait(false);
+        var pulled = await Parts.Calls.PullOneAsync(Parts.Options.Name, cancellationToken).ConfigureAwait(false);
         if (pulled.Jobs is not [var job])
         {
             return false;
         }
 
-        var held = new HeldJob(job, pulledAt: default, Log);
+        var held = new HeldJob(job, pulledAt: default, Parts.Log);
         var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false)
             ?? throw new UnreachableException("Only the keeper of a lease can cancel a job.");
-        var body = SettleBody.Of([(held, report)], _parts.Options.Name);
-        await _parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
+        var body = SettleBody.Of([(held, report)], Parts.Options.Name);
+        await Parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }

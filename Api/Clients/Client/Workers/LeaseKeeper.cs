@@ -9,6 +9,9 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     private const string TimeoutIsOver = "the route's timeout is over";
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Most jobs end before their first tick, so those of this time share one wake-up.</summary>
+    private static readonly TimeSpan FirstTickMax = TimeSpan.FromMilliseconds(250);
+
     /// <summary>A cancel reaches the handler within this time.</summary>
     private static readonly TimeSpan RenewEveryMax = TimeSpan.FromSeconds(5);
 
@@ -25,8 +28,9 @@ internal sealed class LeaseKeeper(WorkerParts worker)
     private readonly RepeatedFailure _failure = worker.NewFailure();
     private TimeSpan _tickAt;
 
-    /// <summary>Wakes the loop, which sleeps while the worker holds no job; null while it runs.</summary>
-    private TaskCompletionSource? _wake;
+    /// <summary>Wakes the loop, which sleeps while the worker holds no job; null while it runs. Its result is the time
+    /// until the next tick.</summary>
+    private TaskCompletionSource<TimeSpan>? _wake;
 
     public void Hold(HeldJob job)
     {
@@ -34,7 +38,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         {
             _tickAt = _held.Count == 0 ? worker.Now : _tickAt;
             _held.Add(job);
-            _wake?.SetResult();
+            _wake?.SetResult(job.ExtendAt - _tickAt > Tick ? Min(job.ExtendAt - _tickAt, FirstTickMax) : Tick);
             _wake = null;
         }
     }
@@ -58,8 +62,7 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         var requests = new List<Task>();
         while (!ended.IsCancellationRequested)
         {
-            await WaitForJobAsync(ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Delay(Tick, worker.Time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await WaitForTickAsync(ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             requests.RemoveAll(static request => request.IsCompletedSuccessfully);
             requests.AddRange(TakeDue().Chunk(WorkerCalls.LeasesMax).Select(due => ExtendAsync(due, ended)));
         }
@@ -67,8 +70,6 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         await Task.WhenAll(requests).ConfigureAwait(false);
     }
 
-    /// <summary>The node may have stood still too, or may know that this process has. It then still holds the lease.
-    /// </summary>
     private void CutOff(Func<HeldJob, bool> isChosen)
     {
         lock (_held)
@@ -77,6 +78,8 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
     }
 
+    /// <summary>The node may have stood still too, or may know that this process has. It then still holds the lease.
+    /// </summary>
     private static void GiveBack(HeldJob job, TimeSpan stall, TimeSpan now)
     {
         job.Grace ??= AskAfterStallMax;
@@ -118,13 +121,17 @@ internal sealed class LeaseKeeper(WorkerParts worker)
         }
     }
 
-    private Task WaitForJobAsync(CancellationToken ended)
+    private async Task WaitForTickAsync(CancellationToken ended)
     {
+        Task<TimeSpan>? wake;
         lock (_held)
         {
             _wake = _held.Count > 0 ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _wake?.Task.WaitAsync(ended) ?? Task.CompletedTask;
+            wake = _wake?.Task.WaitAsync(ended);
         }
+
+        var pause = wake is null ? Tick : await wake.ConfigureAwait(false);
+        await Task.Delay(pause, worker.Time, ended).ConfigureAwait(false);
     }
 
     /// <summary>A further stall uses only a part of the grace, so that an extend gets its chance. Under a debugger it

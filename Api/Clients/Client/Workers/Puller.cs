@@ -18,7 +18,7 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private const int EmptyPauseStepsMax = 5;
 
     private TimeSpan _pause;
-    private bool _isIdle = true;
+    private bool _isIdle = !worker.Share.IsAlone;
     private int _emptyCount;
 
     private HandlerSlots? Slots => worker.Share.Slots;

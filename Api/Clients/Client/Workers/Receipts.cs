@@ -38,7 +38,7 @@ internal sealed class Receipts(WorkerParts worker)
     }
 
     /// <summary>Gives each job of one pull its verdict, as soon as that is known.</summary>
-    public async Task ConfirmAsync(IReadOnlyList<ArrivedJob> jobs, CancellationToken stop)
+    public async Task ConfirmAsync(IReadOnlyList<HeldJob> jobs, CancellationToken stop)
     {
         var parts = jobs.Chunk(WorkerCalls.LeasesMax).Select(part => ConfirmPartAsync([.. part], stop));
         var haveBegun = await Task.WhenAll(parts).ConfigureAwait(false);
@@ -50,7 +50,7 @@ internal sealed class Receipts(WorkerParts worker)
     }
 
     /// <returns>Whether any job may begin.</returns>
-    private async Task<bool> ConfirmPartAsync(List<ArrivedJob> open, CancellationToken stop)
+    private async Task<bool> ConfirmPartAsync(List<HeldJob> open, CancellationToken stop)
     {
         var endAt = worker.Now + RepeatFor;
         var hasBegun = false;
@@ -94,9 +94,9 @@ internal sealed class Receipts(WorkerParts worker)
 
     /// <returns>No results if the request has failed.</returns>
     private async Task<IReadOnlyList<LeaseResult>> TrySendAsync(
-        List<ArrivedJob> jobs, int tryIndex, CancellationToken stop)
+        List<HeldJob> jobs, int tryIndex, CancellationToken stop)
     {
-        var leases = jobs.ConvertAll(static job => job.Held.Job.Lease);
+        var leases = jobs.ConvertAll(static job => job.Job.Lease);
         var body = new ExtendBody(leases, worker.Options.DebugLease, worker.Options.Name);
         try
         {
@@ -117,12 +117,12 @@ internal sealed class Receipts(WorkerParts worker)
     }
 
     /// <returns>Whether the job may begin.</returns>
-    private bool Apply(ArrivedJob job, LeaseResult result, TimeSpan sentAt)
+    private bool Apply(HeldJob job, LeaseResult result, TimeSpan sentAt)
     {
         // A response that has used up half of its lease is repeated: the job might have to stop at once.
         if (result is { Status: LeaseResult.Held, Length: { } lease } && worker.Now - sentAt < lease / 2)
         {
-            job.Held.Confirm(sentAt, lease, worker.Now);
+            job.Confirm(sentAt, lease, worker.Now);
             job.Verdict.SetResult(JobVerdict.Begin);
             return true;
         }

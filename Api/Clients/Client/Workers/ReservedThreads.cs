@@ -1,16 +1,24 @@
 namespace TimeMachine.Client;
 
-/// <summary>Raises the minimum of the thread pool by a worker's slots. Otherwise handlers that block could occupy all
-/// threads, and no lease would be extended. The pool still creates a thread only when work waits for one.</summary>
+/// <summary>Raises the minimum of the thread pool by the most jobs that a worker has had at once. Otherwise handlers
+/// that block could occupy all threads, and no lease would be extended.</summary>
+/// <remarks>Below its minimum, the pool creates a thread whenever work waits. So unused slots reserve none.</remarks>
 internal sealed class ReservedThreads : IDisposable
 {
     /// <summary>A worker with more slots must have handlers that do not block.</summary>
     private const int ThreadsMax = 256;
 
     private static readonly Lock Gate = new();
-    private readonly int _count;
+    private int _count;
 
-    public ReservedThreads(int slots) => _count = TryAdd(Math.Min(slots, ThreadsMax)) ? Math.Min(slots, ThreadsMax) : 0;
+    public void RaiseTo(int jobCount)
+    {
+        var count = Math.Min(jobCount, ThreadsMax);
+        if (count > _count && TryAdd(count - _count))
+        {
+            _count = count;
+        }
+    }
 
     public void Dispose() => TryAdd(-_count);
 

@@ -20,6 +20,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
     private readonly Receipts _receipts = new(worker);
     private readonly RepeatedFailure _lateJobs = new(worker.Time);
+    private readonly ReservedThreads _threads = new();
     private readonly List<Task> _confirming = [];
 
     /// <summary>The jobs that are not settled yet, and some that are. Guarded by itself.</summary>
@@ -36,7 +37,6 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         using var ended = new CancellationTokenSource();
         using var begun = stop.Begun.Register(_keeper.CutOffSuspects);
         using var cutOff = stop.CutOff.Register(_keeper.CutOffAll);
-        using var threads = new ReservedThreads(worker.Share.Slots is null ? worker.Options.Slots : 0);
         var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
         try
         {
@@ -56,7 +56,11 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    public void Dispose() => _free.Dispose();
+    public void Dispose()
+    {
+        _free.Dispose();
+        _threads.Dispose();
+    }
 
     /// <returns>False if the worker stops.</returns>
     private async Task<bool> WaitForRoomAsync()
@@ -131,10 +135,11 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             return;
         }
 
+        _threads.RaiseTo(worker.Options.Slots - _free.CurrentCount + pulled.Jobs.Count);
         var pulledAt = worker.Now;
-        var jobs = pulled.Jobs.Select(job => new ArrivedJob(new HeldJob(job, pulledAt, worker.Log))).ToList();
+        var jobs = pulled.Jobs.Select(job => new HeldJob(job, pulledAt, worker.Log)).ToList();
         var admitted = _process.Admit(worker, jobs);
-        admitted.ForEach(job => LogLapses(job.Held));
+        admitted.ForEach(LogLapses);
         if (admitted.Count > 0 && (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax))
         {
             _confirming.RemoveAll(static pull => pull.IsCompletedSuccessfully);
@@ -162,42 +167,42 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    private async Task RunJobAsync(ArrivedJob job)
+    private async Task RunJobAsync(HeldJob job)
     {
         try
         {
             await RunInSlotAsync(job).ConfigureAwait(false);
-            if (job.Held.DelayedReport is { } report)
+            if (job.DelayedReport is { } report)
             {
                 var settlement = await report.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-                await Settler.SettleAsync(job.Held, settlement).ConfigureAwait(false);
+                await Settler.SettleAsync(job, settlement).ConfigureAwait(false);
             }
         }
         finally
         {
-            _keeper.Drop(job.Held);
+            _keeper.Drop(job);
         }
     }
 
     /// <summary>A job keeps its slot until the cluster has its report, unless that is delayed.</summary>
-    private async Task RunInSlotAsync(ArrivedJob job)
+    private async Task RunInSlotAsync(HeldJob job)
     {
         try
         {
             if (await RunInSharedSlotAsync(job).ConfigureAwait(false) is { } settlement)
             {
-                await Settler.SettleAsync(job.Held, settlement).ConfigureAwait(false);
+                await Settler.SettleAsync(job, settlement).ConfigureAwait(false);
             }
         }
         finally
         {
-            _process.Remove(job.Held);
+            _process.Remove(job);
             _free.Release();
         }
     }
 
     /// <summary>The limit on an application's handlers does not count the wait for a report.</summary>
-    private async Task<Settlement?> RunInSharedSlotAsync(ArrivedJob job)
+    private async Task<Settlement?> RunInSharedSlotAsync(HeldJob job)
     {
         try
         {
@@ -210,12 +215,10 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     }
 
     /// <returns>Null if there is nothing to report.</returns>
-    private async Task<Settlement?> HandleAsync(ArrivedJob job)
+    private async Task<Settlement?> HandleAsync(HeldJob held)
     {
-        var held = job.Held;
-
         // The job waits for its thread here, so that it is checked after that wait.
-        var verdict = await job.Verdict.Task.WaitAsync(CancellationToken.None)
+        var verdict = await held.Verdict.Task.WaitAsync(CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (verdict == JobVerdict.Begin)
         {

@@ -19,6 +19,10 @@ internal sealed partial class NodeSupervisor(
     private static readonly TimeSpan RestartPauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RestartPauseMax = TimeSpan.FromSeconds(30);
 
+    /// <summary>The time between the checks for a reservation, a signal and lost files. A node's end needs none.
+    /// </summary>
+    private static readonly TimeSpan CheckPause = TimeSpan.FromSeconds(5);
+
     /// <summary>After this uptime, the pauses between restarts begin again at their minimum.</summary>
     private static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
 
@@ -231,7 +235,7 @@ internal sealed partial class NodeSupervisor(
             }
 
             var hasSignal = run.TakeSignal();
-            await run.Process.WaitForEndAsync(SignalPause, stop).ConfigureAwait(false);
+            await run.Process.WaitForEndAsync(hasSignal ? SignalPause : CheckPause, stop).ConfigureAwait(false);
             if (hasSignal && isStopping())
             {
                 LogSignalIgnored();

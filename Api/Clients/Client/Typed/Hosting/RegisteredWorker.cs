@@ -23,18 +23,18 @@ internal sealed record RegisteredWorker(
             IsHosted = true,
         });
         worker.HostStopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
-        var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Log) : HandlerOf(services);
+        var handler = HandlerOf is null ? TypedHandlers.Create(services, Route, worker.Parts.Log) : HandlerOf(services);
         JobHandler inScope = (job, token) => HandleInScopeAsync(services, handler, job, token);
-        worker.Exclusive = ExclusiveOf(worker, services);
-        return (worker, worker.Exclusive?.Wrap(inScope) ?? inScope);
+        worker.Parts.Exclusive = ExclusiveOf(worker.Parts, services);
+        return (worker, worker.Parts.Exclusive?.Wrap(inScope) ?? inScope);
     }
 
     /// <summary>Returns null unless the route is exclusive. A test server runs one handler at a time by itself.
     /// </summary>
-    private ExclusiveWorker? ExclusiveOf(JobWorker worker, IServiceProvider services) =>
+    private ExclusiveWorker? ExclusiveOf(WorkerParts worker, IServiceProvider services) =>
         services.GetService<SteppedWorkers>() is null
         && services.GetServices<ExclusiveRoute>().FirstOrDefault(other => other.Route == Route) is { } exclusive
-            ? new(exclusive.Group, services.GetRequiredService<TimeMachineClient>(), worker.Log, worker.LockFailures)
+            ? new(exclusive.Group, services.GetRequiredService<TimeMachineClient>(), worker.Log, worker.Health.Locks)
             : null;
 
     private static async Task<JobOutcome> HandleInScopeAsync(

@@ -5,14 +5,17 @@ namespace TimeMachine.Client;
 
 /// <summary>Creates the workers of an application, which share one limit on their handlers, one request while they
 /// are idle, and one report of an outage. Thread-safe.</summary>
-internal sealed class WorkerPool : IDisposable
+internal sealed class WorkerPool
 {
+    /// <summary>A watch of a cluster is short, so that a frozen node is soon left for another. A local node has no
+    /// other, and only stops listing a worker after 30 s.</summary>
+    private static readonly TimeSpan LocalWatchWait = TimeSpan.FromSeconds(20);
+
     private readonly TimeMachineClient _client;
     private readonly TimeProvider _gatherClock;
     private readonly ILogger? _log;
     private readonly NodeAddresses _home;
     private readonly HandlerSlots? _slots;
-    private readonly ReservedThreads _threads;
     private readonly bool _isShared;
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Name, string? Version), (RouteWatcher Watcher, int RouteCount)> _watchers = [];
@@ -30,23 +33,23 @@ internal sealed class WorkerPool : IDisposable
         _log = log;
         _home = client.Connection.Nodes.Staying();
         _slots = options.Value.HandlersMax is { } limit ? new HandlerSlots(limit) : null;
-        _threads = new ReservedThreads(_slots?.Limit ?? 0);
 
         // The pull of a single worker waits as well as a watch, and brings the job one request sooner.
         _isShared = _slots is not null || workers.Count() > 1 || exclusive.Any();
     }
+
+    private bool IsLocal => _client.Connection.Gate is not null;
 
     public JobWorker Create(string route, WorkerOptions options)
     {
         var calls = CallsOf(RestPath.Of("route", _client.Database, route), options);
         lock (_gate)
         {
-            var share = _isShared ? new WorkerShare(WatcherOf(options), _slots, OutagesOf(options)) : new();
+            var watcher = _isShared || IsLocal ? WatcherOf(options) : null;
+            var share = new WorkerShare(watcher, _slots, _isShared ? OutagesOf(options) : null);
             return new JobWorker(route, options, calls, _client.Time, share);
         }
     }
-
-    public void Dispose() => _threads.Dispose();
 
     private WorkerCalls CallsOf(string path, WorkerOptions options) =>
         new(_client.Connection, path, options.Version, _home);
@@ -58,7 +61,8 @@ internal sealed class WorkerPool : IDisposable
         if (!_watchers.TryGetValue(key, out var used) || used.RouteCount == RouteWatcher.RoutesMax)
         {
             var calls = CallsOf(RestPath.Of("watch", _client.Database), options);
-            used = (new RouteWatcher(new OpenWatches(calls, options.Name, _gatherClock), _client.Time, _log), 0);
+            var watches = new OpenWatches(calls, options.Name, _gatherClock);
+            used = (new RouteWatcher(watches, IsLocal ? LocalWatchWait : Puller.Wait, _client.Time, _log), 0);
         }
 
         _watchers[key] = (used.Watcher, used.RouteCount + 1);

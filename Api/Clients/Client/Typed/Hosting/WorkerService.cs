@@ -31,7 +31,7 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
 
         if (_start.IsReadyForJobs)
         {
-            return _worker.FindProblems();
+            return _worker.Parts.Health.FindProblems();
         }
 
         return _start.FindObstacle() is { } obstacle
@@ -87,7 +87,8 @@ internal sealed class WorkerService(RegisteredWorker registered, IServiceProvide
         }
         catch (Exception error)
         {
-            worker.Log.Error("The worker has ended because of an internal error. Restart the application.", error);
+            worker.Parts.Log.Error(
+                "The worker has ended because of an internal error. Restart the application.", error);
             throw;
         }
     }

@@ -33,16 +33,16 @@ internal sealed class ProcessJobs
 
     /// <summary>Gives a verdict to those jobs of a pull that must not begin.</summary>
     /// <returns>The other jobs.</returns>
-    public List<ArrivedJob> Admit(WorkerParts worker, List<ArrivedJob> jobs)
+    public List<HeldJob> Admit(WorkerParts worker, List<HeldJob> jobs)
     {
-        var admitted = new List<ArrivedJob>();
+        var admitted = new List<HeldJob>();
         lock (_gate)
         {
             var hasDrained = OpenPause is { HasBegun: false } pause && pause.Worker == worker;
             _pause = hasDrained ? null : OpenPause;
-            foreach (var job in jobs.OrderByDescending(static job => job.Held.Job.Lapses))
+            foreach (var job in jobs.OrderByDescending(static job => job.Job.Lapses))
             {
-                if (Admit(worker, job.Held, hasDrained) is { } refusal)
+                if (Admit(worker, job, hasDrained) is { } refusal)
                 {
                     job.Verdict.SetResult(refusal);
                 }

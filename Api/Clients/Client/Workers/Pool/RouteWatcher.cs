@@ -4,7 +4,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Waits for the routes of all idle workers with one request, and wakes those that have due jobs. Thread-safe.
 /// </summary>
-internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider time, ILogger? log)
+internal sealed partial class RouteWatcher(OpenWatches watches, TimeSpan waitMax, TimeProvider time, ILogger? log)
 {
     /// <summary>A node accepts no more routes in one watch.</summary>
     public const int RoutesMax = 256;
@@ -143,7 +143,7 @@ internal sealed partial class RouteWatcher(OpenWatches watches, TimeProvider tim
         if (result.Missing.Count == 0)
         {
             _missing.End();
-            _wait = Puller.Wait;
+            _wait = waitMax;
             return TimeSpan.Zero;
         }
 
