@@ -102,6 +102,7 @@ use() {
     start_application first.log dotnet Hello.dll
     curl --silent --fail --noproxy '*' -X POST "$url/greet/Ada" > /dev/null
     wait_for "$pid" first.log 'Hello, Ada'
+    grep -q 'runtimes/.*/TimeMachine.Client.dll' "/proc/$pid/maps" || fail 'the client is not the precompiled one'
     check_watch
 
     # A stopped application cannot run the job, however late the kill comes.
