@@ -9,7 +9,7 @@ namespace TimeMachine.Grains.Hosting;
 
 /// <summary>A node's data directory and log directory. Holds the locks of both, and the threads that write the
 /// log.</summary>
-internal sealed class NodeDisk : INodeDisk, IScrubDisk, IDisposable
+internal sealed class NodeDisk : INodeDisk, IGrowingDisk, IScrubDisk, IDisposable
 {
     public const string StoreDirectory = "store";
 
@@ -66,6 +66,8 @@ internal sealed class NodeDisk : INodeDisk, IScrubDisk, IDisposable
     public bool TryPrepareNow(int slot) => _log.TryPrepare(slot);
 
     public void Prepare(int slot) => _writer.Prepare(slot);
+
+    public bool TryResizeLog(int segmentBytes) => _log.TryResize(segmentBytes);
 
     public void Write(LogBatch batch) => _writer.Write(batch);
 

@@ -80,6 +80,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
             Disk = _disk,
             Rows = _disk.Rows,
             Scrub = _disk,
+            Growth = _disk,
             Background = this,
             Outlets = outlets,
         };

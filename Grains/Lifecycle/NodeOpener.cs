@@ -193,7 +193,7 @@ internal sealed partial class NodeOpener(
             DataDirectory = Path.GetFullPath(options.Node.DataDirectory),
             LogDirectory = Path.GetFullPath(options.Node.LogDirectory),
             RepairCommand = RepairCommand.Of(options),
-            Log = sizes,
+            Log = sizes with { GrowsWithLoad = options.Use != NodeUse.Cluster },
             OnBuildingIndex = LogBuildingIndex,
             Node = new NodeOptions
             {

@@ -110,6 +110,8 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
         var log = new LogOptions
         {
             SegmentBytes = 1024 * 1024,
+            GrowsWithLoad = options.LogGrows,
+            FirstSegmentBytes = 64 * 1024,
             SlotsMax = 24,
             RetainBytes = 2 * 1024 * 1024,
             RetainMs = 500,

@@ -11,6 +11,9 @@ public sealed record DiskNodeOptions
     /// <summary>Below so many free bytes of the log new work is refused.</summary>
     public long LogReserveBytes { get; init; } = 2L << 20;
 
+    /// <summary>Whether a new log begins with segments of 64 KiB instead of 1 MiB.</summary>
+    public bool LogGrows { get; init; }
+
     /// <summary>The node's number. Node 1 forms the cluster.</summary>
     public int Number { get; init; } = 1;
 

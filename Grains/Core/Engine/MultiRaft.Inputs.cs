@@ -18,7 +18,7 @@ public sealed partial class MultiRaft
         }
 
         if (_log.IsFull || payload.Length > _options.PayloadBytesMax || !Shares.MayPropose(slot.Core)
-            || !TryTakeRoom(1, payload.Length, _log.EntryRoomKeptBytes))
+            || !_log.TryFit(payload.Length) || !TryTakeRoom(1, payload.Length, _log.EntryRoomKeptBytes))
         {
             return ProposeStatus.Overloaded;
         }

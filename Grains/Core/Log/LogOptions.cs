@@ -12,8 +12,16 @@ public sealed record LogOptions
     /// <summary>A random id from the node's identity. Recovery ignores segments with another id.</summary>
     public ulong LogId { get; init; } = 1;
 
-    /// <summary>The size of every segment, in bytes; a multiple of 4,096. Fixed for the life of a log.</summary>
+    /// <summary>The full size of a segment, in bytes; a multiple of 4,096. Fixed for the life of a log.</summary>
     public int SegmentBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>Whether a new log begins small, and grows when it needs to. Only for a node without peers.</summary>
+    public bool GrowsWithLoad { get; init; }
+
+    /// <summary>The size of a small log's first segments, in bytes; a multiple of 4,096. Each step triples it. So with
+    /// the default, no step is a whole number of MiB, and recovery can tell a small log from a changed setting.
+    /// </summary>
+    public int FirstSegmentBytes { get; init; } = 512 * 1024;
 
     /// <summary>The configured number of slots (segment files): 4 to 65,536. The log allocates more only when
     /// it needs them to recycle a segment or to start; see NodeLog.Space.cs.</summary>
@@ -70,6 +78,7 @@ public sealed record LogOptions
     {
         Invariant.Require(SegmentBytes is >= SegmentBytesMin and <= SegmentBytesLimit);
         Invariant.Require(SegmentBytes % 4096 == 0);
+        Invariant.Require(FirstSegmentBytes >= SegmentBytesMin && FirstSegmentBytes % 4096 == 0);
         Invariant.Require(SlotsMax is >= 4 and <= 65_536);
         Invariant.Require(FreeSlotsTarget >= 2 && FreeSlotsTarget <= SlotsMax - 2);
         Invariant.Require(ReserveBytes >= 0 && ReserveBytes <= (SlotsMax - 2L) * SegmentBytes);
@@ -78,4 +87,33 @@ public sealed record LogOptions
         Invariant.Require(RewriteBytesMax > 0);
         Invariant.Require(DeadReplicasMax > 0);
     }
+
+    /// <summary>The size of a new log's segments.</summary>
+    internal int NewSegmentBytes => GrowsWithLoad ? Math.Min(FirstSegmentBytes, SegmentBytes) : SegmentBytes;
+
+    /// <summary>Returns the size of segments after one step of growth.</summary>
+    internal int NextSegmentBytes(int segmentBytes) => (int)Math.Min(3L * segmentBytes, SegmentBytes);
+
+    /// <summary>Returns the largest size of segments that fits into a file; 0 if none does.</summary>
+    internal int SegmentBytesWithin(int fileBytes)
+    {
+        var found = 0;
+        var next = Math.Min(FirstSegmentBytes, SegmentBytes);
+        while (next <= fileBytes && found < SegmentBytes)
+        {
+            found = next;
+            next = NextSegmentBytes(next);
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns the options of a log that has grown to this size. A small log has no followers to retain
+    /// entries for. One segment is still retained, so that fewer live entries are copied.</summary>
+    internal LogOptions WithSegmentBytes(int segmentBytes) => segmentBytes == SegmentBytes ? this : this with
+    {
+        SegmentBytes = segmentBytes,
+        ReserveBytes = (long)((Int128)ReserveBytes * segmentBytes / SegmentBytes),
+        RetainBytes = Math.Min(RetainBytes, segmentBytes),
+    };
 }

@@ -1,7 +1,7 @@
 namespace TimeMachine.Core.Log;
 
 /// <summary>A segment in use.</summary>
-internal sealed class LogSegment(int slot, uint epoch, LogPosition previous)
+internal sealed class LogSegment(int slot, uint epoch, LogPosition previous, int segmentBytes)
 {
     public int Slot { get; } = slot;
 
@@ -12,6 +12,9 @@ internal sealed class LogSegment(int slot, uint epoch, LogPosition previous)
 
     /// <summary>The offset after the last batch, in bytes.</summary>
     public int EndOffset { get; set; } = LogFormat.BlockBytes;
+
+    /// <summary>How many more bytes fit.</summary>
+    public int RoomBytes => segmentBytes - EndOffset;
 
     /// <summary>When the last batch was sealed, or when the segment was recovered.</summary>
     public MonoMs WrittenAt { get; set; }

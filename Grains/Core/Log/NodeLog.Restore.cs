@@ -41,7 +41,7 @@ public sealed partial class NodeLog
         foreach (var found in point.Plan.Segments)
         {
             used.Add(found.Slot);
-            _segments.Add(new LogSegment(found.Slot, found.Epoch, found.Previous)
+            _segments.Add(new LogSegment(found.Slot, found.Epoch, found.Previous, _options.SegmentBytes)
             {
                 EndOffset = found.Epoch == _tail.Epoch ? _tail.Offset : found.Limit,
                 WrittenAt = point.Now,

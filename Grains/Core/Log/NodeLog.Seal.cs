@@ -56,7 +56,7 @@ public sealed partial class NodeLog
     {
         var batch = _open;
         var paddedBytes = batch.PaddedBytes;
-        var isNewSegment = _current is null || _current.EndOffset + paddedBytes > _options.SegmentBytes;
+        var isNewSegment = _current is null || paddedBytes > _current.RoomBytes;
         var segment = isNewSegment ? Roll() : _current!;
         batch.Slot = segment.Slot;
         batch.Number = SealedBatch + 1;
@@ -81,7 +81,7 @@ public sealed partial class NodeLog
     private LogSegment Roll()
     {
         _lastEpoch++;
-        _current = new LogSegment(_slots.TakeFree(), _lastEpoch, _tail);
+        _current = new LogSegment(_slots.TakeFree(), _lastEpoch, _tail, _options.SegmentBytes);
         _segments.Add(_current);
         if (_oldestEpoch == 0)
         {

@@ -34,15 +34,15 @@ public sealed partial class NodeLog
         {
             var unallocated = _hasPrepareFailed ? 0 : Math.Max(0, SlotsAllowed - _slots.AllocatedCount);
             var slots = _slots.FreeCount + unallocated - OrdinarySlotsReserved;
-            var rest = _current is null ? 0 : _options.SegmentBytes - _current.EndOffset;
+            var rest = _current is null ? 0 : _current.RoomBytes;
             var reclaimable = Math.Max(0, Math.Min(ClosedBytes, LiveBytesMax) - TotalLagBytes);
             return Math.Max(0, (slots * (long)_options.UsableBytes) + rest + reclaimable);
         }
     }
 
-    /// <summary>Whether new work must be refused: the free bytes are below the reserve, the log is full, or little room
-    /// is left for entries.</summary>
-    public bool IsAtReserve => FreeBytes < _options.ReserveBytes || IsFull || NewWorkRoomBytes < 0;
+    /// <summary>Whether new work must be refused: the free bytes are below the reserve, the log is full, little room
+    /// is left for entries, or the log must grow and cannot.</summary>
+    public bool IsAtReserve => FreeBytes < _options.ReserveBytes || IsFull || NewWorkRoomBytes < 0 || LacksRoomToGrow;
 
     /// <summary>Whether no slot is free for ordinary records, and none can be allocated or recycled (storage_full).
     /// This ends when a checkpoint advances, a group is ended, or an allocation succeeds.</summary>
@@ -80,7 +80,7 @@ public sealed partial class NodeLog
     private long EntryReserveBytes => EntryRoomKeptBytes + Math.Min(_options.ReserveBytes, EntryRoomKeptBytes);
 
     // A full disk does not lower this limit, because cancels and outcomes then use the reserve.
-    private long EntryBytesMax => _options.SlotsMax * (long)_options.UsableBytes / 2;
+    private long EntryBytesMax => _options.SlotsMax * (long)_fullOptions.UsableBytes / 2;
 
     private long LiveBytesMax
     {
@@ -127,7 +127,7 @@ public sealed partial class NodeLog
         prepare = default;
         var isTooSoon = _hasPrepareFailed && now - _prepareFailedAt < _options.PrepareRetryMs;
         var isNeeded = _hasPrepareFailed ? NeedsFreeSlot || !IsHalfGarbage : NeedsFreeSlot && !IsRecyclingEnough(now);
-        if (_slots.Preparing >= 0 || isTooSoon || !isNeeded || !MayGrow)
+        if (_slots.Preparing >= 0 || isTooSoon || !isNeeded || !MayGrow || IsGrowthNext)
         {
             return false;
         }
@@ -165,7 +165,7 @@ public sealed partial class NodeLog
             return false;
         }
 
-        var fitsInCurrent = _current is not null && _current.EndOffset + paddedBytes <= _options.SegmentBytes;
+        var fitsInCurrent = _current is not null && paddedBytes <= _current.RoomBytes;
         return fitsInCurrent || _slots.FreeCount > slotsReserved;
     }
 
@@ -174,7 +174,7 @@ public sealed partial class NodeLog
     private bool HasRoomBesideFacts(int paddedBytes, int bytesReserved) =>
         _slots.FreeCount > 0
         || _current is null
-        || _options.SegmentBytes - _current.EndOffset >= paddedBytes + FactBytesMax + bytesReserved;
+        || _current.RoomBytes >= paddedBytes + FactBytesMax + bytesReserved;
 
     // Includes the GroupStart of each group with live entries, because a checkpoint may move its base.
     private int FactBytesMax

@@ -11,7 +11,6 @@ namespace TimeMachine.Core.Log;
 /// </remarks>
 public sealed partial class NodeLog
 {
-    private readonly LogOptions _options;
     private readonly Dictionary<int, GroupLog> _groups = [];
     private readonly List<GroupLog> _ordered = [];
     private readonly StrongBox<long> _lag = new();
@@ -21,6 +20,7 @@ public sealed partial class NodeLog
     private readonly SlotTable _slots = new();
     private readonly Queue<LogBatch> _inFlight = [];
     private readonly BatchPool _pool = new();
+    private LogOptions _options;
     private LogBatch _open = new();
     private LogSegment? _current;
     private LogPosition _tail;
@@ -29,12 +29,14 @@ public sealed partial class NodeLog
     private uint _oldestEpoch;
     private MonoMs _lastSealedAt;
 
-    internal NodeLog(LogOptions options)
+    internal NodeLog(LogOptions options, int segmentBytes)
     {
         options.Check();
-        _options = options;
+        _fullOptions = options;
+        _options = options.WithSegmentBytes(segmentBytes);
     }
 
+    /// <summary>The options at the log's present size.</summary>
     public LogOptions Options => _options;
 
     public long SyncedBatch { get; private set; }

@@ -50,6 +50,7 @@ public sealed partial class NodeLoop
         }
 
         _observer.OnRecovered(recovered);
+        _logGrowth.Begin(recovered.Log);
         _isLogDamaged = recovered.DamageCount > 0 || images.All.Any(static image => image.BadSectors.Count > 0);
         var dead = recovered.DeadReplicas.Select(replica => replica.Replica);
         var engine = new MultiRaft(_options.Node.Engine, _options.Self, recovered.Log, dead, _options.Seed);

@@ -23,6 +23,7 @@ public sealed partial class NodeLoop : IDisposable
     private readonly NodeOutput _output = new();
     private readonly AttemptStarts _attempts;
     private readonly LogReads _logReads;
+    private readonly LogGrowth _logGrowth;
 
     /// <summary>Recovers the node from its disks.</summary>
     /// <exception cref="System.IO.InvalidDataException">The disk belongs to another node, or holds data that cannot be
@@ -44,6 +45,7 @@ public sealed partial class NodeLoop : IDisposable
         _observer = ports.Observer;
         ports = ports with { Background = _background };
         _logReads = new LogReads(this, ports, _toApply);
+        _logGrowth = new LogGrowth(ports.Growth, _background, _clock);
         _outgoing = new OutgoingSnapshots(this, _background, group => _stores[group]);
         var isOpen = false;
         try
@@ -211,6 +213,7 @@ public sealed partial class NodeLoop : IDisposable
             }
         }
 
+        _logGrowth.Advance(Core.Engine.Log);
         foreach (var location in engine.RewriteReads)
         {
             var bytes = new byte[location.Length];

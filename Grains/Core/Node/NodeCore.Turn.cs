@@ -43,6 +43,7 @@ public sealed partial class NodeCore
     {
         Engine.IsHostStorageFull = Checkpoints.IsStuck || IsIndexFull || IsTenantMemoryFull;
         _duties.Advance(now, output);
+        Engine.Log.JobCount = UnfinishedCount;
         _node.Proposer.ProposeAll(now, output);
         Engine.Advance(new TurnContext(now, Clock.Own(now), Clock.Wall(now)), output.Engine);
         _node.Replicas.TakeLost(now, output);

@@ -22,9 +22,15 @@ internal sealed class NewLog : IDisposable
         _directory = LogDirectory.Open(files, path, empty.Options.SegmentBytes);
     }
 
-    /// <summary>Returns options under which no segment is recycled, because every record is needed.</summary>
-    public static LogOptions WithoutRecycling(LogOptions options) =>
-        options with { SlotsMax = 65_536, RetainBytes = long.MaxValue, RetainMs = long.MaxValue };
+    /// <summary>Returns options under which no segment is recycled, because every record is needed. The segments
+    /// have their full size, because a record may need it.</summary>
+    public static LogOptions WithoutRecycling(LogOptions options) => options with
+    {
+        SlotsMax = 65_536,
+        RetainBytes = long.MaxValue,
+        RetainMs = long.MaxValue,
+        GrowsWithLoad = false,
+    };
 
     /// <summary>Adds a record. It writes the open batch or allocates a slot first, if the record needs that.</summary>
     /// <exception cref="StorageFullException">The disk has no room.</exception>

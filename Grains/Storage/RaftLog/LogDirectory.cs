@@ -6,7 +6,7 @@ using TimeMachine.Storage.Files;
 namespace TimeMachine.Storage.RaftLog;
 
 /// <summary>The segment files of one node's log. Performs the writes that <see cref="NodeLog"/> requests. A slot is a
-/// file of fixed size, named <c>00000.log</c> and up.</summary>
+/// file, named <c>00000.log</c> and up.</summary>
 /// <remarks>
 /// One thread writes and syncs, another prepares slots, and any thread may read. A failed write or sync must end the
 /// process: see <see cref="LogWriter"/>.
@@ -24,9 +24,9 @@ public sealed class LogDirectory : IDisposable
 
     private readonly IFileSystem _files;
     private readonly string _path;
-    private readonly int _segmentBytes;
     private readonly Lock _gate = new();
     private readonly Dictionary<int, IStorageFile> _open = [];
+    private volatile int _segmentBytes;
 
     private LogDirectory(IFileSystem files, string path, int segmentBytes)
     {
@@ -116,7 +116,7 @@ public sealed class LogDirectory : IDisposable
         {
             using (var file = _files.Open(unfinished, FileOpening.Create))
             {
-                WriteZeros(file);
+                WriteZeros(file, _segmentBytes);
             }
 
             _files.Rename(unfinished, path);
@@ -139,6 +139,26 @@ public sealed class LogDirectory : IDisposable
             _open.Add(slot, opened);
         }
 
+        return true;
+    }
+
+    /// <inheritdoc cref="IGrowingDisk.TryResizeLog"/>
+    public bool TryResize(int segmentBytes)
+    {
+        // A truncated file stays as it is, so that each recovery finds the damage.
+        var lengths = ListLengths().FindAll(slot => slot.Bytes >= _segmentBytes && slot.Bytes < segmentBytes);
+        try
+        {
+            lengths.ForEach(slot => Change(slot.Path, file => WriteZeros(file, segmentBytes)));
+        }
+        catch (StorageFullException)
+        {
+            // The stores and the application need the room more than an unusable part of the log.
+            lengths.ForEach(slot => Change(slot.Path, file => file.SetLength(slot.Bytes)));
+            return false;
+        }
+
+        _segmentBytes = segmentBytes;
         return true;
     }
 
@@ -181,7 +201,7 @@ public sealed class LogDirectory : IDisposable
         var file = FileOf(slot);
         var bytes = new byte[ZeroBytes];
         var unsyncedBytes = 0;
-        for (var offset = 0L; offset < _segmentBytes; offset += ZeroBytes)
+        for (var offset = 0L; offset < file.Length; offset += ZeroBytes)
         {
             var found = ReadToWipe(file, offset, bytes);
             if (found.ContainsAnyExcept((byte)0))
@@ -212,7 +232,7 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>A bad sector counts as not zero, because writing it makes the device replace it.</summary>
-    private Span<byte> ReadToWipe(IStorageFile file, long offset, byte[] bytes)
+    private static Span<byte> ReadToWipe(IStorageFile file, long offset, byte[] bytes)
     {
         try
         {
@@ -221,7 +241,7 @@ public sealed class LogDirectory : IDisposable
         catch (IOException error) when (BadSector.IsCauseOf(error))
         {
             bytes[0] = byte.MaxValue;
-            return bytes.AsSpan(0, (int)Math.Min(bytes.Length, _segmentBytes - offset));
+            return bytes.AsSpan(0, (int)Math.Min(bytes.Length, file.Length - offset));
         }
     }
 
@@ -255,14 +275,34 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Syncs in steps. One large sync would delay the log's own syncs, and so all jobs.</summary>
-    private void WriteZeros(IStorageFile file)
+    private List<(string Path, long Bytes)> ListLengths()
     {
-        var zeros = new byte[Math.Min(ZeroBytes, _segmentBytes)];
-        for (var offset = 0; offset < _segmentBytes; offset += zeros.Length)
+        List<IStorageFile> files;
+        lock (_gate)
         {
-            file.Write(offset, zeros.AsSpan(0, Math.Min(zeros.Length, _segmentBytes - offset)));
-            if ((offset + zeros.Length) % ZeroSyncBytes == 0 || offset + zeros.Length >= _segmentBytes)
+            files = [.. _open.Values];
+        }
+
+        return files.ConvertAll(static file => (file.Path, file.Length));
+    }
+
+    /// <summary>Linux reports a failed write once to each handle. On the writer's handle, a sync of this thread could
+    /// take that error, and the writer would report a lost batch as durable.</summary>
+    private void Change(string path, Action<IStorageFile> change)
+    {
+        using var file = _files.Open(path, FileOpening.ReadWrite);
+        change(file);
+    }
+
+    /// <summary>Extends a file. Syncs in steps: one large sync would delay the log's own syncs, and so all jobs.
+    /// </summary>
+    private static void WriteZeros(IStorageFile file, int fileBytes)
+    {
+        var zeros = new byte[Math.Min(ZeroBytes, fileBytes)];
+        for (var offset = (int)file.Length; offset < fileBytes; offset += zeros.Length)
+        {
+            file.Write(offset, zeros.AsSpan(0, Math.Min(zeros.Length, fileBytes - offset)));
+            if ((offset + zeros.Length) % ZeroSyncBytes == 0 || offset + zeros.Length >= fileBytes)
             {
                 file.Sync();
             }

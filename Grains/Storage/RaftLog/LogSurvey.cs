@@ -138,7 +138,7 @@ internal sealed class LogSurvey : IDisposable
         {
             var next = used.Find(other => other.Header?.PreviousEpoch == slot.Epoch);
             var end = slot.Epoch == TailEpoch ? Recovered!.TailOffset : next?.Header?.PreviousEnd ?? slot.BytesUsed;
-            slot.Check(end, SegmentBytes);
+            slot.Check(end, slot.Header?.SegmentBytes ?? Recovered!.Log!.Options.SegmentBytes);
             _findings.AddRange(slot.Findings);
         }
     }

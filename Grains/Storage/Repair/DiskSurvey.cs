@@ -104,7 +104,7 @@ internal sealed class DiskSurvey : IDisposable
     private List<FoundReplica> FindReplicas(RepairOptions options)
     {
         var known = options.Known;
-        var isEndLost = Log.NewestEpoch < Math.Max(1, Identity.LogEpoch) || _log.MayHideEnd(Log, LogOptions)
+        var isEndLost = Log.NewestEpoch < Math.Max(1, Identity.LogEpoch) || _log.MayHideEnd(Log, Log.Log!.Options)
             || (known.Tag == Identity.Tag && Log.NextBatch <= known.Batch);
         var found = Log.Groups
             .Where(static group => group.Replica != ReplicaId.None)

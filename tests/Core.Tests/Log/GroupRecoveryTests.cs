@@ -106,6 +106,7 @@ public sealed class GroupRecoveryTests
             Bytes = new byte[256],
             Epoch = 1,
             Previous = default,
+            StatedBytes = null,
             IsWhole = true,
         });
 }

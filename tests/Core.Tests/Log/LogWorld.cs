@@ -26,6 +26,15 @@ internal sealed class LogWorld
         RewriteBytesMax = 2 * 1024,
     };
 
+    /// <summary>Segments of 8, 24, 72 and 96 KiB. The first reserve is enough for 32 jobs.</summary>
+    public static LogOptions GrowingOptions { get; } = SmallOptions with
+    {
+        GrowsWithLoad = true,
+        FirstSegmentBytes = 8 * 1024,
+        SegmentBytes = 96 * 1024,
+        ReserveBytes = 192 * 1024,
+    };
+
     public LogOptions Options { get; }
 
     public TestDisk Disk { get; private set; }
@@ -69,8 +78,34 @@ internal sealed class LogWorld
         }
 
         Assert.Equal(LogOperationKind.Prepare, prepare.Kind);
-        Disk.Prepare(prepare.Slot);
+        Disk.Prepare(prepare.Slot, Log.Options.SegmentBytes);
         Log.OnPrepared(prepare.Slot, succeeded: true, Now);
+        return true;
+    }
+
+    /// <summary>Extends all slots, if the log wants that.</summary>
+    /// <param name="bytesMax">The growth stops after this many bytes, and is then never reported.</param>
+    /// <returns>Whether the log wanted to grow.</returns>
+    public bool Grow(long bytesMax = long.MaxValue)
+    {
+        if (!Log.TryTakeGrowth(Now, out var segmentBytes))
+        {
+            return false;
+        }
+
+        foreach (var slot in Disk.Slots.ToList())
+        {
+            var length = Disk.Bytes(slot).Length;
+            var added = (int)Math.Clamp(segmentBytes - length, 0, bytesMax);
+            Disk.Resize(slot, length + added);
+            bytesMax -= added;
+        }
+
+        if (bytesMax > 0)
+        {
+            Log.OnGrown(succeeded: true, Now);
+        }
+
         return true;
     }
 

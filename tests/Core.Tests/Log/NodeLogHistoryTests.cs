@@ -31,6 +31,38 @@ public sealed class NodeLogHistoryTests
         Assert.True(rewrites > 1_000, $"only {rewrites} entries rewritten");
     }
 
+    [Fact]
+    public void Nothing_synced_is_lost_or_called_damaged_if_crashes_interrupt_the_growth()
+    {
+        var (interruptedCount, grownCount) = (0, 0);
+        for (var seed = 1UL; seed <= 40; seed++)
+        {
+            var random = new SplitMix64(seed);
+            var world = new LogWorld(LogWorld.GrowingOptions);
+            for (var step = 0; step < 400; step++)
+            {
+                world.Log.JobCount = step;
+                if (random.Chance(1, 20) && world.Grow(bytesMax: random.Below(200_000)))
+                {
+                    interruptedCount++;
+                    world.CrashAndRecover(ref random);
+                }
+                else if (random.Chance(1, 10))
+                {
+                    world.Grow();
+                }
+
+                Step(world, ref random);
+            }
+
+            world.CrashAndRecover(ref random);
+            grownCount += world.Log.Options.SegmentBytes == world.Options.SegmentBytes ? 1 : 0;
+        }
+
+        Assert.True(interruptedCount > 20, $"only {interruptedCount} crashes beside a growth");
+        Assert.True(grownCount > 20, $"only {grownCount} logs reached their full size");
+    }
+
     private static LogWorld Live(ulong seed)
     {
         var random = new SplitMix64(seed);

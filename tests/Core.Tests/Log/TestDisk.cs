@@ -12,14 +12,22 @@ internal sealed class TestDisk(int segmentBytes)
 
     public IEnumerable<int> Slots => _durable.Keys;
 
-    public void Prepare(int slot) => _durable[slot] = new byte[segmentBytes];
+    public void Prepare(int slot, int? bytes = null) => _durable[slot] = new byte[bytes ?? segmentBytes];
+
+    /// <summary>Truncates a slot, or extends it with zeros.</summary>
+    public void Resize(int slot, int bytes)
+    {
+        var content = _durable[slot];
+        Array.Resize(ref content, bytes);
+        _durable[slot] = content;
+    }
 
     public void Write(LogBatch batch)
     {
         foreach (var operation in batch.Operations)
         {
             Assert.Equal(batch.Slot, operation.Slot);
-            Assert.True(operation.Offset + operation.Bytes.Length <= segmentBytes);
+            Assert.True(operation.Offset + operation.Bytes.Length <= _durable[operation.Slot].Length);
             _pending.Add((batch.Number, operation.Slot, operation.Offset, operation.Bytes.ToArray()));
         }
     }

@@ -1,3 +1,4 @@
+using TimeMachine.Core.Replication;
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.StorageFaults;
@@ -106,6 +107,48 @@ public sealed class FullNodeTests : IDisposable
 
         Assert.True(node.Core.Engine.Log.IsAtReserve);
         ShouldHaveAll(node);
+    }
+
+    [Fact]
+    public void A_small_log_that_cannot_grow_refuses_new_jobs_and_grows_when_there_is_room()
+    {
+        using (var node = new DiskNode(_directory, life: 1, _disk, new DiskNodeOptions { LogGrows = true }))
+        {
+            node.RunUntil(node.IsReady);
+            var log = node.Core.Engine.Log;
+            var client = new JobClient(node, life: 1, acknowledged => _written.Take(acknowledged));
+            client.Begin();
+            Run(node, client, () => client.Created > 100);
+
+            _disk.CapacityBytes = _disk.UsedBytes;
+            Run(node, client, () => client.RefusedFull > 100);
+            var cancelled = client.Cancelled;
+            Run(node, client, () => client.Cancelled > cancelled + 20);
+            Assert.True(log.Options.SegmentBytes < SlotBytes);
+
+            _disk.CapacityBytes = long.MaxValue;
+            Run(node, client, () => log.Options.SegmentBytes == SlotBytes && client.Created > 1_500);
+            Assert.Equal(0, client.RefusedOther);
+        }
+
+        ShouldBeThereAfterALossOfPower(long.MaxValue / 2);
+    }
+
+    [Fact]
+    public void A_small_log_gets_its_full_size_at_the_start_of_a_node_that_may_have_peers()
+    {
+        using (var alone = new DiskNode(_directory, life: 1, _disk, new DiskNodeOptions { LogGrows = true }))
+        {
+            alone.RunUntil(alone.IsReady);
+        }
+
+        _disk.CapacityBytes = _disk.UsedBytes + SlotBytes;
+        Assert.Throws<DiskFullException>(() => new DiskNode(_directory, life: 2, _disk));
+
+        _disk.CapacityBytes = long.MaxValue;
+        using var node = new DiskNode(_directory, life: 3, _disk);
+        Assert.Equal(SlotBytes, node.Core.Engine.Log.Options.SegmentBytes);
+        node.RunUntil(node.IsReady);
     }
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);

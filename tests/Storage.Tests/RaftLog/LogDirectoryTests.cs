@@ -1,6 +1,7 @@
 using TimeMachine.Core.Log;
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
+using TimeMachine.Storage.Files;
 using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Storage.Tests.RaftLog;
@@ -56,6 +57,42 @@ public sealed class LogDirectoryTests
 
         Assert.Equal([Path + "/00000.log"], files.Files(Path));
     }
+
+    [Fact]
+    public void A_growth_that_finds_no_room_returns_the_room_that_it_took()
+    {
+        var files = new SimFileSystem { CapacityBytes = 40 * 1024 };
+        using var directory = LogDirectory.Open(files, Path, Options.SegmentBytes);
+        Assert.True(directory.TryPrepare(0) && directory.TryPrepare(1));
+
+        Assert.False(directory.TryResize(24 * 1024));
+
+        Assert.True(directory.TryPrepare(2));
+        Assert.Equal([8, 8, 8], KibOfSlots(files));
+    }
+
+    [Fact]
+    public void A_growth_is_durable_and_leaves_a_truncated_slot_as_it_is()
+    {
+        var draw = new SplitMix64(1);
+        var files = new SimFileSystem();
+        using (var directory = LogDirectory.Open(files, Path, Options.SegmentBytes))
+        {
+            Assert.True(directory.TryPrepare(0) && directory.TryPrepare(1));
+            using var truncated = files.Open(Path + "/00001.log", FileOpening.ReadWrite);
+            truncated.SetLength(4 * 1024);
+            truncated.Sync();
+
+            Assert.True(directory.TryResize(24 * 1024) && directory.TryPrepare(2));
+        }
+
+        files.Kill();
+        files.Restart(CrashKind.DropAll, ref draw);
+        Assert.Equal([24, 4, 24], KibOfSlots(files));
+    }
+
+    private static IEnumerable<int> KibOfSlots(SimFileSystem files) =>
+        files.Files(Path).Order(StringComparer.Ordinal).Select(file => files.Content(file).Length / 1024);
 
     /// <summary>Writes entries and syncs all but the last.</summary>
     private static int WriteEntries(SimFileSystem files, int count)

@@ -12,8 +12,11 @@ internal sealed class FoundSegment
 
     public required LogPosition Previous { get; init; }
 
-    /// <summary>Whether the file has its full size.</summary>
-    public required bool IsWhole { get; init; }
+    /// <summary>The size that the segment's header states; null if that header is lost.</summary>
+    public required int? StatedBytes { get; init; }
+
+    /// <summary>Whether the file is at least as large as the segment.</summary>
+    public bool IsWhole { get; set; }
 
     /// <summary>The upper bound for batches: the end that the next segment records, or else the file's end.</summary>
     public int Limit { get; set; }

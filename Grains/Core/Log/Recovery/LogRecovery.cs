@@ -35,7 +35,7 @@ public static class LogRecovery
         var plan = RecoveryPlan.Of(options, scan);
         var replay = RecoveryReplay.Of(plan);
         var groups = replay.Finish(checkpoints);
-        var log = new NodeLog(options);
+        var log = new NodeLog(options, scan.SegmentBytes);
         log.Restore(new RestorePoint(images, plan, scan.HighestEpoch, now), replay);
         log.RaiseLevel(scan.Level);
         return new LogRecoveryResult

@@ -1,3 +1,5 @@
+using System.Linq;
+
 namespace TimeMachine.Core.Log;
 
 /// <summary>The first pass of recovery: finds the segments in the slots and links them into a chain.</summary>
@@ -22,6 +24,9 @@ internal sealed class LogScan
 
     public int ForeignCount { get; private set; }
 
+    /// <summary>The size to which the slots have grown, or else that of a new log.</summary>
+    public int SegmentBytes { get; private set; }
+
     /// <summary>The linked segments that end with the newest one, oldest first.</summary>
     public List<FoundSegment> Chain { get; } = [];
 
@@ -36,6 +41,7 @@ internal sealed class LogScan
             scan.Look(image);
         }
 
+        scan.Measure(images);
         scan.Link();
         return scan;
     }
@@ -65,7 +71,7 @@ internal sealed class LogScan
             // A misdirected write may have replaced only the header.
             Add(image.Slot, bytes, newestBatch.Epoch, newestBatch.Previous);
         }
-        else if (header.SegmentBytes != _options.SegmentBytes)
+        else if (!IsPossible(header.SegmentBytes))
         {
             Status = LogRecoveryStatus.SegmentBytesMismatch;
         }
@@ -77,7 +83,7 @@ internal sealed class LogScan
         else
         {
             NoteOwn(header.Epoch);
-            Add(image.Slot, bytes, header.Epoch, header.Previous);
+            Add(image.Slot, bytes, header.Epoch, header.Previous, header.SegmentBytes);
         }
     }
 
@@ -114,7 +120,7 @@ internal sealed class LogScan
         return newest;
     }
 
-    private void Add(int slot, ReadOnlyMemory<byte> bytes, uint epoch, LogPosition previous)
+    private void Add(int slot, ReadOnlyMemory<byte> bytes, uint epoch, LogPosition previous, int? statedBytes = null)
     {
         if (epoch == 0)
         {
@@ -127,9 +133,36 @@ internal sealed class LogScan
             Bytes = bytes,
             Epoch = epoch,
             Previous = previous,
-            IsWhole = bytes.Length == _options.SegmentBytes,
+            StatedBytes = statedBytes,
             Limit = bytes.Length,
         };
+    }
+
+    private bool IsPossible(int segmentBytes) =>
+        segmentBytes > 0 && _options.SegmentBytesWithin(segmentBytes) == segmentBytes;
+
+    // A file may be longer than its header states, because it has grown since. If a header is lost, the log may have
+    // grown just before that segment, so the length of its file counts.
+    private void Measure(IReadOnlyList<SegmentImage> images)
+    {
+        var statedBytes = _byEpoch.Values.Max(static found => found.StatedBytes) ?? SegmentBytesWithoutHeaders(images);
+        SegmentBytes = statedBytes;
+        foreach (var found in _byEpoch.Values)
+        {
+            found.IsWhole = found.Bytes.Length >= (found.StatedBytes ?? statedBytes);
+            SegmentBytes = Math.Max(SegmentBytes, found.StatedBytes ?? _options.SegmentBytesWithin(found.Bytes.Length));
+        }
+    }
+
+    private int SegmentBytesWithoutHeaders(IReadOnlyList<SegmentImage> images)
+    {
+        if (_byEpoch.Count == 0)
+        {
+            return _options.NewSegmentBytes;
+        }
+
+        var longest = images.Max(static image => image.Bytes.Length);
+        return IsPossible(longest) ? longest : _options.SegmentBytes;
     }
 
     private void Link()

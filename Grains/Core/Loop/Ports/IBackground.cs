@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Loop;
 /// submitted; only checkpoints may overlap.</summary>
 public enum BackgroundKind
 {
-    /// <summary>Writes arriving snapshots and deletes rows that are no longer needed.</summary>
+    /// <summary>Writes arriving snapshots, deletes rows that are no longer needed, and extends the log.</summary>
     Snapshots = 1,
 
     /// <summary>Makes checkpoints durable.</summary>

@@ -7,6 +7,9 @@ public sealed record LoopPorts
 
     public required INodeDisk Disk { get; init; }
 
+    /// <summary>Null for a disk whose log always has its full size.</summary>
+    public IGrowingDisk? Growth { get; init; }
+
     public required IRowDisk Rows { get; init; }
 
     /// <summary>Null if the node's files are only in memory. It then runs no scrubs and no erasures.</summary>

@@ -1,0 +1,167 @@
+using TimeMachine.Core.Log;
+
+namespace TimeMachine.Core.Tests.Log;
+
+public sealed class NodeLogGrowthTests
+{
+    private const int Kib = 1024;
+    private static readonly GroupId One = new(1);
+    private readonly LogWorld _world = new(LogWorld.GrowingOptions);
+
+    public NodeLogGrowthTests()
+    {
+        _world.Start(One);
+        _world.HardState(One, 1, 1, 0);
+        _world.Turn();
+    }
+
+    private NodeLog Log => _world.Log;
+
+    [Fact]
+    public void A_light_load_keeps_the_log_small_however_long_it_lasts()
+    {
+        Log.JobCount = 32;
+        for (var count = 0; count < 500; count++)
+        {
+            Append(bytes: 300);
+            _world.Checkpoint(One, Log.LastAppended(One));
+            Assert.False(_world.Grow());
+        }
+
+        Assert.InRange(_world.Disk.Images().Sum(image => image.Bytes.Length), 4 * 8 * Kib, 6 * 8 * Kib);
+    }
+
+    [Theory]
+    [InlineData(33, 24)]
+    [InlineData(97, 72)]
+    [InlineData(1_000_000, 96)]
+    public void The_reserve_grows_with_the_unfinished_jobs(int jobCount, int segmentKib)
+    {
+        Log.JobCount = jobCount;
+
+        Assert.True(_world.Grow());
+
+        Assert.Equal(segmentKib * Kib, Log.Options.SegmentBytes);
+        Assert.Equal(2 * segmentKib * Kib, Log.Options.ReserveBytes);
+        Assert.False(_world.Grow());
+    }
+
+    [Fact]
+    public void Live_entries_of_more_than_four_slots_make_the_log_grow()
+    {
+        while (Log.TotalLagBytes <= 4 * 8 * Kib)
+        {
+            Assert.False(_world.Grow());
+            Append(bytes: 2_000);
+        }
+
+        Assert.True(_world.Grow());
+        Assert.Equal(24 * Kib, Log.Options.SegmentBytes);
+    }
+
+    [Fact]
+    public void An_entry_that_is_too_large_fits_after_the_growth_that_it_causes()
+    {
+        Assert.False(Log.TryFit(50 * Kib));
+        Assert.True(_world.Grow());
+        Assert.True(Log.TryFit(50 * Kib));
+
+        Append(bytes: 50 * Kib);
+        _world.Recover();
+
+        Assert.Equal(72 * Kib, Log.Options.SegmentBytes);
+        _world.Model.ShouldBe(_world.Recovered, _world.Model);
+    }
+
+    [Fact]
+    public void No_slot_is_allocated_while_the_others_grow()
+    {
+        Log.JobCount = 33;
+        Assert.True(Log.TryTakeGrowth(_world.Now, out _));
+
+        Append(bytes: 5_000);
+        Append(bytes: 5_000);
+
+        Assert.Equal(4, _world.Disk.SlotCount);
+    }
+
+    [Fact]
+    public void A_log_that_cannot_grow_refuses_new_work_while_it_needs_to()
+    {
+        Log.JobCount = 33;
+        Assert.True(Log.TryTakeGrowth(_world.Now, out _));
+        Assert.False(Log.IsAtReserve);
+
+        Log.OnGrown(succeeded: false, _world.Now);
+
+        Assert.True(Log.IsAtReserve);
+        Assert.False(Log.TryTakeGrowth(_world.Now + 999, out _));
+        Append(bytes: 100);
+        Log.JobCount = 32;
+        Assert.False(Log.IsAtReserve);
+    }
+
+    [Fact]
+    public void The_first_larger_segment_keeps_its_size_and_its_entries_without_its_header()
+    {
+        var slot = BeginLargerSegment();
+        _world.Disk.Flip(slot, offset: 24, mask: 1);
+
+        _world.Recover();
+
+        Assert.Equal(24 * Kib, Log.Options.SegmentBytes);
+        _world.Model.ShouldBe(_world.Recovered, _world.Model);
+    }
+
+    [Fact]
+    public void A_segment_that_is_truncated_to_the_previous_size_is_damaged()
+    {
+        var slot = BeginLargerSegment();
+        _world.Disk.Resize(slot, 8 * Kib);
+
+        _world.Recover();
+
+        Assert.True(_world.Recovered.IsFramingLost);
+    }
+
+    [Fact]
+    public void A_log_of_full_size_stays_as_it_is()
+    {
+        var world = new LogWorld(LogWorld.GrowingOptions with { GrowsWithLoad = false });
+        world.Start(One);
+        world.Turn();
+
+        var log = LogRecovery.Recover(LogWorld.GrowingOptions, world.Disk.Images(), world.Now).Log!;
+
+        Assert.Equal(LogWorld.GrowingOptions, log.Options);
+    }
+
+    [Fact]
+    public void No_step_of_the_growth_is_mistaken_for_a_changed_setting()
+    {
+        var world = new LogWorld(new LogOptions { SegmentBytes = 1 << 20, ReserveBytes = 0 });
+        world.Start(One);
+        world.Turn();
+        var raised = world.Options with { SegmentBytes = 16 << 20, GrowsWithLoad = true };
+
+        var result = LogRecovery.Recover(raised, world.Disk.Images(), world.Now);
+
+        Assert.Equal(LogRecoveryStatus.SegmentBytesMismatch, result.Status);
+    }
+
+    /// <summary>Returns the slot of a segment whose entries reach beyond the first size.</summary>
+    private int BeginLargerSegment()
+    {
+        Log.JobCount = 33;
+        _world.Grow();
+        Append(bytes: 10 * Kib);
+        return Append(bytes: 100).Slot;
+    }
+
+    private LogBatch Append(int bytes)
+    {
+        var index = Log.LastAppended(One).Value + 1;
+        Assert.Equal(LogAppendStatus.Appended, _world.Append(One, index, 1, 2, new byte[bytes]));
+        return _world.Turn()!;
+    }
+}
