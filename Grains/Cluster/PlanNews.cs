@@ -24,6 +24,9 @@ internal sealed class PlanNews
         }
     }
 
+    /// <summary>Returns whether a newer revision than this one was announced.</summary>
+    public bool HasNewer(int revision) => Volatile.Read(ref _announced) > revision;
+
     /// <summary>Called when a check has found this revision in a healthy database.</summary>
     public void OnChecked(int revision)
     {

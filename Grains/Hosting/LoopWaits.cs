@@ -23,6 +23,13 @@ internal static class LoopWaits
         });
     }
 
+    /// <summary>Waits until the time limit is over, or <paramref name="hasNews"/> returns true.</summary>
+    public static Task WaitForNewsAsync(this NodeHost host, TimeSpan limit, Func<bool> hasNews)
+    {
+        var isOver = host.StartTimeLimit(limit, CancellationToken.None);
+        return host.AskLoopAsync(_ => hasNews() || isOver(), until: static hasEnded => hasEnded);
+    }
+
     /// <summary>Waits until this node leads the system group and its routes are not at the given revision, and returns
     /// them.</summary>
     public static async Task<RouteTable> WaitForLedRoutesAsync(this NodeHost host, CommandNumber? known) =>

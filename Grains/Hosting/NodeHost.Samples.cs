@@ -10,19 +10,39 @@ public sealed partial class NodeHost
     /// <summary>Takes a sample, and resets the counts of undelivered jobs.</summary>
     /// <param name="troubled">The routes that have failed before.</param>
     /// <param name="databases">The databases with separate metrics: each name as text and in UTF-8.</param>
-    /// <returns>Why the node is not ready (or empty), its metrics, and its keys (null if never confirmed).</returns>
-    internal Task<(string NotReady, NodeFigures Figures, KeyCopy? Keys)> SampleAsync(
-        IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
-    {
-        // This is earlier than the sample, which only shortens the time for which the keys are trusted.
-        var askedAt = _time.GetTimestamp();
-        return AskLoopAsync(
-            loop => (OwnReadiness.ReasonOf(loop), FiguresOf(loop, troubled, databases), KeyCopy.Of(loop, askedAt)));
-    }
+    internal Task<NodeSample> SampleAsync(
+        IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases) =>
+        AskLoopAsync(loop => SampleOf(loop, troubled, databases));
+
+    /// <summary>Samples a node without troubled routes in the turns that it runs anyway, and returns the first sample
+    /// that is needed. The functions run on the node's thread, so they must not block.</summary>
+    /// <param name="databases">As for <see cref="SampleAsync"/>.</param>
+    /// <param name="isDue">Called after each turn. Returns whether to take a sample.</param>
+    /// <param name="isNeeded">Called with each sample.</param>
+    internal async Task<NodeSample> WaitForSampleAsync(
+        IReadOnlyList<KeyValuePair<string, byte[]>> databases, Func<bool> isDue, Func<NodeSample, bool> isNeeded) =>
+        (await AskLoopAsync(
+            loop => isDue() ? SampleOf(loop, troubled: [], databases) : null,
+            until: sample => sample is not null && isNeeded(sample)))!;
 
     /// <inheritdoc cref="OwnReadiness.VotingGroupsOf"/>
     internal Task<(HashSet<GroupId> Voting, MonoMs Now)> ReadVotingAsync() =>
         AskLoopAsync(static loop => (OwnReadiness.VotingGroupsOf(loop), loop.Now));
+
+    private NodeSample SampleOf(
+        NodeLoop loop, IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)
+    {
+        // This is earlier than the sample, which only shortens the time for which the keys are trusted.
+        var sampledAt = _time.GetTimestamp();
+        return new NodeSample
+        {
+            NotReady = OwnReadiness.ReasonOf(loop),
+            Figures = FiguresOf(loop, troubled, databases),
+            Keys = KeyCopy.Of(loop, sampledAt),
+            RouteRevision = loop.Core.Routes.Revision,
+            WallOffsetMs = loop.Core.Clock.Wall(default).Value,
+        };
+    }
 
     private static NodeFigures FiguresOf(
         NodeLoop loop, IReadOnlyList<RouteKey> troubled, IReadOnlyList<KeyValuePair<string, byte[]>> databases)

@@ -22,7 +22,9 @@ internal sealed partial class KeeperLoop(
     ILogger<KeeperLoop> log) : IBackgroundLoop
 {
     private const int OrdersAtOnceMax = 16;
-    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(Keeper.RestMsMax);
+
+    private readonly TimeSpan _restMax =
+        options.Use == NodeUse.Cluster ? TimeSpan.FromMilliseconds(Keeper.RestMsMax) : LoneRest.TimeMax;
 
     private readonly KeeperLog _log = new(time, log);
     private readonly Keeper _keeper =
@@ -39,7 +41,7 @@ internal sealed partial class KeeperLoop(
 
             // Both waits start together, so that a change during the pause is noticed too.
             var rest = isLeading && _keeper.MayRest
-                ? host.WaitWhileQuietAsync(RestMax, () => ReadVersions() != before)
+                ? host.WaitWhileQuietAsync(_restMax, () => ReadVersions() != before)
                 : Task.CompletedTask;
             await Task.Delay(pace.PauseOf(pause), time, stopping);
             await rest.WaitAsync(stopping);

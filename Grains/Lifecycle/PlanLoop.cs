@@ -6,6 +6,8 @@ using TimeMachine.Grains.Routing;
 namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>Reads the plan within a second of a change, and passes it to the links and the router.</summary>
+/// <remarks>A node that runs alone makes all changes itself, so it misses no announcement, and needs no timer.
+/// </remarks>
 internal sealed class PlanLoop(
     LocalNode local,
     PlanClient plans,
@@ -13,6 +15,8 @@ internal sealed class PlanLoop(
     LocalRouter router,
     NodeExit exit,
     StartingPace pace,
+    Readiness readiness,
+    NodeServiceOptions options,
     TimeProvider time) : IBackgroundLoop
 {
     private static readonly TimeSpan Every = TimeSpan.FromSeconds(1);
@@ -23,6 +27,13 @@ internal sealed class PlanLoop(
         while (await timer.WaitForNextTickAsync(stopping))
         {
             var used = local.Plan!;
+            if (options.Use != NodeUse.Cluster && readiness.IsReady(out _))
+            {
+                timer.Period = Timeout.InfiniteTimeSpan;
+                await host.WaitForNewsAsync(LoneRest.TimeMax, () => local.PlanNews.HasNewer(used.Revision))
+                    .WaitAsync(stopping);
+            }
+
             if (!local.PlanNews.TrySkip(used.Revision))
             {
                 await plans.RefreshAsync(Adopt, stopping);

@@ -44,9 +44,12 @@ internal sealed class Readiness(TimeProvider time)
     /// <summary>Notes why the node is not ready. An empty reason means that it is, for the next two seconds.</summary>
     public void Note(string reason)
     {
-        Volatile.Write(ref _notedAt, time.GetTimestamp());
+        NoteTurn();
         _notReady = reason;
     }
+
+    /// <summary>Notes that the node's thread responds. The last reason then holds for another two seconds.</summary>
+    public void NoteTurn() => Volatile.Write(ref _notedAt, time.GetTimestamp());
 
     /// <summary>Notes how far the node is from having its share of the data; empty if it has it.</summary>
     public void NoteFilling(string progress) => _notFilled = progress;

@@ -10,7 +10,8 @@ using TimeMachine.Grains.TimeZones;
 namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>Samples the node's readiness, feature level, keys and metrics twice a second. While the node is
-/// drained, it also hands over the groups that it leads.</summary>
+/// drained, it also hands over the groups that it leads. An idle node that runs alone has a <see cref="LoneRest"/>.
+/// </summary>
 internal sealed partial class SampleLoop(
     LocalNode local,
     Readiness readiness,
@@ -19,6 +20,7 @@ internal sealed partial class SampleLoop(
     LocalAttempts attempts,
     NodeExit exit,
     StartingPace pace,
+    NodeServiceOptions options,
     TimeZoneData zones,
     TimeProvider time,
     ILogger<SampleLoop> log) : IBackgroundLoop
@@ -36,26 +38,46 @@ internal sealed partial class SampleLoop(
 
         using var timer = new PeriodicTimer(Every, time);
         var isLeaving = false;
+        NodeSample? sample = null;
         do
         {
-            timer.UsePeriod(pace.PauseOf(Every));
             if (isLeaving || readiness.IsLeaving)
             {
                 isLeaving = await host.FollowDrainAsync(() => readiness.IsLeaving).WaitAsync(stopping);
             }
 
-            var (reason, figures, keyCopy) = await host.SampleAsync(_troubles.Routes, metrics.Routes.Databases)
-                .WaitAsync(stopping);
-            keys.Update(keyCopy);
-            exit.EndIfTooOld(figures.LevelMissing);
-            attempts.Note(host, figures, isReady: reason.Length == 0);
-            readiness.Note(Explain(reason));
-            metrics.Show(figures with { IsReady = readiness.IsReady(out _) }, host.Routes);
-            _troubles.Look(figures);
-            _clockSteps.Look();
-            Array.ForEach(figures.ScheduleEvents, LogSchedule);
+            if (sample is not null && MayRestAfter(sample))
+            {
+                timer.Period = Timeout.InfiniteTimeSpan;
+                var rest = new LoneRest(sample, readiness, keys, metrics, time);
+                sample = await host.WaitForSampleAsync(metrics.Routes.Databases, rest.OnTurn, rest.EndsWith)
+                    .WaitAsync(stopping);
+            }
+            else
+            {
+                sample = await host.SampleAsync(_troubles.Routes, metrics.Routes.Databases).WaitAsync(stopping);
+            }
+
+            Publish(host, sample);
+            timer.UsePeriod(pace.PauseOf(Every));
         }
         while (await timer.WaitForNextTickAsync(stopping));
+    }
+
+    private bool MayRestAfter(NodeSample sample) =>
+        options.Use != NodeUse.Cluster && sample.IsCalm && _troubles.Routes.Count == 0 && readiness.IsReady(out _);
+
+    private void Publish(NodeHost host, NodeSample sample)
+    {
+        var figures = sample.Figures;
+        keys.Update(sample.Keys);
+        exit.EndIfTooOld(figures.LevelMissing);
+        attempts.Note(host, figures, isReady: sample.NotReady.Length == 0);
+        readiness.Note(Explain(sample.NotReady));
+        metrics.Show(figures with { IsReady = readiness.IsReady(out _) }, host.Routes);
+        _troubles.Look(figures);
+        _clockSteps.Look();
+        Array.ForEach(figures.ScheduleEvents, LogSchedule);
     }
 
     /// <summary>Returns the cause of the node's own reason, if the plan shows one.</summary>

@@ -108,6 +108,9 @@ internal sealed class NodeMetrics
         Routes.Show(figures, routes);
     }
 
+    /// <summary>Publishes a sample that shows the same as the last one for each route. It never blocks.</summary>
+    public void Refresh(NodeFigures figures) => _figures = figures;
+
     /// <summary>Records an attempt's lateness, which is negative if this clock lags the cluster's.</summary>
     public void OnBegun(long latenessMs) => _lateness.Record(latenessMs / MsPerSecond);
 

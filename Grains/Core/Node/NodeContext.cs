@@ -88,4 +88,8 @@ internal sealed class NodeContext
 
     /// <summary>Draws the random number that a command carries.</summary>
     public ulong NextSalt() => _salts.Next();
+
+    /// <summary>Returns the deadline of a regular check that no job waits for. A node without peers does not wake for
+    /// it: the check runs in the next turn, which is at most a second later.</summary>
+    public MonoMs CheckDeadline(MonoMs dueAt) => Engine.HasPeers ? dueAt : MonoMs.Never;
 }

@@ -32,7 +32,7 @@ internal sealed class BlockedLanes(NodeContext node) : VNodeDuty<BlockedLanes.Pa
         }
     }
 
-    public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(base.NextDeadline(now), _nextAt);
+    public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(base.NextDeadline(now), Node.CheckDeadline(_nextAt));
 
     public override void Advance(MonoMs now, NodeOutput output)
     {

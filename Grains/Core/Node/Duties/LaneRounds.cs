@@ -18,7 +18,8 @@ internal sealed class LaneRounds(NodeContext node) : VNodeDuty<LaneRounds.LedLan
 
     private MonoMs _clockCheckAt = MonoMs.Never;
 
-    public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(base.NextDeadline(now), _clockCheckAt);
+    public override MonoMs NextDeadline(MonoMs now) =>
+        MonoMs.Min(base.NextDeadline(now), Node.CheckDeadline(_clockCheckAt));
 
     public override void Advance(MonoMs now, NodeOutput output)
     {

@@ -17,9 +17,6 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// </summary>
     private const int StepMs = 48;
 
-    /// <summary>The longest sleep of a vnode with schedules, in ms. The due clock may jump meanwhile.</summary>
-    private const int SleepMsMax = 4 * StepMs;
-
     /// <summary>A command is small, but its job has a copy of the meta. This bounds what a round writes.</summary>
     private const int MetaBytesMax = 1024 * 1024;
 
@@ -86,12 +83,15 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         return isIdle;
     }
 
-    /// <summary>Returns when to call <see cref="Plan"/>, given the present time on both clocks.</summary>
+    /// <summary>Returns when to call <see cref="Plan"/>, given the present time on both clocks. The due clock may
+    /// step, so ask again regularly.</summary>
     public MonoMs NextRound(MonoMs now, UnixMs time)
     {
         _wakeSeen = vnode.NextWake;
-        var untilMs = _wakeSeen is { } wake ? ((wake.Value + StepMs - 1) / StepMs * StepMs) - time.Value : SleepMsMax;
-        var at = MonoMs.Min(now + Math.Clamp(untilMs, 0, SleepMsMax), NeedsRetime ? _nextRetime : MonoMs.Never);
+        var wakeAt = _wakeSeen is { } wake
+            ? now + Math.Max(0, ((wake.Value + StepMs - 1) / StepMs * StepMs) - time.Value)
+            : MonoMs.Never;
+        var at = MonoMs.Min(wakeAt, NeedsRetime ? _nextRetime : MonoMs.Never);
         var earliest = MustHerdWait ? _plannedAt + PassingMs : _retryAt;
         return MonoMs.Max(at, earliest);
     }

@@ -20,18 +20,23 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
     /// <summary>This much meta counts as one more schedule of the turn.</summary>
     private const int BytesPerSchedule = 16 * 1024;
 
+    /// <summary>How often sleeping vnodes read the due clock again, in ms. It may have stepped.</summary>
+    private const int ClockCheckEveryMs = 192;
+
     private readonly SchedulePlanner _planner = new(node.Options.TimeZones);
     private readonly RecentCommands _uncommitted = new();
 
     private MonoMs _nextRoundAt = MonoMs.Never;
+    private MonoMs _clockCheckAt = MonoMs.Never;
     private int _firstPlanned;
     private int _schedulesLeft;
     private CommandNumber _routesSeen;
 
     /// <summary>A change of the routes may resume suspended schedules.</summary>
-    public override bool HasWork(MonoMs now) => _nextRoundAt <= now || _routesSeen != Node.Routes.Revision;
+    public override bool HasWork(MonoMs now) =>
+        _nextRoundAt <= now || _clockCheckAt <= now || _routesSeen != Node.Routes.Revision;
 
-    public override MonoMs NextDeadline(MonoMs now) => _nextRoundAt;
+    public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(_nextRoundAt, Node.CheckDeadline(_clockCheckAt));
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
@@ -41,6 +46,7 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
         }
 
         _nextRoundAt = MonoMs.Never;
+        _clockCheckAt = MonoMs.Never;
         _routesSeen = Node.Routes.Revision;
         _schedulesLeft = SchedulesPerTurn;
         var first = _firstPlanned;
@@ -105,6 +111,7 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
     {
         var next = RunRound(led, now, output);
         _nextRoundAt = MonoMs.Min(_nextRoundAt, next);
+        _clockCheckAt = now + ClockCheckEveryMs;
     }
 
     protected override void OnAnswer(LedSchedules led, in JobAnswer answer, MonoMs proposedAt, MonoMs now)

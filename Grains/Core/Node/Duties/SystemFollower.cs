@@ -8,15 +8,14 @@ namespace TimeMachine.Core.Node;
 /// asks the leader to confirm the routes and renew its permits.</summary>
 internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Duty
 {
-    /// <summary>How long a regular request of a node without peers may wait for a turn that happens anyway. The permit
-    /// is still renewed before it ends.</summary>
-    private const int LoneSlackMs = 600;
-
     private readonly ByteWriter _writer = new();
     private NodeId? _granter;
 
-    public override MonoMs NextDeadline(MonoMs now) =>
-        node.Gate.NextDeadline(now) + (node.Gate.IsResting && !node.Engine.HasPeers ? LoneSlackMs : 0);
+    /// <summary>A node without peers renews a permit without shares in a turn that happens anyway, or else when the
+    /// permit ends. Its routes then stay confirmed for another second.</summary>
+    public override MonoMs NextDeadline(MonoMs now) => node.Gate.IsResting && !node.Engine.HasPeers
+        ? node.Gate.ConfirmedBy + PermitTiming.PermitMs
+        : node.Gate.NextDeadline(now);
 
     public override void Advance(MonoMs now, NodeOutput output)
     {

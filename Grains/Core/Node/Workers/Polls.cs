@@ -41,7 +41,7 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
     public override bool HasWork(MonoMs now) => _news.Count > 0 || post.OwnSupplies.Count > 0;
 
     public override MonoMs NextDeadline(MonoMs now) => _routes.Count == 0 ? MonoMs.Never : MonoMs.Min(
-        MonoMs.Min(_watchAt, _watches.NextDeadline),
+        MonoMs.Min(node.CheckDeadline(_watchAt), _watches.NextDeadline),
         MonoMs.Min(_waiting.NextDeadline, Brief.NextDeadline),
         _grants.NextDeadline,
         MonoMs.Min(FirstOf(_bufferEnds), FirstOf(_gathering)));

@@ -1,0 +1,39 @@
+using TimeMachine.Grains.Hosting;
+using TimeMachine.Grains.Metrics;
+
+namespace TimeMachine.Grains.Lifecycle;
+
+/// <summary>The time in which an idle node that runs alone wakes no other thread for its samples. The node's thread
+/// takes them in the turns that it runs anyway, and keeps readiness, keys and the node's gauges fresh. The rest ends
+/// with a sample that needs logs or locks, because that thread must not wait for them.</summary>
+internal sealed class LoneRest(
+    NodeSample published, Readiness readiness, TrustedKeys keys, NodeMetrics metrics, TimeProvider time)
+{
+    /// <summary>Each resting loop runs at least this often.</summary>
+    public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan SampleEvery = TimeSpan.FromMilliseconds(500);
+    private readonly long _begunAt = time.GetTimestamp();
+    private long? _sampledAt;
+
+    /// <summary>Notes that the node's thread responds, and returns whether a sample is due.</summary>
+    public bool OnTurn()
+    {
+        readiness.NoteTurn();
+        return _sampledAt is not { } sampledAt || time.GetElapsedTime(sampledAt) >= SampleEvery;
+    }
+
+    /// <summary>Returns whether the sample ends the rest. Otherwise it publishes it.</summary>
+    public bool EndsWith(NodeSample sample)
+    {
+        if (!sample.Repeats(published) || !readiness.IsReady(out _) || time.GetElapsedTime(_begunAt) >= TimeMax)
+        {
+            return true;
+        }
+
+        _sampledAt = time.GetTimestamp();
+        keys.Update(sample.Keys);
+        metrics.Refresh(sample.Figures with { IsReady = true });
+        return false;
+    }
+}
