@@ -101,7 +101,7 @@ public sealed partial class MultiRaft
         }
 
         _quiet.Tick(_linkOrder, now);
-        var earliest = now + _options.Raft.ElectionMaxMs;
+        var earliest = now + (HasPeers ? _options.Raft.ElectionMaxMs : LonePauseMsMax);
         foreach (var slot in _quiet.Awake)
         {
             if (slot.Core.NextDeadline <= now)

@@ -33,7 +33,7 @@ public sealed partial class RouteGate
     public MonoMs GranterSince { get; private set; }
 
     /// <summary>Whether the next request only renews the confirmation. No call or share then depends on it.</summary>
-    public bool IsResting => _hasSent && !_isUrgent && _shared.Count == 0 && ConfirmedRequest == _sequence;
+    public bool IsResting => _hasSent && !_isUrgent && _shared.Count == 0 && LatestConfirmedRequest() == _sequence;
 
     /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>
     public bool IsConfirmed(MonoMs now)

@@ -13,7 +13,7 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
 
     /// <summary>A node without peers renews a permit without shares in a turn that happens anyway, or else when the
     /// permit ends. Its routes then stay confirmed for another second.</summary>
-    public override MonoMs NextDeadline(MonoMs now) => node.Gate.IsResting && !node.Engine.HasPeers
+    public override MonoMs NextDeadline(MonoMs now) => !node.Engine.HasPeers && node.Gate.IsResting
         ? node.Gate.ConfirmedBy + PermitTiming.PermitMs
         : node.Gate.NextDeadline(now);
 
