@@ -26,6 +26,9 @@ public sealed partial class NodeLog
 
     private bool LacksRoomToGrow => _growthFailedAt is not null && IsGrowthDue;
 
+    // A repair can correct a flipped bit until its segment is recycled, and a small log would do that at once.
+    private bool KeepsDamage => IsSmall && _hasSeenDamage && _ordered.Exists(static log => log.IsDamaged);
+
     // On a disk without room to grow, a small slot may still fit.
     private bool IsGrowthNext => _growingTo is not null || (_growthFailedAt is null && IsGrowthDue);
 

@@ -141,7 +141,8 @@ public sealed partial class NodeLog
     {
         var bytesBehind = (_segments.Count - 1) * (long)_options.SegmentBytes;
         return (bytesBehind >= _options.RetainBytes || now - _segments[0].WrittenAt >= _options.RetainMs)
-            && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasLiveEntries(_segments[0]));
+            && (bytesBehind / LiveRetentionFactor >= _options.RetainBytes || !HasLiveEntries(_segments[0]))
+            && !KeepsDamage;
     }
 
     // An estimate: it assumes that each group's entries are stored in index order.

@@ -125,6 +125,25 @@ public sealed class NodeLogGrowthTests
     }
 
     [Fact]
+    public void A_small_log_keeps_a_damaged_entry_for_a_repair()
+    {
+        Append(bytes: 100);
+        Assert.True(Log.TryLocate(One, new LogIndex(1), out var entry));
+        Append(bytes: 100);
+        _world.Disk.Flip(entry.Slot, entry.Offset + LogFormat.RecordHeaderBytes, mask: 1);
+        _world.Recover();
+
+        for (var turn = 0; turn < 10; turn++)
+        {
+            _world.Now += _world.Options.RetainMs;
+            _world.Turn();
+        }
+
+        Assert.True(Log.IsDamaged(One));
+        Assert.Equal(entry.Epoch, Log.ListSynced()[0].Epoch);
+    }
+
+    [Fact]
     public void A_log_of_full_size_stays_as_it_is()
     {
         var world = new LogWorld(LogWorld.GrowingOptions with { GrowsWithLoad = false });
