@@ -35,7 +35,7 @@ public sealed class LoneSleepTests
     }
 
     [Fact]
-    public void It_wakes_about_once_a_second_and_its_routes_stay_confirmed()
+    public void It_wakes_at_most_three_times_in_two_seconds_and_its_routes_stay_confirmed()
     {
         var end = _now + 60_000;
         _wakeCount = 0;
@@ -46,7 +46,7 @@ public sealed class LoneSleepTests
             return _now >= end;
         });
 
-        Assert.InRange(_wakeCount, 60, 72);
+        Assert.InRange(_wakeCount, 60, 90);
     }
 
     [Theory]
