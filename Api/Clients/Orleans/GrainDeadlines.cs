@@ -67,37 +67,28 @@ public static class GrainDeadlines
     public static JobSearch JobsOfGrain(this GrainId grain) =>
         JobSearch.ByTag(GrainNames.GrainTag, GrainNames.TagOf($"{grain}"));
 
-    /// <summary>Only a replace returns the new version, but it is refused once an attempt has begun.</summary>
-    private static async Task SetAsync<T>(IGrainBase grain, T data, NewJobOptions options, CancellationToken token)
-    {
-        var job = grain.GrainContext.GrainId.JobFor(data);
-        await ChangeAsync<T>(grain, options.Id!, async jobs =>
-        {
-            var replace = RestReads.OrNullAsync(RequestError.TooLate, () => jobs.ReplaceAsync(job, options, token));
-            if (await replace.ConfigureAwait(false) is { } replaced)
-            {
-                return replaced;
-            }
-
-            await jobs.SetAsync(job, options, token).ConfigureAwait(false);
-            return null;
-        }).ConfigureAwait(false);
-    }
+    private static Task<JobChange?> SetAsync<T>(
+        IGrainBase grain, T data, NewJobOptions options, CancellationToken token) =>
+        ChangeAsync<T>(
+            grain, options.Id!, jobs => jobs.SetTimerAsync(grain.GrainContext.GrainId.JobFor(data), options, token));
 
     /// <summary>Runs a change in its turn. The change returns the waiting job, if it knows that.</summary>
     private static Task<JobChange?> ChangeAsync<T>(
-        IGrainBase grain, string id, Func<IJobScheduler, Task<JobChange?>> change)
+        IGrainBase grain, string id, Func<JobScheduler, Task<JobChange?>> change)
     {
         var services = grain.GrainContext.ActivationServices;
         var known = KnownDeadlines.Of(grain.GrainContext);
-        var collection = services.GetRequiredService<JobTypes>().Of<GrainJob<T>>().Collection;
+        var types = services.GetRequiredService<JobTypes>();
+        var jobs = new JobScheduler(
+            services.GetRequiredService<TimeMachineClient>(), types, services.GetRequiredService<JobSpecFactory>());
+        var collection = types.Of<GrainJob<T>>().Collection;
         return services.GetRequiredService<DeadlineTurns>().RunAsync(id, isChange: true, async () =>
         {
-            known.Forget(collection, id);
-            var waiting = await change(services.GetRequiredService<IJobScheduler>()).ConfigureAwait(false);
+            known?.Forget(collection, id);
+            var waiting = await change(jobs).ConfigureAwait(false);
             if (waiting is not null)
             {
-                known.Add(collection, waiting);
+                known?.Add(collection, waiting);
             }
 
             return waiting;

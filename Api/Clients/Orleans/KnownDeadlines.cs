@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Orleans.Concurrency;
 
 namespace TimeMachine.Orleans;
 
@@ -10,9 +11,11 @@ internal sealed class KnownDeadlines
     private readonly ConcurrentDictionary<(string Collection, string Id), long> _versions = new(1, 1);
 
     /// <summary>Call it in the grain's context.</summary>
-    public static KnownDeadlines Of(IGrainContext grain)
+    /// <returns>Null for a stateless worker, which has several activations at once.</returns>
+    public static KnownDeadlines? Of(IGrainContext grain)
     {
-        if (grain.GetComponent<KnownDeadlines>() is not { } known)
+        var known = grain.GetComponent<KnownDeadlines>();
+        if (known is null && grain.GrainInstance?.GetType().IsDefined(typeof(StatelessWorkerAttribute), true) == false)
         {
             known = new();
             grain.SetComponent(known);

@@ -27,7 +27,7 @@ internal sealed class ReplacedDeadlines(TimeMachineClient client, DeadlineTurns 
     /// <returns>The handler, which may still run. Null if the grain has asked for a change during the read.</returns>
     private async Task<Task?> TryBeginAsync(IIncomingGrainCallContext context, GrainJobAttempt attempt)
     {
-        if (KnownDeadlines.Of(context.TargetContext).TryTake(attempt)
+        if (KnownDeadlines.Of(context.TargetContext)?.TryTake(attempt) == true
             || await IsCurrentAsync(attempt).ConfigureAwait(true))
         {
             return turns.HasChange(attempt.JobId) ? null : context.Invoke();

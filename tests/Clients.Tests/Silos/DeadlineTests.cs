@@ -185,6 +185,25 @@ public sealed class DeadlineTests
     }
 
     [Fact]
+    public async Task A_frequent_move_names_its_version_so_that_it_can_be_repeated()
+    {
+        using var network = new FaultyNetwork();
+        await using var silos = await TwoSilos.StartAsync(network: network);
+        var hasVersion = false;
+        network.Before = request => Task.FromResult(hasVersion = request.Headers.Contains("If-Match"));
+
+        await silos.RunAsync("a", async grain =>
+        {
+            for (var bid = 1; bid <= 66; bid++)
+            {
+                await grain.SetJobAsync(new Close($"bid {bid}"), Hour);
+            }
+        });
+
+        Assert.True(hasVersion);
+    }
+
+    [Fact]
     public async Task A_type_that_cannot_be_a_deadline_is_refused_with_the_remedy()
     {
         await using var silos = await TwoSilos.StartAsync(builder => builder

@@ -203,7 +203,8 @@ public sealed class StoreCheckTests
                 return base.SendAsync(request, token);
             }
 
-            FailureCount++;
+            // Only the check reads the database, and it does so after its ping.
+            FailureCount += request.RequestUri!.AbsolutePath.StartsWith("/database/", StringComparison.Ordinal) ? 1 : 0;
             throw new HttpRequestException("The node is down.");
         }
     }

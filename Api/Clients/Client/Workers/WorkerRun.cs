@@ -135,7 +135,8 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             return;
         }
 
-        _threads.RaiseTo(worker.Options.Slots - _free.CurrentCount + pulled.Jobs.Count);
+        var busyCount = worker.Options.Slots - _free.CurrentCount + pulled.Jobs.Count;
+        _threads.RaiseTo(worker.Share.Slots is null ? busyCount : 0);
         var pulledAt = worker.Now;
         var jobs = pulled.Jobs.Select(job => new HeldJob(job, pulledAt, worker.Log)).ToList();
         var admitted = _process.Admit(worker, jobs);

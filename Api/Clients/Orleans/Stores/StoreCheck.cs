@@ -117,10 +117,12 @@ internal sealed partial class StoreCheck(
     private async Task<(string? Own, string? Other, bool IsStoreDown)> TryDescribeAsync(
         SiloAddress silo, LogLevel level, CancellationToken token)
     {
+        var hasResponded = false;
         try
         {
             // The other silo needs longer than this start to say that its store is down.
             await GetGrainService(silo).PingAsync().ConfigureAwait(false);
+            hasResponded = true;
             _hold.Begin(silo);
             var other = await GetGrainService(silo).DescribeStoreAsync().ConfigureAwait(false);
             return (await StoreService.DescribeAsync(client, token).ConfigureAwait(false), other, false);
@@ -130,7 +132,8 @@ internal sealed partial class StoreCheck(
 #pragma warning restore CA1031
         {
             LogUnknown(level, silo, error);
-            return (null, null, error is TimeMachineException { Error.IsTransient: true });
+            var isLate = error is TimeoutException or TimeMachineException { Error.IsTransient: true };
+            return (null, null, hasResponded && isLate);
         }
     }
 

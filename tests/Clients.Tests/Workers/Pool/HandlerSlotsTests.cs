@@ -1,8 +1,10 @@
 namespace TimeMachine.Clients.Tests.Workers.Pool;
 
-public sealed class HandlerSlotsTests
+public sealed class HandlerSlotsTests : IDisposable
 {
     private readonly HandlerSlots _slots = new(limit: 4);
+
+    public void Dispose() => _slots.Dispose();
 
     [Fact]
     public async Task A_free_slot_goes_to_the_worker_that_holds_the_fewest()

@@ -69,11 +69,19 @@ public sealed partial class JobsClient
     /// <remarks>During an attempt of the old job, it works like <see cref="DebounceAsync"/>, and fails with E005 only
     /// if the job has another route. A job that is set by its full id stays in its lane.</remarks>
     /// <exception cref="JsonException">The data is not JSON.</exception>
-    public Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default) =>
-        SetAsync(job, condition: null, cancellationToken);
+    public async Task<SetOutcome> SetAsync(JobSpec job, CancellationToken cancellationToken = default) =>
+        OutcomeOf(await SetAsync(job, condition: null, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Sets a timer. With a condition, it makes only one try.</summary>
-    internal async Task<SetOutcome> SetAsync(JobSpec job, ChangeOptions? condition, CancellationToken cancellationToken)
+    internal static SetOutcome OutcomeOf(JobChange? set) => set switch
+    {
+        null => SetOutcome.ReplacedWhileRunning,
+        { IsCreated: true } => SetOutcome.Created,
+        { EarlierAttempts: > 0 } => SetOutcome.ReplacedAfterAttempt,
+        _ => SetOutcome.Replaced,
+    };
+
+    /// <summary>Sets a timer, and returns null if the old job was running. With a condition, it tries once.</summary>
+    internal async Task<JobChange?> SetAsync(JobSpec job, ChangeOptions? condition, CancellationToken cancellationToken)
     {
         job = await WithStoredLaneAsync(job, cancellationToken).ConfigureAwait(false);
         var request = PutOf(job, null) with { IsSet = true };
@@ -83,17 +91,13 @@ public sealed partial class JobsClient
             try
             {
                 var options = condition ?? new() { IfVersion = version };
-                var put = await ChangeAsync(request with { Options = options }, cancellationToken)
-                    .ConfigureAwait(false);
-                return put.IsCreated ? SetOutcome.Created
-                    : put.EarlierAttempts > 0 ? SetOutcome.ReplacedAfterAttempt
-                    : SetOutcome.Replaced;
+                return await ChangeAsync(request with { Options = options }, cancellationToken).ConfigureAwait(false);
             }
             catch (TimeMachineException refusal)
                 when (refusal.Error is { Code: RequestError.TooLate, Details.State: JobState.Running })
             {
                 await DebounceAsync(job, null, condition, cancellationToken).ConfigureAwait(false);
-                return SetOutcome.ReplacedWhileRunning;
+                return null;
             }
             catch (TimeMachineException refusal)
                 when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch

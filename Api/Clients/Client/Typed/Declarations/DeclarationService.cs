@@ -127,6 +127,11 @@ internal sealed partial class DeclarationService(
         {
             earlyRefusal = refusal;
         }
+        catch (TimeMachineException failure) when (failure.Code is not null)
+        {
+            // A node has responded, but cannot check now. The declarations are tried again.
+            return;
+        }
         catch (TimeoutException)
         {
             throw new TimeMachineException(

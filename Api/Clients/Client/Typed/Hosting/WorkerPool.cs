@@ -5,7 +5,7 @@ namespace TimeMachine.Client;
 
 /// <summary>Creates the workers of an application, which share one limit on their handlers, one request while they
 /// are idle, and one report of an outage. Thread-safe.</summary>
-internal sealed class WorkerPool
+internal sealed class WorkerPool : IDisposable
 {
     /// <summary>A watch of a cluster is short, so that a frozen node is soon left for another. A local node has no
     /// other, and only stops listing a worker after 30 s.</summary>
@@ -50,6 +50,8 @@ internal sealed class WorkerPool
             return new JobWorker(route, options, calls, _client.Time, share);
         }
     }
+
+    public void Dispose() => _slots?.Dispose();
 
     private WorkerCalls CallsOf(string path, WorkerOptions options) =>
         new(_client.Connection, path, options.Version, _home);

@@ -79,11 +79,14 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
     public Task<SetOutcome> SetAsync<T>(T job, DateTimeOffset at, string id, CancellationToken cancellationToken) =>
         SetAsync(job, new NewJobOptions { Id = id, At = at }, cancellationToken);
 
-    public Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken)
+    public async Task<SetOutcome> SetAsync<T>(T job, NewJobOptions options, CancellationToken cancellationToken) =>
+        JobsClient.OutcomeOf(await SetTimerAsync(job, options, cancellationToken).ConfigureAwait(false));
+
+    /// <returns>Null if the old job was running.</returns>
+    public Task<JobChange?> SetTimerAsync<T>(T job, NewJobOptions options, CancellationToken token)
     {
         var spec = specs.Create(job, options);
-        return Of(job).WriteAsync(
-            spec, (jobs, condition, _) => jobs.SetAsync(spec, condition, cancellationToken), cancellationToken);
+        return Of(job).WriteAsync(spec, (jobs, condition, _) => jobs.SetAsync(spec, condition, token), token);
     }
 
     public Task<JobChange> ReplayAsync<T>(string id, CancellationToken cancellationToken) =>

@@ -4,11 +4,12 @@ namespace TimeMachine.Client;
 /// </summary>
 /// <remarks>A free slot goes to the waiting worker that holds the fewest, and among those to the one that has waited
 /// longest. So a backlog delays another worker only until a handler ends.</remarks>
-internal sealed class HandlerSlots(int limit)
+internal sealed class HandlerSlots(int limit) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly List<Request> _waiting = [];
     private readonly Dictionary<object, int> _heldCounts = [];
+    private readonly ReservedThreads _threads = new();
     private int _usedCount;
 
     public int Limit => limit;
@@ -37,6 +38,8 @@ internal sealed class HandlerSlots(int limit)
         }
     }
 
+    public void Dispose() => _threads.Dispose();
+
     private void Withdraw(Request request)
     {
         lock (_gate)
@@ -56,6 +59,7 @@ internal sealed class HandlerSlots(int limit)
             var count = Math.Clamp(evenCount, 1, next.CountMax);
             _waiting.Remove(next);
             Count(next.Worker, count);
+            _threads.RaiseTo(_usedCount);
             next.Taken.SetResult(count);
         }
     }
