@@ -94,15 +94,13 @@ public sealed record LogOptions
     /// <summary>Returns the size of segments after one step of growth.</summary>
     internal int NextSegmentBytes(int segmentBytes) => (int)Math.Min(3L * segmentBytes, SegmentBytes);
 
-    /// <summary>Returns the largest size of segments that fits into a file; 0 if none does.</summary>
-    internal int SegmentBytesWithin(int fileBytes)
+    /// <summary>Returns the smallest size of segments that has this many bytes, or else the full size.</summary>
+    internal int SegmentBytesFor(int bytes)
     {
-        var found = 0;
-        var next = Math.Min(FirstSegmentBytes, SegmentBytes);
-        while (next <= fileBytes && found < SegmentBytes)
+        var found = Math.Min(FirstSegmentBytes, SegmentBytes);
+        while (found < bytes && found < SegmentBytes)
         {
-            found = next;
-            next = NextSegmentBytes(next);
+            found = NextSegmentBytes(found);
         }
 
         return found;

@@ -12,6 +12,9 @@ public sealed partial class NodeLog
     /// <summary>Live entries that fill more slots show a load for which small slots are too slow.</summary>
     private const int LiveSlotsMax = 4;
 
+    /// <summary>How many segments are kept for a repair. Each step of the growth extends all of them.</summary>
+    private const int DamagedSegmentsMax = 8;
+
     private readonly LogOptions _fullOptions;
     private int _refusedPayloadBytes;
     private int? _growingTo;
@@ -27,7 +30,11 @@ public sealed partial class NodeLog
     private bool LacksRoomToGrow => _growthFailedAt is not null && IsGrowthDue;
 
     // A repair can correct a flipped bit until its segment is recycled, and a small log would do that at once.
-    private bool KeepsDamage => IsSmall && _hasSeenDamage && _ordered.Exists(static log => log.IsDamaged);
+    private bool KeepsDamage =>
+        IsSmall
+        && _hasSeenDamage
+        && _segments.Count <= DamagedSegmentsMax
+        && _ordered.Exists(static log => log.IsDamaged);
 
     // On a disk without room to grow, a small slot may still fit.
     private bool IsGrowthNext => _growingTo is not null || (_growthFailedAt is null && IsGrowthDue);
@@ -49,14 +56,25 @@ public sealed partial class NodeLog
     public bool TryTakeGrowth(MonoMs now, out int segmentBytes)
     {
         segmentBytes = _options.SegmentBytes;
+        var isTooSoon = _growthFailedAt is { } failedAt && now - failedAt < _options.PrepareRetryMs;
+        if (isTooSoon || _growingTo is not null)
+        {
+            return false;
+        }
+
+        if (_growthFailedAt is not null)
+        {
+            // The sender of a large entry may have given up, so that entry blocks new work for only one pause.
+            _refusedPayloadBytes = 0;
+        }
+
         if (!IsGrowthDue)
         {
             _growthFailedAt = null;
             return false;
         }
 
-        var isTooSoon = _growthFailedAt is { } failedAt && now - failedAt < _options.PrepareRetryMs;
-        if (isTooSoon || _growingTo is not null || _slots.Preparing >= 0)
+        if (_slots.Preparing >= 0)
         {
             return false;
         }
@@ -82,9 +100,6 @@ public sealed partial class NodeLog
 
         _growthFailedAt = succeeded ? null : now;
         _growingTo = null;
-
-        // An entry that is still wanted is proposed again.
-        _refusedPayloadBytes = 0;
     }
 
     // During the start, all entries appear to be live.

@@ -102,6 +102,47 @@ public sealed class NodeLogGrowthTests
     }
 
     [Fact]
+    public void A_large_entry_without_room_to_grow_blocks_new_work_and_growth_for_one_pause()
+    {
+        Assert.False(Log.TryFit(50 * Kib));
+        Assert.True(Log.TryTakeGrowth(_world.Now, out _));
+
+        Log.OnGrown(succeeded: false, _world.Now);
+
+        Assert.False(Log.TryTakeGrowth(_world.Now + 1, out _));
+        Assert.True(Log.IsAtReserve);
+        Assert.False(Log.TryFit(50 * Kib));
+        Assert.False(Log.TryTakeGrowth(_world.Now + 999, out _));
+
+        Assert.False(Log.TryTakeGrowth(_world.Now + 1_000, out _));
+        Assert.False(Log.IsAtReserve);
+        Assert.False(Log.TryFit(50 * Kib));
+        Assert.True(Log.TryTakeGrowth(_world.Now + 1_000, out _));
+    }
+
+    [Theory]
+    [InlineData(1, 16)]
+    [InlineData(1, 24)]
+    [InlineData(2, 24)]
+    public void An_interrupted_growth_does_not_count_for_a_segment_without_its_header(int segmentCount, int fileKib)
+    {
+        var slot = -1;
+        for (var count = 0; count < segmentCount; count++)
+        {
+            slot = Append(bytes: 4_000).Slot;
+        }
+
+        Assert.Equal(segmentCount, Log.ListSynced().Count);
+        _world.Disk.Resize(slot, fileKib * Kib);
+        _world.Disk.Flip(slot, offset: 24, mask: 1);
+
+        _world.Recover();
+
+        Assert.Equal(8 * Kib, Log.Options.SegmentBytes);
+        _world.Model.ShouldBe(_world.Recovered, _world.Model);
+    }
+
+    [Fact]
     public void The_first_larger_segment_keeps_its_size_and_its_entries_without_its_header()
     {
         var slot = BeginLargerSegment();
@@ -141,6 +182,33 @@ public sealed class NodeLogGrowthTests
 
         Assert.True(Log.IsDamaged(One));
         Assert.Equal(entry.Epoch, Log.ListSynced()[0].Epoch);
+    }
+
+    [Fact]
+    public void A_damaged_group_keeps_only_a_few_segments()
+    {
+        var world = new LogWorld(LogWorld.GrowingOptions with { SlotsMax = 40 });
+        var two = new GroupId(2);
+        world.Start(One);
+        world.HardState(One, 1, 1, 0);
+        world.Append(One, 1, 1, 2, new byte[100]);
+        world.Turn();
+        Assert.True(world.Log.TryLocate(One, new LogIndex(1), out var entry));
+        world.Start(two);
+        world.HardState(two, 1, 1, 0);
+        world.Turn();
+        world.Disk.Flip(entry.Slot, entry.Offset + LogFormat.RecordHeaderBytes, mask: 1);
+        world.Recover();
+
+        for (var index = 1; index <= 50; index++)
+        {
+            Assert.Equal(LogAppendStatus.Appended, world.Append(two, index, 1, 2, new byte[5_000]));
+            world.Turn();
+            world.Checkpoint(two, new LogIndex(index));
+        }
+
+        Assert.True(world.Log.IsDamaged(One));
+        Assert.InRange(world.Disk.SlotCount, 9, 14);
     }
 
     [Fact]

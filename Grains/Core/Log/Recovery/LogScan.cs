@@ -138,25 +138,41 @@ internal sealed class LogScan
         };
     }
 
-    private bool IsPossible(int segmentBytes) =>
-        segmentBytes > 0 && _options.SegmentBytesWithin(segmentBytes) == segmentBytes;
+    private bool IsPossible(int segmentBytes) => _options.SegmentBytesFor(segmentBytes) == segmentBytes;
 
     // A file may be longer than its header states, because it has grown since. If a header is lost, the log may have
-    // grown just before that segment, so the length of its file counts.
+    // grown just before that segment. Only its batches prove that: a crash may have left the other files short.
     private void Measure(IReadOnlyList<SegmentImage> images)
     {
         var statedBytes = _byEpoch.Values.Max(static found => found.StatedBytes) ?? SegmentBytesWithoutHeaders(images);
         SegmentBytes = statedBytes;
         foreach (var found in _byEpoch.Values)
         {
-            found.IsWhole = found.Bytes.Length >= (found.StatedBytes ?? statedBytes);
-            SegmentBytes = Math.Max(SegmentBytes, found.StatedBytes ?? _options.SegmentBytesWithin(found.Bytes.Length));
+            var segmentBytes = found.StatedBytes ?? Math.Max(statedBytes, _options.SegmentBytesFor(BatchesEnd(found)));
+            found.IsWhole = found.Bytes.Length >= segmentBytes;
+            SegmentBytes = Math.Max(SegmentBytes, segmentBytes);
         }
+    }
+
+    private int BatchesEnd(FoundSegment segment)
+    {
+        var end = 0;
+        var bytes = segment.Bytes.Span;
+        for (var at = LogFormat.BlockBytes; at < bytes.Length; at += LogFormat.BlockBytes)
+        {
+            var isBatch = BatchHeader.TryRead(bytes[at..], out var header) && header.LogId == _options.LogId;
+            if (isBatch && header.Slot == segment.Slot && header.Epoch == segment.Epoch)
+            {
+                end = Math.Max(end, at + header.Bytes);
+            }
+        }
+
+        return end;
     }
 
     private int SegmentBytesWithoutHeaders(IReadOnlyList<SegmentImage> images)
     {
-        if (_byEpoch.Count == 0)
+        if (_byEpoch.Count == 0 || _options.GrowsWithLoad)
         {
             return _options.NewSegmentBytes;
         }
