@@ -154,7 +154,7 @@ public sealed class LogDirectory : IDisposable
         catch (StorageFullException)
         {
             // The stores and the application need the room more than an unusable part of the log.
-            lengths.ForEach(slot => Change(slot.Path, file => file.SetLength(slot.Bytes)));
+            lengths.ForEach(slot => TryShorten(slot.Path, slot.Bytes));
             return false;
         }
 
@@ -292,6 +292,20 @@ public sealed class LogDirectory : IDisposable
     {
         using var file = _files.Open(path, FileOpening.ReadWrite);
         change(file);
+    }
+
+    /// <returns>False if even this needs room, as with copy-on-write. A slot may be longer than its segments.</returns>
+    private bool TryShorten(string path, long bytes)
+    {
+        try
+        {
+            Change(path, file => file.SetLength(bytes));
+            return true;
+        }
+        catch (StorageFullException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Extends a file. Syncs in steps: one large sync would delay the log's own syncs, and so all jobs.

@@ -62,15 +62,18 @@ internal sealed class LogSurvey : IDisposable
     private static LogSurvey Once(IFileSystem files, string directory)
     {
         var survey = new LogSurvey();
+        var paths = new Dictionary<int, string>();
         foreach (var path in files.Files(directory))
         {
             if (LogDirectory.SlotOf(path) is { } slot)
             {
                 using var file = files.Open(path, FileOpening.Read);
                 survey._images.Add(slot, file);
+                paths[slot] = path;
             }
         }
 
+        survey.CopyGrowingSlots(files, paths);
         foreach (var image in survey._images.All)
         {
             var slot = new SlotSurvey(image.Slot, image.Bytes);
@@ -80,6 +83,21 @@ internal sealed class LogSurvey : IDisposable
 
         survey.Judge();
         return survey;
+    }
+
+    private static int? StatedBytesOf(SegmentImage image) =>
+        SegmentHeader.TryRead(image.Bytes.Span, out var header) ? header.SegmentBytes : null;
+
+    /// <summary>A running node shortens its files if their growth fails, but never below a size that a header states.
+    /// Reading a mapping beyond the end of its file would end this process with SIGBUS.</summary>
+    private void CopyGrowingSlots(IFileSystem files, Dictionary<int, string> paths)
+    {
+        var statedBytes = _images.All.Max(StatedBytesOf) ?? int.MaxValue;
+        foreach (var image in _images.All.Where(image => image.Bytes.Length > statedBytes).ToList())
+        {
+            using var file = files.Open(paths[image.Slot], FileOpening.Read);
+            _images.ReplaceByCopy(image.Slot, file);
+        }
     }
 
     private void Judge()

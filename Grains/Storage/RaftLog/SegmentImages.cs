@@ -51,8 +51,20 @@ public sealed class SegmentImages : ILogImages
     /// <summary>Exchanges the content of a slot for that of a file, and frees the old one.</summary>
     internal void Replace(int slot, IStorageFile file)
     {
-        var index = _all.FindIndex(image => image.Slot == slot);
         Add(slot, file);
+        ReplaceByLast(slot);
+    }
+
+    /// <summary>Like <see cref="Replace"/>, but never maps the file, so that it may shrink.</summary>
+    internal void ReplaceByCopy(int slot, IStorageFile file)
+    {
+        AddReadable(slot, file);
+        ReplaceByLast(slot);
+    }
+
+    private void ReplaceByLast(int slot)
+    {
+        var index = _all.FindIndex(image => image.Slot == slot);
         _buffers[index].Dispose();
         _buffers[index] = _buffers[^1];
         _all[index] = _all[^1] with { BadSectors = [.. _all[index].BadSectors, .. _all[^1].BadSectors] };

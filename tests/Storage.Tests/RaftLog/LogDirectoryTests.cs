@@ -3,6 +3,7 @@ using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.Storage.Files;
 using TimeMachine.Storage.RaftLog;
+using TimeMachine.StorageFaults.Files;
 
 namespace TimeMachine.Storage.Tests.RaftLog;
 
@@ -69,6 +70,25 @@ public sealed class LogDirectoryTests
 
         Assert.True(directory.TryPrepare(2));
         Assert.Equal([8, 8, 8], KibOfSlots(files));
+    }
+
+    [Fact]
+    public void A_slot_stays_longer_if_there_is_no_room_even_to_shorten_it()
+    {
+        // Two lengths are listed, each of two extensions takes three operations, and the first file is opened again.
+        const int FirstShortening = 10;
+        var files = new SimFileSystem { CapacityBytes = 40 * 1024 };
+        var failing = new FailingFileSystem(files);
+        using var directory = LogDirectory.Open(failing, Path, Options.SegmentBytes);
+        Assert.True(directory.TryPrepare(0) && directory.TryPrepare(1));
+        failing.Fail(FirstShortening, count: 1, static () => new StorageFullException("no room"));
+
+        Assert.False(directory.TryResize(24 * 1024));
+
+        Assert.Equal([24, 8], KibOfSlots(files));
+        files.CapacityBytes = long.MaxValue;
+        Assert.True(directory.TryResize(24 * 1024));
+        Assert.Equal([24, 24], KibOfSlots(files));
     }
 
     [Fact]

@@ -191,6 +191,31 @@ public sealed class LogInspectorTests
         writing.Join();
     }
 
+    [Fact]
+    public void A_slot_can_still_be_read_after_a_failed_growth_has_shortened_it()
+    {
+        const int GrownBytes = 24 * 1024;
+        var directory = Directory.CreateTempSubdirectory("time-machine-survey-");
+        try
+        {
+            var files = RealFileSystem.EndingTheProcess();
+            using var file = files.Open(System.IO.Path.Combine(directory.FullName, "00000.log"), FileOpening.Create);
+            file.Write(0, ASmallLog().Content(Path + "/00000.log"));
+            file.SetLength(GrownBytes);
+            using var survey = LogSurvey.Of(files, directory.FullName);
+
+            file.SetLength(8 * 1024);
+
+            var slot = Assert.Single(survey.Slots);
+            slot.Look();
+            Assert.Equal((GrownBytes, 5_120), (slot.Length, slot.BytesUsed));
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
     private static (bool IsGood, string Told) Verify(IFileSystem files)
     {
         var told = new StringWriter();
