@@ -48,6 +48,10 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
     /// <summary>Told of each answer, in order.</summary>
     public Action<CallAnswer> Answered { get; set; } = static _ => { };
 
+    /// <summary>Receives each attempt that is ready to be sent.</summary>
+    public Action<SendRequest> Attempted { get; set; } =
+        static _ => throw new InvariantViolationException("nothing is due");
+
     /// <summary>Where calls put answers that need no log.</summary>
     public NodeOutput Output => _machine.Loop.Output;
 
@@ -97,7 +101,7 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
     }
 
     /// <inheritdoc/>
-    public void BeginAttempt(in SendRequest attempt) => throw new InvariantViolationException("nothing is due");
+    public void BeginAttempt(in SendRequest attempt) => Attempted(attempt);
 
     /// <inheritdoc/>
     public void Answer(in CallAnswer answer) => Answered(answer);

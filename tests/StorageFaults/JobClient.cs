@@ -24,6 +24,9 @@ public sealed class JobClient(DiskNode node, int life, Action<Acknowledged> told
     private ulong _token;
     private int _number;
 
+    /// <summary>The delay of each job, in milliseconds.</summary>
+    public long DelayMs { get; init; } = 30L * 86_400_000;
+
     /// <summary>Requests that are not answered.</summary>
     public int OpenCount => _open.Count;
 
@@ -106,7 +109,7 @@ public sealed class JobClient(DiskNode node, int life, Action<Acknowledged> told
             Kind = isCancel ? JobRequestKind.Cancel : JobRequestKind.Create,
             Key = KeyOf(vnode, number),
             RequestId = RequestOf(token),
-            DelayMs = isCancel ? 0 : 30L * 86_400_000,
+            DelayMs = isCancel ? 0 : DelayMs,
             Content = new JobContent
             {
                 Route = isCancel ? default : Route,

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Replication;
+using TimeMachine.Core.Triggering;
 using TimeMachine.Simulation.Files;
 using TimeMachine.Simulation.Kernel;
 using TimeMachine.StorageFaults;
@@ -112,7 +113,8 @@ public sealed class FullNodeTests : IDisposable
     [Fact]
     public void A_small_log_that_cannot_grow_refuses_new_jobs_and_grows_when_there_is_room()
     {
-        using (var node = new DiskNode(_directory, life: 1, _disk, new DiskNodeOptions { LogGrows = true }))
+        var disk = new FaultyFileSystem(_disk);
+        using (var node = new DiskNode(_directory, life: 1, disk, new DiskNodeOptions { LogGrows = true }))
         {
             node.RunUntil(node.IsReady);
             var log = node.Core.Engine.Log;
@@ -121,9 +123,12 @@ public sealed class FullNodeTests : IDisposable
             Run(node, client, () => client.Created > 100);
 
             _disk.CapacityBytes = _disk.UsedBytes;
-            Run(node, client, () => client.RefusedFull > 100);
             var cancelled = client.Cancelled;
-            Run(node, client, () => client.Cancelled > cancelled + 20);
+            Assert.False(log.TryFit(SlotBytes / 4));
+
+            // Only a failed growth sets the length of a slot.
+            node.RunUntil(() => disk.Journal.Contains((DiskOperation.SetLength, "00000.log")));
+            Run(node, client, () => client.RefusedFull > 100 && client.Cancelled > cancelled + 20);
             Assert.True(log.Options.SegmentBytes < SlotBytes);
 
             _disk.CapacityBytes = long.MaxValue;
@@ -132,6 +137,31 @@ public sealed class FullNodeTests : IDisposable
         }
 
         ShouldBeThereAfterALossOfPower(long.MaxValue / 2);
+    }
+
+    [Fact]
+    public void The_reserve_of_a_small_log_delivers_all_due_jobs_on_a_full_disk()
+    {
+        var disk = new FaultyFileSystem(_disk);
+        using var node = new DiskNode(_directory, life: 1, disk, new DiskNodeOptions { LogGrows = true });
+        var attempts = new List<SendRequest>();
+        var delivered = new HashSet<string>();
+        node.Attempted = attempts.Add;
+        node.RunUntil(node.IsReady);
+        var client = new JobClient(node, life: 1, static _ => { }) { DelayMs = 1_000 };
+        client.Begin();
+        Run(node, client, () => client.Created > 150);
+        node.RunUntil(() => client.OpenCount == 0);
+
+        disk.IsFull = true;
+        node.RunUntil(() =>
+        {
+            attempts.RemoveAll(attempt => TryFinish(node, attempt, delivered));
+            return delivered.Count >= client.Created - client.Cancelled && node.Core.UnfinishedCount == 0;
+        });
+
+        Assert.InRange(delivered.Count, Math.Max(100, client.Created - client.Cancelled), client.Created);
+        Assert.True(node.Core.Engine.Log.Options.SegmentBytes < SlotBytes);
     }
 
     [Fact]
@@ -173,6 +203,19 @@ public sealed class FullNodeTests : IDisposable
 
         return isOver();
     });
+
+    /// <returns>False if the attempt must wait.</returns>
+    private static bool TryFinish(DiskNode node, SendRequest attempt, HashSet<string> delivered)
+    {
+        var decision = node.Core.BeginSend(attempt.Group, attempt.Claim, node.Now).Decision;
+        if (decision == SendDecision.Write)
+        {
+            delivered.Add(attempt.Key.ToString());
+            node.Core.Trigger.OnAttemptEnded(attempt.Group, attempt.Claim, AttemptResult.Done(200, 1), node.Now);
+        }
+
+        return decision != SendDecision.Wait;
+    }
 
     private static long FreshBytes(DiskNode node) =>
         node.Core.Replicas.Sum(replica => replica.Store.FreshBytes);
