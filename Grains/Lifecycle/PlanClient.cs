@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Core.Internal;
 using TimeMachine.Core.Loop;
+using TimeMachine.Core.Replication;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 
@@ -101,6 +102,10 @@ internal sealed partial class PlanClient(
         {
             await Plan.NoteDiskAsync(local.Name, mark.Tag, mark.Batch).WaitAsync(RunningWait, time, token);
         }
+        catch (DiskFullException)
+        {
+            LogDiskFull(options.Node.DataDirectory);
+        }
         catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
         {
             LogDiskNotNoted(error.Message);
@@ -172,6 +177,7 @@ internal sealed partial class PlanClient(
         _isAway = error is not null;
     }
 
+    /// <exception cref="DiskFullException">A local node cannot store a change that its start needs.</exception>
     private async Task<ClusterPlan> UntilAnsweredAsync(Func<Task<ClusterPlan>> ask, CancellationToken token)
     {
         while (true)
@@ -182,7 +188,8 @@ internal sealed partial class PlanClient(
                 NoteOutage(null);
                 return answer;
             }
-            catch (Exception error) when (error is not OutOfMemoryException && !token.IsCancellationRequested)
+            catch (Exception error) when (error is not (OutOfMemoryException or DiskFullException)
+                && !token.IsCancellationRequested)
             {
                 readiness.Note($"the cluster's plan cannot be read: {error.Message}");
                 NoteOutage(error);
@@ -196,6 +203,9 @@ internal sealed partial class PlanClient(
 
     [LoggerMessage(LogLevel.Information, "The cluster's plan can be read again.")]
     private partial void LogPlanBack();
+
+    [LoggerMessage(LogLevel.Warning, "The disk of '{Directory}' is full. Free some space on it.")]
+    private partial void LogDiskFull(string directory);
 
     [LoggerMessage(LogLevel.Debug, "The position of this node's log could not be saved in the plan: {Reason}")]
     private partial void LogDiskNotNoted(string reason);

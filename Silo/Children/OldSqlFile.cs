@@ -12,6 +12,9 @@ namespace TimeMachine.Silo.Children;
 internal sealed partial class OldSqlFile(string directory, string cluster, ILogger log)
 {
     private const int BusySeconds = 1;
+    private const int SqliteBadStatement = 1;
+    private const int SqliteCorrupt = 11;
+    private const int SqliteNoDatabase = 26;
 
     /// <summary>Version 0.5 keeps a second copy of the plan, by which a flipped bit is found.</summary>
     private const string FindTwin = "SELECT 1 FROM sqlite_schema WHERE name = 'TimeMachineTwin'";
@@ -24,21 +27,24 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
     /// <summary>The main file comes first, because it may be outdated without the others.</summary>
     private static readonly string[] Parts = ["", "-wal", "-shm", "-journal"];
 
-    private readonly string _path = Path.Combine(directory, "cluster.db");
+    public string FullPath { get; } = Path.Combine(directory, "cluster.db");
 
-    /// <summary>Why the file cannot be used; null if it can.</summary>
-    private string? _damage;
+    /// <summary>Why <see cref="TryReadAsync"/> could not use the file; null if it could, or if there is none.</summary>
+    public Exception? Error { get; private set; }
 
-    /// <summary>Returns null if the file is missing, damaged or locked, or does not match the node's disk.</summary>
+    /// <summary>Whether the error says nothing about the content, as with a lock or a full disk.</summary>
+    public bool MayBeIntact => Error is not null && !IsDamage(Error);
+
+    /// <summary>Returns null if the file is missing or cannot be read, or does not match the node's disk.</summary>
     public async Task<PlanRecord?> TryReadAsync(ClusterCopy? copy, CancellationToken cancellation)
     {
-        if (!File.Exists(_path))
+        if (!File.Exists(FullPath))
         {
             return null;
         }
 
         // SQLite needs room on the disk even to read.
-        Delete(_path + "-reserve");
+        Delete(FullPath + "-reserve");
         try
         {
             return await ReadAsync(copy, cancellation);
@@ -47,28 +53,37 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
             or TypeInitializationException))
         {
             // Damaged bytes can cause almost any error in SQLite, and in the parsers of its rows.
-            _damage = error.Message;
+            Error = error;
             return null;
         }
     }
 
-    /// <summary>Deletes the file, or renames it if it could not be read. The result of <see cref="TryReadAsync"/> must
-    /// be stored. It also deletes what an interrupted call has left.</summary>
+    /// <summary>Deletes the file, renames it if it is damaged, or leaves it if it <see cref="MayBeIntact"/>. The result
+    /// of <see cref="TryReadAsync"/> must be stored. It also deletes what an interrupted call has left.</summary>
     public void Remove()
     {
-        if (_damage is not null)
+        if (MayBeIntact)
+        {
+            return;
+        }
+
+        if (Error is not null)
         {
             SetAside();
-            LogSetAside(log, _path, _damage);
+            LogSetAside(log, FullPath, Error.Message);
         }
 
         foreach (var suffix in Parts.SelectMany(static part => new[] { part, ".new" + part }).Append("-join"))
         {
-            Delete(_path + suffix);
+            Delete(FullPath + suffix);
         }
     }
 
     private static void Delete(string file) => HeldFiles.Retry(() => File.Delete(file));
+
+    private static bool IsDamage(Exception error) => error is SqliteException sqlite
+        ? sqlite.SqliteErrorCode is SqliteBadStatement or SqliteCorrupt or SqliteNoDatabase
+        : error is not (IOException or UnauthorizedAccessException or DllNotFoundException);
 
     private static bool IsSecret(string value) =>
         Convert.TryFromBase64String(value, new byte[SqlSecrets.SecretBytes], out var byteCount)
@@ -84,7 +99,7 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
     {
         var address = new SqliteConnectionStringBuilder
         {
-            DataSource = _path,
+            DataSource = FullPath,
             Mode = SqliteOpenMode.ReadWrite,
             Pooling = false,
             DefaultTimeout = BusySeconds,
@@ -113,15 +128,14 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
 
     private void SetAside()
     {
-        var aside = _path + ".damaged";
+        var aside = FullPath + ".damaged";
         Array.ForEach(Parts, part => Delete(aside + part));
-        foreach (var part in Parts.Where(part => File.Exists(_path + part)))
+        foreach (var part in Parts.Where(part => File.Exists(FullPath + part)))
         {
-            HeldFiles.Retry(() => File.Move(_path + part, aside + part));
+            HeldFiles.Retry(() => File.Move(FullPath + part, aside + part));
         }
     }
 
-    [LoggerMessage(
-        LogLevel.Warning, "{File} is damaged or locked, so the node has renamed it. It held no jobs. {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "{File} is damaged, so the node has renamed it. It held no jobs. {Reason}")]
     private static partial void LogSetAside(ILogger log, string file, string reason);
 }

@@ -12,10 +12,19 @@ namespace TimeMachine.Silo.Children;
 /// copy. Format: docs/formats/local-directory.md.</remarks>
 internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
 {
+    /// <summary>A disk with less free space counts as full.</summary>
+    private const long FreeBytesMin = 1 << 20;
+
     /// <summary>The node's data directory is <c>node1/data</c> in this one.</summary>
     public string Directory { get; } = Path.GetFullPath(Path.Combine(settings.Node.DataDirectory, "..", ".."));
 
+    public string Shortage => $"The disk of '{Directory}' is full. Free some space on it.";
+
     private string FullPath => Path.Combine(Directory, PlanRecord.FileName);
+
+    /// <summary>Returns whether a full disk has ended <see cref="PrepareAsync"/>.</summary>
+    public static bool IsOfFullDisk(Exception error) => PlanRecord.IsDiskFull(error)
+        || (error is IOException { InnerException: { } cause } && SqlDatabase.IsOfDisk(cause));
 
     /// <summary>No other process may have the node's disk.</summary>
     /// <exception cref="SqlMismatchException">The plan is lost, or a file has a newer format.</exception>
@@ -27,20 +36,32 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         var sqlFile = new OldSqlFile(Directory, settings.Cluster.Id, log);
         var old = await sqlFile.TryReadAsync(copy, cancellation);
         var record = Combine(old, own, copy);
-        if (isUsed && record.Plan is null)
+        if (record.Plan is null && (isUsed || sqlFile.MayBeIntact))
         {
-            throw new SqlMismatchException(
-                $"Both '{FullPath}' and its copy 'cluster' in '{settings.Node.DataDirectory}' are damaged or missing. "
-                + "Nothing was changed. Put one of the two files back from a copy of the directory, or move the "
-                + "directory away and restore a backup.");
+            throw Refusal(sqlFile);
         }
 
-        if (old is not null || (record.Plan is not null && !ReferenceEquals(record.Plan, own?.Plan)))
+        if (sqlFile.MayBeIntact)
         {
-            record.Write(Directory);
+            LogNotConverted(log, sqlFile.FullPath, sqlFile.Error!.Message);
         }
 
-        if (isUsed && old is null && own is null)
+        try
+        {
+            if (old is not null || (record.Plan is not null && !ReferenceEquals(record.Plan, own?.Plan)))
+            {
+                record.Write(Directory);
+            }
+        }
+        catch (IOException error) when (PlanRecord.IsDiskFull(error) && (copy is not null || old?.RouteKeys.Count > 0))
+        {
+            // The sources of the record stay, and the next change of the plan writes all of it. A disk without a copy
+            // may be in format 1, whose conversion must not encrypt with a key that only this process has.
+            LogDiskFull(log, Shortage);
+            return record;
+        }
+
+        if (isUsed && old is null && own is null && sqlFile.Error is null)
         {
             LogWrittenAgain(log, FullPath);
         }
@@ -49,6 +70,11 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         if (settings.Use != NodeUse.Inspection)
         {
             sqlFile.Remove();
+        }
+
+        if (IsDiskFull())
+        {
+            LogDiskFull(log, Shortage);
         }
 
         return record;
@@ -60,8 +86,12 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         var oldKeys = old?.RouteKeys ?? [];
         var keys = (own?.RouteKeys ?? []).Except(oldKeys).Concat(oldKeys).DefaultIfEmpty(Draw()).ToList();
 
-        // A silo does not update the node's own file, which may then have a wrong mark of the log.
         var stored = old?.Plan is null ? own : old;
+        if (old?.Plan is { } ofSilo && own?.Plan is { } ofNode && old.Identity == own.Identity)
+        {
+            stored = old with { Plan = Merge(ofSilo, ofNode) };
+        }
+
         if (copy is null)
         {
             return new PlanRecord(stored?.Identity ?? Draw(), keys, stored?.Plan);
@@ -71,7 +101,56 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         return new PlanRecord(copy.Identity, keys, PlanMerge.Of(plan, copy.Plan));
     }
 
+    /// <summary>Either plan may be the later one. Marks of the log change within a revision, and must not fall.
+    /// </summary>
+    private static ClusterPlan Merge(ClusterPlan one, ClusterPlan other)
+    {
+        var merged = PlanMerge.Of(one, other);
+        foreach (var node in one.Nodes.Concat(other.Nodes))
+        {
+            if (merged.Find(node.Name) is { } known
+                && (known.Disk == 0 || (known.Disk == node.Disk && known.Batch < node.Batch)))
+            {
+                merged = PlanChange.NoteDisk(merged, node.Name, node.Disk, node.Batch);
+            }
+        }
+
+        return merged;
+    }
+
     private static string Draw() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(SqlSecrets.SecretBytes));
+
+    private Exception Refusal(OldSqlFile sqlFile)
+    {
+        if (sqlFile.Error is { } error && SqlDatabase.IsOfDisk(error) && IsDiskFull())
+        {
+            return new IOException(Shortage, error);
+        }
+
+        var copy = $"its copy 'cluster' in '{settings.Node.DataDirectory}'";
+        var cause = File.Exists(sqlFile.FullPath)
+            ? $"The plan in '{sqlFile.FullPath}' cannot be used, and {copy} is damaged or missing. "
+                + (sqlFile.Error?.Message ?? "The database has no plan.")
+            : $"Both '{FullPath}' and {copy} are damaged or missing.";
+        var remedy = sqlFile.MayBeIntact
+            ? "Remove the cause of this error, and start again."
+            : "Put one of the two files back from a copy of the directory, or move the directory away and restore a "
+                + "backup.";
+        return new SqlMismatchException($"{cause} Nothing was changed. {remedy}");
+    }
+
+    private bool IsDiskFull()
+    {
+        try
+        {
+            return new DriveInfo(Directory).AvailableFreeSpace < FreeBytesMin;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // Some paths have no drive, such as a share on Windows. A failed write still reports a full disk.
+            return false;
+        }
+    }
 
     private (PlanRecord? Own, ClusterCopy? Copy) ReadFiles(bool isUsed)
     {
@@ -88,4 +167,10 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
     [LoggerMessage(
         LogLevel.Warning, "{File} was damaged or missing, so the node has written it again. It holds no jobs.")]
     private static partial void LogWrittenAgain(ILogger log, string file);
+
+    [LoggerMessage(LogLevel.Warning, "{File} cannot be read now, so a later start will convert it. {Reason}")]
+    private static partial void LogNotConverted(ILogger log, string file, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "{Shortage}")]
+    private static partial void LogDiskFull(ILogger log, string shortage);
 }

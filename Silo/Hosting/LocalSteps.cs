@@ -32,8 +32,7 @@ internal sealed class LocalSteps(
         _stored = await _start.PrepareAsync(token);
     }
 
-    public override string? FindFullDisk(Exception error) =>
-        PlanRecord.IsDiskFull(error) ? $"The disk of '{_start.Directory}' is full. Free some space on it." : null;
+    public override string? FindFullDisk(Exception error) => PlanStart.IsOfFullDisk(error) ? _start.Shortage : null;
 
     public override Task AnnounceRestAsync()
     {

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Offline;
+using TimeMachine.Grains.Sealing;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Links;
 
@@ -45,10 +47,30 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
         await new OldNodes(sql, settings.Cluster.Id, () => ReadLevelAsync(cancellation), time)
             .CheckStoppedAsync(noteWaiting, cancellation);
         var secrets = found.Secrets.Concat(repair.Secrets).ToDictionary();
+        var defaultKey = Convert.FromBase64String(secrets[ClusterSecret.RouteKeyName]);
         return new ClusterSecret(Convert.FromBase64String(secrets[ClusterSecret.Name]))
         {
-            RouteKeys = [.. node.FileKeys, Convert.FromBase64String(secrets[ClusterSecret.RouteKeyName])],
+            RouteKeys = [.. settings.Encryption.ReadKeys(), defaultKey],
             Identity = secrets[SqlContent.IdentityName],
+        };
+    }
+
+    /// <summary>Adds what a local node has left. Only its plan reveals a disk that was put back from an older copy.
+    /// </summary>
+    private static StartingNode WithLocalPlan(StartingNode node, PlanRecord? local)
+    {
+        if (local?.Plan is not { } plan || (node.Copy is not null && node.Copy.Identity != local.Identity))
+        {
+            return node;
+        }
+
+        var keys = local.RouteKeys.Select(Convert.FromBase64String).ToList();
+        var unused = new KeyUse(KeyUse.IdOf(keys[^1]), Revision: 0, RouteCount: 0, Routes: []);
+        var copy = node.Copy ?? new ClusterCopy(local.Identity, plan, MembershipVersion: 0, unused);
+        return node with
+        {
+            Copy = copy with { Plan = PlanMerge.Of(plan, copy.Plan) },
+            FileKeys = [.. node.FileKeys, .. keys],
         };
     }
 
@@ -87,10 +109,13 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             // Without the disk's identity, the node starts as a new one.
             var isUsed = ClusterCopy.IsUsed(directory);
             var copy = isUsed ? ClusterCopy.Read(directory) : null;
-            return new StartingNode(settings.Sql, isUsed, copy, settings.Encryption.ReadKeys(), (Draw(), Draw()))
+            var node = new StartingNode(settings.Sql, isUsed, copy, settings.Encryption.ReadKeys(), (Draw(), Draw()))
             {
                 Name = settings.Node.Name,
             };
+            return settings.Sql.Rebuild && SqlDatabase.FileOf(settings.Sql) is { } file
+                ? WithLocalPlan(node, PlanRecord.Read(Path.GetDirectoryName(file)!))
+                : node;
         }
         catch (InvalidDataException newer)
         {

@@ -8,7 +8,8 @@ internal static class EntryPoint
 {
     public static Task<int> Main(string[] args) => args switch
     {
-        [BusyApplication.Option, var directory, var records] => BusyApplication.RunAsync(directory, records),
+        [BusyApplication.Option, var directory, var records, .. var settings] =>
+            BusyApplication.RunAsync(directory, records, settings),
         [CrashingApplication.Option, .. var settings] => CrashingApplication.RunAsync(settings),
         [PausingNode.Option, var port, var closing, .. var settings] => PausingNode.RunAsync(port, closing, settings),
         _ => TestProgram.Main(args),

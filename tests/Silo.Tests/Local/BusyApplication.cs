@@ -15,11 +15,11 @@ internal static class BusyApplication
     private static readonly TimeSpan CallEvery = TimeSpan.FromMilliseconds(50);
     private static readonly Lock Gate = new();
 
-    public static async Task<int> RunAsync(string directory, string records)
+    public static async Task<int> RunAsync(string directory, string records, string[] settings)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Configuration.AddCommandLine(
-            ["TimeMachine:RetryFor=00:05:00", "TimeMachine:LocalNode:Node:AllowUnsafeDisk=true"]);
+            ["TimeMachine:RetryFor=00:05:00", "TimeMachine:LocalNode:Node:AllowUnsafeDisk=true", .. settings]);
         builder.Logging.AddSimpleConsole();
         builder.Services.AddTimeMachine().UseLocalNode(directory)
             .AddJobType((Greeting job) => { Append(records + ".ran", job.Name); });

@@ -13,6 +13,7 @@ namespace TimeMachine.Silo.Tests.Local;
 /// </summary>
 public sealed class PlanStartTests : IDisposable
 {
+    private const string LaterMark = "\"Batch\":999999";
     private readonly string _root = Directory.CreateTempSubdirectory("time-machine-plan-").FullName;
     private readonly SiloSettings _settings = new() { Use = NodeUse.Alone };
     private readonly string _directory;
@@ -126,7 +127,108 @@ public sealed class PlanStartTests : IDisposable
         await exclusive.ExecuteNonQueryAsync(Token);
 
         Assert.Equal(DescribeDisk(), await StartAsync());
-        Assert.True(File.Exists(SqlFile + ".damaged"));
+        Assert.True(File.Exists(SqlFile));
+    }
+
+    [Fact]
+    public async Task An_SQLite_file_that_cannot_be_opened_is_converted_later()
+    {
+        await WriteLaterMarkAsync();
+        var rows = (await CreateCluster().TryReadAsync(Token))!;
+        var obstacle = Directory.CreateDirectory(SqlFile + "-wal");
+
+        Assert.Equal(DescribeDisk(), await StartAsync());
+        obstacle.Delete();
+
+        Assert.Contains(LaterMark, await StartAsync());
+        Assert.Equal(rows.Secrets["routes"], PlanRecord.Read(_directory)!.RouteKeys[^1]);
+        Assert.Empty(Directory.GetFiles(_directory, "cluster.db*"));
+    }
+
+    [Fact]
+    public async Task A_plan_that_a_killed_node_has_left_in_the_log_of_SQLite_is_converted()
+    {
+        Suite.Require(!OperatingSystem.IsWindows(), "The test reads open files.");
+        byte[] main, wal;
+
+        // SQLite moves its log into the main file when the last connection closes.
+        await using (var node = new SqliteConnection($"Data Source={SqlFile};Pooling=false"))
+        {
+            await node.OpenAsync(Token);
+            await using var read = new SqliteCommand("SELECT count(*) FROM OrleansStorage", node);
+            await read.ExecuteScalarAsync(Token);
+            await WriteLaterMarkAsync();
+            main = await File.ReadAllBytesAsync(SqlFile, Token);
+            wal = await File.ReadAllBytesAsync(SqlFile + "-wal", Token);
+        }
+
+        await File.WriteAllBytesAsync(SqlFile, main, Token);
+        await File.WriteAllBytesAsync(SqlFile + "-wal", wal, Token);
+
+        Assert.Equal(-1, main.AsSpan().IndexOf("\"Batch\":999999"u8));
+        Assert.Contains(LaterMark, await StartAsync());
+    }
+
+    [Fact]
+    public async Task An_older_SQLite_file_does_not_lower_the_mark_of_the_log()
+    {
+        var older = await File.ReadAllBytesAsync(SqlFile, Token);
+        await WriteLaterMarkAsync();
+        await StartAsync();
+
+        await File.WriteAllBytesAsync(SqlFile, older, Token);
+
+        Assert.Contains(LaterMark, await StartAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_silo_takes_the_plan_and_the_default_key_of_a_local_node(bool isCopyLost)
+    {
+        await WriteLaterMarkAsync();
+        var local = await StartAsync();
+        if (isCopyLost)
+        {
+            File.Delete(CopyFile);
+        }
+
+        _settings.Sql.ConnectionString = $"Data Source={SqlFile}";
+        _settings.Sql.Rebuild = true;
+        await new SqlStart(_settings, new SqlDatabase(_settings.Sql), NullLogger.Instance, TimeProvider.System)
+            .PrepareAsync(static _ => { }, Token);
+
+        var rows = (await CreateCluster().TryReadAsync(Token))!;
+        Assert.Equal(local, Describe(rows.Identity, rows.Plan));
+        Assert.Equal(PlanRecord.Read(_directory)!.RouteKeys[^1], rows.Secrets["routes"]);
+    }
+
+    [Fact]
+    public async Task A_silo_rebuilds_the_SQLite_file_only_after_a_local_node()
+    {
+        File.Delete(SqlFile);
+        Assert.False(Rebuilds());
+
+        await StartAsync();
+        Assert.True(Rebuilds());
+
+        await File.WriteAllTextAsync(SqlFile, "", Token);
+        Assert.False(Rebuilds());
+
+        bool Rebuilds() => TimeMachine.Local.NodeFolder.SiloSettingsOf(_directory).ContainsKey("Sql:Rebuild");
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_directory_that_was_never_converted_names_the_SQLite_file()
+    {
+        File.Delete(CopyFile);
+        FileDamage.Apply(SqlFile, "noise");
+
+        var refusal = await Assert.ThrowsAsync<SqlMismatchException>(StartAsync);
+
+        Assert.Contains(SqlFile, refusal.Message);
+        Assert.Contains("not a database", refusal.Message);
+        Assert.DoesNotContain("cluster.plan", refusal.Message);
     }
 
     [Fact]
@@ -179,12 +281,10 @@ public sealed class PlanStartTests : IDisposable
     [Fact]
     public async Task The_plan_still_reveals_a_disk_that_was_put_back_from_an_older_copy()
     {
-        var copy = ClusterCopy.Read(_settings.Node.DataDirectory)!;
-        var later = copy.Plan with { Nodes = [copy.Plan.Nodes[0] with { Batch = 999_999 }] };
-        await WriteRowsAsync(new SqlRepair { Plan = later });
+        await WriteLaterMarkAsync();
 
-        Assert.Contains("\"Batch\":999999", await StartAsync());
-        Assert.Contains("\"Batch\":999999", await StartAsync());
+        Assert.Contains(LaterMark, await StartAsync());
+        Assert.Contains(LaterMark, await StartAsync());
     }
 
     [Fact]
@@ -210,6 +310,12 @@ public sealed class PlanStartTests : IDisposable
 
     private async Task WriteRowsAsync(SqlRepair rows) =>
         Assert.NotNull(await CreateCluster().TryRepairAsync(_ => rows, Token));
+
+    private async Task WriteLaterMarkAsync()
+    {
+        var plan = (await CreateCluster().TryReadAsync(Token))!.Plan!;
+        await WriteRowsAsync(new SqlRepair { Plan = plan with { Nodes = [plan.Nodes[0] with { Batch = 999_999 }] } });
+    }
 
     /// <summary>The plan on the disk has an earlier mark of the log than that in the file.</summary>
     private string DescribeDisk()

@@ -1,3 +1,4 @@
+using TimeMachine.Chaos.Tests;
 using TimeMachine.Silo.Hosting;
 using TimeMachine.Silo.Tests.Hosting;
 using TimeMachine.Silo.Tests.Local;
@@ -87,21 +88,28 @@ public sealed class FullDiskTests : IDisposable
         Assert.Contains(InLog, node.Output);
     }
 
-    [Fact]
-    public async Task A_local_node_restarts_and_runs_jobs()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_local_node_restarts_and_runs_jobs(bool isPlanLost)
     {
         using var disk = await SmallDisk.MountAsync(Folder, mib: 160);
         var records = Path.Combine(_place.Path, "records");
-        string[] command = ["dotnet", typeof(FullDiskTests).Assembly.Location, BusyApplication.Option, Folder, records];
+        var command = CommandOfApplication(records);
         using (var first = disk.Run(command))
         {
             await WaitForJobAsync(first, records);
-            await first.KillTreeAsync();
+            for (var poll = new Poll(); !File.Exists(disk.PathOf("node1/data/cluster"));)
+            {
+                await poll.PauseAsync("The node has not written its copy of the plan.");
+            }
+
+            await KillAsync(first);
         }
 
-        for (var poll = new Poll(); LocalApplication.NodesOf(Folder).Count > 0;)
+        if (isPlanLost)
         {
-            await poll.PauseAsync("The node has not ended.");
+            File.Delete(disk.PathOf("cluster.plan"));
         }
 
         await disk.FillAsync();
@@ -109,8 +117,36 @@ public sealed class FullDiskTests : IDisposable
         using var second = disk.Run(command);
 
         await WaitForJobAsync(second, records);
+        await second.WaitForOutputAsync($"The disk of '{Folder}' is full.");
         using var published = disk.Run(["test", "-s", $"{Folder}/address"]);
         Assert.Equal(0, await published.StatusAsync());
+    }
+
+    [Fact]
+    public async Task A_local_node_converts_its_SQLite_file_once_there_is_room()
+    {
+        using var disk = await SmallDisk.MountAsync(Folder, mib: 160);
+        var old = Path.Combine(UnpackedDirectory.Create("75a6e5d0-application.tar.gz", _place.Path), "jobs");
+        using var copy = disk.Run("cp", "-r", $"{old}/.", Folder);
+        Assert.Equal(0, await copy.StatusAsync());
+        File.Delete(disk.PathOf("cluster.db-reserve"));
+        var records = Path.Combine(_place.Path, "records");
+        var command = CommandOfApplication(records);
+
+        await disk.FillAsync();
+        using (var first = disk.Run(command))
+        {
+            await first.WaitForOutputAsync($"The disk of '{Folder}' is full.");
+            await KillAsync(first);
+        }
+
+        Assert.True(File.Exists(disk.PathOf("cluster.db")));
+        disk.Free();
+        File.Delete(records + ".ran");
+        using var second = disk.Run(command);
+        await WaitForJobAsync(second, records);
+
+        Assert.Empty(Directory.GetFiles(disk.PathOf(""), "cluster.db*"));
     }
 
     private static string JobOf(string id) => $"/job/shop/orders/{id}";
@@ -121,6 +157,22 @@ public sealed class FullDiskTests : IDisposable
         {
             Assert.False(application.HasEnded, application.Output);
             await poll.PauseAsync(application.Output);
+        }
+    }
+
+    /// <summary>A full disk has no room for a new address, so the port must be free at the next start too.</summary>
+    private string[] CommandOfApplication(string records) =>
+    [
+        "dotnet", typeof(FullDiskTests).Assembly.Location, BusyApplication.Option, Folder, records,
+        $"TimeMachine:LocalNode:Listen:RestPort={FreePorts.First()}",
+    ];
+
+    private async Task KillAsync(ChildProcess application)
+    {
+        await application.KillTreeAsync();
+        for (var poll = new Poll(); LocalApplication.NodesOf(Folder).Count > 0;)
+        {
+            await poll.PauseAsync("The node has not ended.");
         }
     }
 

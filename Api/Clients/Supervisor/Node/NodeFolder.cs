@@ -13,21 +13,28 @@ internal static class NodeFolder
     public const string FirstNode = "node1";
     public const string EncryptionKeyFile = "encryption.key";
     private const string SqlFile = "cluster.db";
+    private const string PlanFile = "cluster.plan";
     private const int KeyBytes = 32;
 
     /// <summary>Adds the settings of a silo to those of <see cref="SettingsOf"/>.</summary>
     public static Dictionary<string, string> SiloSettingsOf(string directory, string node = FirstNode)
     {
-        var sql = new DbConnectionStringBuilder { ["Data Source"] = Path.Combine(directory, SqlFile) };
-        return new(SettingsOf(directory, node), StringComparer.OrdinalIgnoreCase)
+        var sqlFile = Path.Combine(directory, SqlFile);
+        var sql = new DbConnectionStringBuilder { ["Data Source"] = sqlFile };
+        var settings = new Dictionary<string, string>(SettingsOf(directory, node), StringComparer.OrdinalIgnoreCase)
         {
             ["Sql:Provider"] = "sqlite",
             ["Sql:ConnectionString"] = sql.ConnectionString,
             ["Listen:SiloAddress"] = Loopback,
-
-            // A local node leaves no SQL database.
-            ["Sql:Rebuild"] = "true",
         };
+
+        // A local node leaves its plan instead of an SQL database. In any other directory, the database was lost.
+        if (File.Exists(Path.Combine(directory, PlanFile)) && !File.Exists(sqlFile))
+        {
+            settings["Sql:Rebuild"] = "true";
+        }
+
+        return settings;
     }
 
     /// <summary>Returns the settings of one node, without its ports and API keys.</summary>
