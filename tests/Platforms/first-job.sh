@@ -72,8 +72,8 @@ kill_application() {
 refuses() {
     mkdir -p data
     # shellcheck disable=SC2016 # The inner shell expands its arguments.
-    if unshare --map-root-user --mount bash -c 'mount -t tmpfs -o "$1" test data && dotnet Hello.dll --urls "$2"' \
-        bash "$1" "$url" > refused.log 2>&1; then
+    local start='mount -t tmpfs -o "$1" test data && timeout --preserve-status 10m dotnet Hello.dll --urls "$2"'
+    if unshare --map-root-user --mount bash -c "$start" bash "$1" "$url" > refused.log 2>&1; then
         fail "the application has started with $1"
     fi
 
@@ -94,7 +94,7 @@ use() {
     cd Hello/published
     if unshare --map-root-user --mount true; then
         refuses ro 'Read-only file system'
-        refuses size=30m 'The disk is full.* has ended with status 5'
+        refuses size=1m 'The disk is full.* has ended with status 5'
     else
         echo 'SKIPPED: a read-only and a full directory need a mount namespace'
     fi
