@@ -145,7 +145,7 @@ public sealed class PlanStartTests : IDisposable
         Assert.Empty(Directory.GetFiles(_directory, "cluster.db*"));
     }
 
-    [Fact]
+    [Fact, Extended]
     public async Task A_plan_that_a_killed_node_has_left_in_the_log_of_SQLite_is_converted()
     {
         Suite.Require(!OperatingSystem.IsWindows(), "The test reads open files.");
