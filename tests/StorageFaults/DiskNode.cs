@@ -1,8 +1,10 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Log;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Node;
 using TimeMachine.Core.Raft;
+using TimeMachine.Core.SystemGroup;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Storage.Files;
@@ -81,6 +83,22 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
     /// <summary>Whether every group here leads and has applied all that its log holds.</summary>
     public bool IsReady() => Core.Replicas.Count == VNodeCount + 1 && Core.Engine.Groups.All(raft =>
         raft is { Role: RaftRole.Leader, HasCommittedInTerm: true } && raft.AppliedIndex == raft.Log.LastIndex);
+
+    /// <summary>Enters the node into the system group. Only then does it get the permit to send jobs.</summary>
+    public void Admit()
+    {
+        var isAdmitted = false;
+        Answered = answer => isAdmitted |= answer.Answer.IsOk;
+        var admit = new AdmitNode
+        {
+            Name = "disk",
+            Node = Core.Self,
+            Incarnation = Identity.Tag,
+            LevelMax = FeatureLevel.Newest,
+        };
+        Core.Call(token: 1, GroupId.System, new SystemCall(admit), Now, Output);
+        RunUntil(() => isAdmitted);
+    }
 
     /// <summary>One turn of the node.</summary>
     /// <param name="waitMsMax">How long an idle node waits for work.</param>

@@ -148,6 +148,7 @@ public sealed class FullNodeTests : IDisposable
         var delivered = new HashSet<string>();
         node.Attempted = attempts.Add;
         node.RunUntil(node.IsReady);
+        node.Admit();
         var client = new JobClient(node, life: 1, static _ => { }) { DelayMs = 1_000 };
         client.Begin();
         Run(node, client, () => client.Created > 150);
