@@ -27,10 +27,11 @@ public sealed class StoreCheckTests
                 options => (options.Database, options.RetryClock) = (database, second.Time));
         });
 
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(silos.StartAdditionalSiloAsync);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(silos.Cluster.StartAdditionalSiloAsync);
 
         Assert.StartsWith($"This silo keeps its jobs in the database '{database}' of the store ", refusal.Message);
-        Assert.Contains($"the silo {silos.Silos[0].SiloAddress} keeps them in the database 'default'", refusal.Message);
+        var other = silos.Cluster.Silos[0].SiloAddress;
+        Assert.Contains($"the silo {other} keeps them in the database 'default'", refusal.Message);
     }
 
     [Fact]
@@ -44,7 +45,7 @@ public sealed class StoreCheckTests
             second.AddTo(services);
             services.PostConfigure<TimeMachineOptions>(options => options.Handler = outage);
         });
-        var joined = await silos.StartAdditionalSiloAsync();
+        var joined = await silos.Cluster.StartAdditionalSiloAsync();
         var stopping = joined.ServiceProvider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         Assert.False(stopping.IsCancellationRequested);
 
@@ -66,7 +67,7 @@ public sealed class StoreCheckTests
         gate.HoldForNode(Task.FromResult<string?>(null));
         await using var silos = await StartAsync(first, AddLocalNode, outage);
 
-        var start = silos.StartAdditionalSiloAsync();
+        var start = silos.Cluster.StartAdditionalSiloAsync();
         await StartingApplication.UntilAsync(() => Task.FromResult(start.IsCompleted || outage.FailureCount > 3));
         outage.IsOver = true;
 
@@ -94,7 +95,7 @@ public sealed class StoreCheckTests
         await using var silos = await (isOwnDown
             ? StartAsync(first, Joins(own, Day, outage))
             : StartAsync(first, Joins(own, Day), outage));
-        var joined = (await silos.StartAdditionalSiloAsync()).ServiceProvider;
+        var joined = (await silos.Cluster.StartAdditionalSiloAsync()).ServiceProvider;
         var stopping = joined.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         await StartingApplication.UntilAsync(() => Task.FromResult(outage.FailureCount > 0));
 
@@ -115,14 +116,15 @@ public sealed class StoreCheckTests
         using var outage = new Outage();
         await server.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
         await using var silos = await StartAsync(server, Joins(server, TimeSpan.Zero), outage);
-        var (other, joined) = (silos.Silos[0], (await silos.StartAdditionalSiloAsync()).ServiceProvider);
+        var other = silos.Cluster.Silos[0];
+        var joined = (await silos.Cluster.StartAdditionalSiloAsync()).ServiceProvider;
         await StartingApplication.UntilAsync(() => Task.FromResult(outage.FailureCount > 0));
 
         var failure = await Assert.ThrowsAsync<TimeMachineException>(() => ChangeAsync(joined));
 
         Assert.Contains($"does not respond, or that of {other.SiloAddress}.", failure.Message);
         Assert.Equal((true, false), (failure.Error.IsTransient, failure.Error.MayHaveTakenEffect));
-        await silos.KillSiloAsync(other);
+        await silos.Cluster.KillSiloAsync(other);
         await StartingApplication.UntilAsync(
             async () => await Record.ExceptionAsync(() => ChangeAsync(joined)) is null);
     }
@@ -134,7 +136,7 @@ public sealed class StoreCheckTests
         await server.Client.Routes().PutAsync("work", RouteSpec.ForWorkers);
         await using var silos = await StartAsync(first: null, Joins(server, TimeSpan.Zero));
 
-        var joined = await silos.StartAdditionalSiloAsync();
+        var joined = await silos.Cluster.StartAdditionalSiloAsync();
 
         Assert.Null(await Record.ExceptionAsync(() => ChangeAsync(joined.ServiceProvider)));
     }
@@ -158,7 +160,7 @@ public sealed class StoreCheckTests
     /// <param name="first">Null for a silo without the package.</param>
     /// <param name="configureSecond">Configures the silo that joins.</param>
     /// <param name="ofFirst">The network of the first silo.</param>
-    private static async Task<InProcessTestCluster> StartAsync(
+    private static async Task<KilledSilos> StartAsync(
         TimeMachineTestServer? first, Action<IServiceCollection> configureSecond, Outage? ofFirst = null)
     {
         var builder = new InProcessTestClusterBuilder(1) { Options = { ConfigureFileLogging = false } };
@@ -175,12 +177,13 @@ public sealed class StoreCheckTests
                 configure(silo.Services);
             }
 
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, FailedStart>();
             silo.Services.UseTimeProviderForBackgroundAreas(TimeProvider.System);
         });
         var silos = builder.Build();
         await silos.DeployAsync();
         configure = configureSecond;
-        return silos;
+        return new(silos);
     }
 
     /// <summary>Shortens the wait of the start, and the pauses of the check.</summary>

@@ -84,7 +84,7 @@ internal sealed class TwoSilos : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _silos.DisposeAsync();
+        await new KilledSilos(_silos).DisposeAsync();
         await Server.DisposeAsync();
     }
 }
