@@ -5,9 +5,24 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace TimeMachine.Simulation.Mutants;
 
 /// <summary>Stands in for the source generators, which a mutant's compilation does not run. Log methods become empty,
-/// and regular expressions are built when they are used.</summary>
+/// and regular expressions and JSON contracts are built when they are used.</summary>
 internal sealed class GeneratedMembers : CSharpSyntaxRewriter
 {
+    public override SyntaxNode? VisitClassDeclaration(ClassDeclarationSyntax node)
+    {
+        if ($"{node.BaseList?.Types}" != "JsonSerializerContext")
+        {
+            return base.VisitClassDeclaration(node);
+        }
+
+        var contracts = node.DescendantNodes().OfType<TypeOfExpressionSyntax>().Select(static one =>
+            $"public System.Text.Json.Serialization.Metadata.JsonTypeInfo<{one.Type}> {one.Type} => "
+            + $"System.Text.Json.JsonSerializerOptions.Default.GetTypeInfo<{one.Type}>();");
+        var name = node.Identifier;
+        return SyntaxFactory.ParseMemberDeclaration(
+            $"internal class {name} {{ public static {name} Default => new(); {string.Concat(contracts)} }}\n");
+    }
+
     public override SyntaxNode? VisitMethodDeclaration(MethodDeclarationSyntax node) =>
         Complete(node, $"{node.ReturnType} {node.Identifier}{node.ParameterList}");
 
