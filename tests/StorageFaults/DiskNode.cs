@@ -134,6 +134,7 @@ public sealed class DiskNode : ILoopOutlets, IDisposable
             SegmentBytes = 1024 * 1024,
             GrowsWithLoad = options.LogGrows,
             FirstSegmentBytes = 64 * 1024,
+            ReserveBytesPerJob = 512,
             SlotsMax = 24,
             RetainBytes = 2 * 1024 * 1024,
             RetainMs = 500,

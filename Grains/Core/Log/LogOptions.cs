@@ -23,6 +23,10 @@ public sealed record LogOptions
     /// </summary>
     public int FirstSegmentBytes { get; init; } = 512 * 1024;
 
+    /// <summary>A small log's reserve for each unfinished job. A worker's job that is sent alone takes about 700 bytes.
+    /// The rest is for retries, long keys, and a large job that was accepted just above the reserve.</summary>
+    public int ReserveBytesPerJob { get; init; } = 4 * 1024;
+
     /// <summary>The configured number of slots (segment files): 4 to 65,536. The log allocates more only when
     /// it needs them to recycle a segment or to start; see NodeLog.Space.cs.</summary>
     public int SlotsMax { get; init; } = 48;

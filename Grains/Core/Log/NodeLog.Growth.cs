@@ -6,9 +6,6 @@ namespace TimeMachine.Core.Log;
 // Growing and allocating a slot exclude each other, or the new slot could miss the growth.
 public sealed partial class NodeLog
 {
-    /// <summary>The reserve for the claim and the outcome of one job.</summary>
-    private const int ReserveBytesPerJob = 512;
-
     /// <summary>Live entries that fill more slots show a load for which small slots are too slow.</summary>
     private const int LiveSlotsMax = 4;
 
@@ -106,6 +103,6 @@ public sealed partial class NodeLog
     private bool IsEnough(LogOptions small) =>
         small.GrowsWithLoad
         && _refusedPayloadBytes <= small.PayloadBytesMax
-        && JobCount * ReserveBytesPerJob <= small.ReserveBytes
+        && JobCount * small.ReserveBytesPerJob <= small.ReserveBytes
         && (!_isRunning || TotalLagBytes <= (long)LiveSlotsMax * small.SegmentBytes);
 }

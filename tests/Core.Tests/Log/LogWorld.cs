@@ -30,6 +30,7 @@ internal sealed class LogWorld
     public static LogOptions GrowingOptions { get; } = SmallOptions with
     {
         GrowsWithLoad = true,
+        ReserveBytesPerJob = 512,
         FirstSegmentBytes = 8 * 1024,
         SegmentBytes = 96 * 1024,
         ReserveBytes = 192 * 1024,

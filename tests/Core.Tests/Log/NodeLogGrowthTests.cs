@@ -47,6 +47,21 @@ public sealed class NodeLogGrowthTests
     }
 
     [Fact]
+    public void By_default_the_reserve_has_room_for_several_attempts_of_each_job()
+    {
+        const int AttemptBytes = 700;
+        var world = new LogWorld(
+            LogWorld.GrowingOptions with { ReserveBytesPerJob = new LogOptions().ReserveBytesPerJob });
+        world.Start(One);
+        world.Turn();
+        world.Log.JobCount = 20;
+
+        world.Grow();
+
+        Assert.InRange(world.Log.Options.ReserveBytes, 5 * 20 * AttemptBytes, long.MaxValue);
+    }
+
+    [Fact]
     public void Live_entries_of_more_than_four_slots_make_the_log_grow()
     {
         while (Log.TotalLagBytes <= 4 * 8 * Kib)
