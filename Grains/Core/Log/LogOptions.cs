@@ -23,7 +23,7 @@ public sealed record LogOptions
     /// </summary>
     public int FirstSegmentBytes { get; init; } = 512 * 1024;
 
-    /// <summary>A small log's reserve for each unfinished job. A worker's job that is sent alone takes about 700 bytes.
+    /// <summary>A small log's reserve for each unfinished job. One attempt by a worker takes about 700 bytes.
     /// The rest is for retries, long keys, and a large job that was accepted just above the reserve.</summary>
     public int ReserveBytesPerJob { get; init; } = 4 * 1024;
 

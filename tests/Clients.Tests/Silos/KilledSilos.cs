@@ -2,8 +2,8 @@ using Orleans.TestingHost;
 
 namespace TimeMachine.Clients.Tests.Silos;
 
-/// <summary>Ends a test cluster by killing its silos. Beside a silo that has vanished, an orderly stop can wait for
-/// ever to cancel a call there.</summary>
+/// <summary>Ends a test cluster by killing its silos. An orderly stop can hang while it cancels a call to a silo that
+/// has disappeared.</summary>
 internal sealed class KilledSilos(InProcessTestCluster cluster) : IAsyncDisposable
 {
     public InProcessTestCluster Cluster => cluster;
