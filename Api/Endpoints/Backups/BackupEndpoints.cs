@@ -36,7 +36,7 @@ internal sealed class BackupEndpoints(IGrainFactory grains)
     /// <summary>Record a good backup</summary>
     /// <remarks>States that a backup of the whole cluster has just been stored. This resets the metric
     /// <c>timemachine_backup_age_seconds</c>. <c>tm backup create</c> calls it after it has written a file.</remarks>
-    [Errors(ErrorCodes.PlanConflict)]
+    [Errors(ErrorCodes.PlanConflict, ErrorCodes.StorageFull)]
     private async Task<ApiResult<DoneResponse>> RecordAsync() =>
         ClusterEndpoints.Done(await grains.Cluster().RecordBackupAsync());
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using TimeMachine.Client;
@@ -23,8 +24,13 @@ internal static class BusyApplication
         builder.Logging.AddSimpleConsole();
         builder.Services.AddTimeMachine().UseLocalNode(directory)
             .AddJobType((Greeting job) => { Append(records + ".ran", job.Name); });
+        builder.Services.AddHealthChecks();
         using var host = builder.Build();
         await host.StartAsync();
+        if (builder.Configuration["Health"] is { } file)
+        {
+            await RecordHealthAsync(host.Services.GetRequiredService<HealthCheckService>(), file);
+        }
 
         var jobs = host.Services.GetRequiredService<IJobScheduler>();
         var callers = Enumerable.Range(0, CallerCount).Select(caller => CallAsync(jobs, records, caller)).ToList();
@@ -32,6 +38,21 @@ internal static class BusyApplication
         await Task.WhenAll(callers);
         await host.StopAsync();
         return 0;
+    }
+
+    /// <summary>Writes the first health with which the node serves requests.</summary>
+    private static async Task RecordHealthAsync(HealthCheckService health, string file)
+    {
+        using var timer = new PeriodicTimer(CallEvery);
+        HealthReportEntry node;
+        do
+        {
+            await timer.WaitForNextTickAsync();
+            node = (await health.CheckHealthAsync()).Entries["time-machine-node"];
+        }
+        while (node.Status == HealthStatus.Unhealthy);
+
+        Append(file, $"{node.Status}: {node.Description}");
     }
 
     private static async Task CallAsync(IJobScheduler jobs, string records, int caller)

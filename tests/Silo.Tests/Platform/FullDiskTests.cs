@@ -15,6 +15,8 @@ public sealed class FullDiskTests : IDisposable
 
     public FullDiskTests() => _probe = new NodeProbe(_place.Url);
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     private string Folder => Path.Combine(_place.Path, _place.Name);
 
     private string InLog => $"The disk of '{Folder}/cluster.db' is full.";
@@ -120,6 +122,36 @@ public sealed class FullDiskTests : IDisposable
         await second.WaitForOutputAsync($"The disk of '{Folder}' is full.");
         using var published = disk.Run(["test", "-s", $"{Folder}/address"]);
         Assert.Equal(0, await published.StatusAsync());
+    }
+
+    [Fact]
+    public async Task A_local_node_is_degraded_while_its_log_could_not_grow_to_full_size()
+    {
+        using var disk = await SmallDisk.MountAsync(Folder, mib: 40);
+        var records = Path.Combine(_place.Path, "records");
+        using var application = disk.Run([.. CommandOfApplication(records), $"Health={records}.health"]);
+
+        await WaitForJobAsync(application, records);
+
+        Assert.StartsWith("Degraded: The disk is full", await File.ReadAllTextAsync(records + ".health", Token));
+    }
+
+    [Fact]
+    public async Task A_local_node_refuses_to_record_a_backup_on_a_full_disk_with_that_cause()
+    {
+        using var disk = await SmallDisk.MountAsync(Folder, mib: 160);
+        var records = Path.Combine(_place.Path, "records");
+        using var application = disk.Run(CommandOfApplication(records));
+        await WaitForJobAsync(application, records);
+        await disk.FillAsync();
+
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var address = (await File.ReadAllTextAsync(disk.PathOf("address"), Token)).Trim();
+        var key = (await File.ReadAllTextAsync(disk.PathOf("key"), Token)).Trim().Split(' ')[^1];
+        http.DefaultRequestHeaders.Authorization = new("Bearer", key);
+        using var response = await http.PostAsync(new Uri($"{address}/backup/record"), null, Token);
+
+        Assert.Contains("\"E019\"", await response.Content.ReadAsStringAsync(Token));
     }
 
     [Fact]

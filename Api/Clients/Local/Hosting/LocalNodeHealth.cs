@@ -20,7 +20,7 @@ internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory director
         var (isReady, readiness) = await node.GetAsync("/readyz", cancellationToken).ConfigureAwait(false);
         if (!isReady)
         {
-            return HealthCheckResult.Unhealthy(readiness);
+            return HealthCheckResult.Unhealthy(directory.DescribeShortage() + readiness);
         }
 
         var (hasHealth, health) = await node.GetAsync("/cluster/health", cancellationToken).ConfigureAwait(false);
@@ -37,12 +37,14 @@ internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory director
             .Select(static problem => problem.GetProperty("message").GetString())
             .Concat(stranded.Problems.Select(static problem => $"Route {problem.Route}: {problem.Text}"))
             .ToList();
-        if (problems.Count == 0)
+
+        // A small log can work on a full disk until its next growth, so the node may not report that disk yet.
+        var description = directory.DescribeShortage() + string.Join(' ', problems);
+        if (description.Length == 0)
         {
             return HealthCheckResult.Healthy();
         }
 
-        var description = directory.DescribeShortage() + string.Join(' ', problems);
         return health.RootElement.GetProperty("status").ValueEquals("red")
             ? HealthCheckResult.Unhealthy(description)
             : HealthCheckResult.Degraded(description);

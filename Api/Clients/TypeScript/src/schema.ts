@@ -11391,7 +11391,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
+            /** @description Other errors: 401, 403, 413, 429, 500, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
