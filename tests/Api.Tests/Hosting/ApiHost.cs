@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using TimeMachine.Api.Connections;
 using TimeMachine.Api.Tests.Faults;
 using TimeMachine.Grains.Interfaces;
 
@@ -43,6 +44,8 @@ internal sealed class ApiHost : IAsyncDisposable
     public Uri Address { get; }
 
     public object Meters => _app.Services.GetRequiredService<IMeterFactory>();
+
+    public int ConnectionCount => _app.Services.GetRequiredService<ConnectionGate>().Count;
 
     public IReadOnlyList<Endpoint> Endpoints => _app.Services.GetRequiredService<EndpointDataSource>().Endpoints;
 
