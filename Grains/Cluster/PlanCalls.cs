@@ -1,4 +1,6 @@
 using TimeMachine.Grains.Interfaces;
+using TimeMachine.Grains.Mapping;
+using TimeMachine.Storage.Files;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -65,8 +67,16 @@ internal abstract class PlanCalls(TimeProvider time) : Grain, IPlanGrain
     private async Task<ErrorReply?> ChangeAsync(Change change)
     {
         ErrorReply? error = null;
-        var changed = await UpdateAsync(plan => plan is null ? null : change(plan, out error));
-        return changed is null ? new ErrorReply(ErrorCodes.Unavailable, "The cluster is not formed yet.") : error;
+        try
+        {
+            var changed = await UpdateAsync(plan => plan is null ? null : change(plan, out error));
+            return changed is null ? new ErrorReply(ErrorCodes.Unavailable, "The cluster is not formed yet.") : error;
+        }
+        catch (StorageFullException)
+        {
+            // A local node keeps its plan in a file.
+            return Replies.ErrorOf(ErrorCode.StorageFull);
+        }
     }
 
     /// <summary>Gives a node that was added its time of registration.</summary>

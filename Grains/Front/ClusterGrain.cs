@@ -6,7 +6,6 @@ using TimeMachine.Grains.Health;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Mapping;
 using TimeMachine.Grains.Routing;
-using TimeMachine.Storage.Files;
 using ClusterReports = TimeMachine.Core.Cluster.ClusterReports;
 using Departures = TimeMachine.Core.Cluster.Departures;
 
@@ -71,18 +70,7 @@ internal sealed class ClusterGrain(
     public async Task<ClusterReply> DrainAsync(string node, TimeSpan duration) =>
         new() { Error = await Stops().DrainAsync(node, duration) };
 
-    public async Task<ClusterReply> RecordBackupAsync()
-    {
-        try
-        {
-            return new() { Error = await PlanGrain().RecordBackupAsync() };
-        }
-        catch (StorageFullException)
-        {
-            // A local node keeps its plan in a file.
-            return new() { Error = Replies.ErrorOf(ErrorCode.StorageFull) };
-        }
-    }
+    public async Task<ClusterReply> RecordBackupAsync() => new() { Error = await PlanGrain().RecordBackupAsync() };
 
     /// <summary>The system group forgets first. If the plan then stays as it is, the node is like one that has never
     /// joined, and the request can be repeated.</summary>

@@ -35,7 +35,7 @@ internal sealed class ClusterEndpoints(IGrainFactory grains)
     /// <remarks><c>vnodes</c> must be the number of vnodes that the cluster has. This number never changes, so the
     /// example is refused.</remarks>
     [Body("""{"vnodes":1,"replicas":3}""")]
-    [Errors(ErrorCodes.PlanConflict)]
+    [Errors(ErrorCodes.PlanConflict, ErrorCodes.StorageFull)]
     private async Task<ApiResult<DoneResponse>> ConfigureAsync(ClusterConfigurationRequest body)
     {
         if (body is not { Vnodes: { } vnodes, Replicas: { } replicas })

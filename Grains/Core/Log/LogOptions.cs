@@ -23,8 +23,8 @@ public sealed record LogOptions
     /// </summary>
     public int FirstSegmentBytes { get; init; } = 512 * 1024;
 
-    /// <summary>A small log's reserve for each unfinished job. One attempt by a worker takes about 700 bytes.
-    /// The rest is for retries, long keys, and a large job that was accepted just above the reserve.</summary>
+    /// <summary>The space that a small log reserves for each unfinished job. One attempt by a worker takes about
+    /// 700 bytes. The rest allows for retries, long keys, and a large job that uses part of the reserve.</summary>
     public int ReserveBytesPerJob { get; init; } = 4 * 1024;
 
     /// <summary>The configured number of slots (segment files): 4 to 65,536. The log allocates more only when

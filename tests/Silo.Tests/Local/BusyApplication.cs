@@ -40,7 +40,7 @@ internal static class BusyApplication
         return 0;
     }
 
-    /// <summary>Writes the first health with which the node serves requests.</summary>
+    /// <summary>Waits until the node is no longer unhealthy, and writes its health to a file.</summary>
     private static async Task RecordHealthAsync(HealthCheckService health, string file)
     {
         using var timer = new PeriodicTimer(CallEvery);

@@ -136,8 +136,10 @@ public sealed class FullDiskTests : IDisposable
         Assert.StartsWith("Degraded: The disk is full", await File.ReadAllTextAsync(records + ".health", Token));
     }
 
-    [Fact]
-    public async Task A_local_node_refuses_to_record_a_backup_on_a_full_disk_with_that_cause()
+    [Theory]
+    [InlineData("/backup/record", null)]
+    [InlineData("/cluster/configure", """{"vnodes":8,"replicas":2}""")]
+    public async Task A_local_node_names_the_full_disk_when_it_cannot_change_its_plan(string path, string? json)
     {
         using var disk = await SmallDisk.MountAsync(Folder, mib: 160);
         var records = Path.Combine(_place.Path, "records");
@@ -149,7 +151,8 @@ public sealed class FullDiskTests : IDisposable
         var address = (await File.ReadAllTextAsync(disk.PathOf("address"), Token)).Trim();
         var key = (await File.ReadAllTextAsync(disk.PathOf("key"), Token)).Trim().Split(' ')[^1];
         http.DefaultRequestHeaders.Authorization = new("Bearer", key);
-        using var response = await http.PostAsync(new Uri($"{address}/backup/record"), null, Token);
+        using var body = json is null ? null : new StringContent(json, null, "application/json");
+        using var response = await http.PostAsync(new Uri(address + path), body, Token);
 
         Assert.Contains("\"E019\"", await response.Content.ReadAsStringAsync(Token));
     }

@@ -38,7 +38,7 @@ internal sealed class LocalNodeHealth(NodeStatus status, LocalDirectory director
             .Concat(stranded.Problems.Select(static problem => $"Route {problem.Route}: {problem.Text}"))
             .ToList();
 
-        // A small log can work on a full disk until its next growth, so the node may not report that disk yet.
+        // The node may not notice a full disk until its log needs to grow.
         var description = directory.DescribeShortage() + string.Join(' ', problems);
         if (description.Length == 0)
         {

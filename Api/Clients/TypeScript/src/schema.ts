@@ -10811,7 +10811,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503 */
+            /** @description Other errors: 401, 403, 408, 413, 415, 429, 500, 501, 503, 507 */
             default: {
                 headers: {
                     "Retry-After"?: number;
