@@ -63,10 +63,18 @@ export class HttpProxy {
     request.setTimeout(connectMsMax, () => request.destroy(new Error('the proxy opened no tunnel in time')));
     const [response, socket] = (await once(request.end(), 'connect')) as [http.IncomingMessage, tls.TLSSocket];
     socket.setTimeout(0);
-    if (response.statusCode === 200) return tls.connect({ socket, host, servername: serverNameOf(host) });
+    if (response.statusCode === 200) return secure(socket, host);
     socket.destroy();
     throw new Error(`the proxy refused a tunnel with the status ${response.statusCode}`);
   }
+}
+
+/** Completes the handshake first, because Node refuses a socket that has unread bytes when a request gets it. */
+async function secure(tunnel: Duplex, host: string): Promise<tls.TLSSocket> {
+  const socket = tls.connect({ socket: tunnel, host, servername: serverNameOf(host) });
+  const limit = setTimeout(() => socket.destroy(new Error('the TLS handshake did not end in time')), connectMsMax);
+  await once(socket, 'secureConnect').finally(() => clearTimeout(limit));
+  return socket;
 }
 
 /** TLS allows no IP address as the name of a server. */
