@@ -5,7 +5,7 @@ namespace TimeMachine.Silo.Tests.Documents;
 /// <summary>The packages of the .NET clients, which the tests of a class share. The first use packs them.</summary>
 public sealed class PackedClients : IDisposable
 {
-    private static readonly string[] Names = ["Client", "AspNetCore", "Orleans"];
+    private static readonly string[] Names = ["Client", "AspNetCore", "Orleans", "Supervisor", "Local"];
     private readonly string _directory = Directory.CreateTempSubdirectory("time-machine-packages-").FullName;
     private Task<string>? _packing;
 
@@ -25,6 +25,12 @@ public sealed class PackedClients : IDisposable
         [
             "pack", solution, "-c", Programs.Configuration, "--no-build", "--disable-build-servers", "-m:1",
             "-o", _directory,
+
+            // Compiling the framework's generics for the local node would take minutes.
+            "-p:PublishReadyToRunCrossgen2ExtraArgs=",
+
+            // MSBuild would look for the debug build of each project that the solution does not list.
+            "-p:ShouldUnsetParentConfigurationAndPlatform=false",
         ];
         using var packing = new ChildProcess("dotnet", pack, new Dictionary<string, string>());
         Assert.True(await packing.StatusAsync() == 0, packing.Output);
