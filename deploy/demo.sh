@@ -35,7 +35,7 @@ curl -H @$key_file -X PUT localhost:$(rest_port "$first")/route/demo/hook --json
 curl -H @$key_file localhost:$(rest_port "$first")/job/demo/orders --json '{"delay_ms":5000,"route":"hook","meta":{"order":42}}'
 
 The console is at $(rest_url "$first")/console. Paste the content of $key_file there.
-Swagger UI is at $(rest_url "$first")/swagger. Click Authorize there and paste the key: the text after "Bearer" in $key_file.
+Swagger UI is at $(rest_url "$first")/swagger. Click Authorize there, and paste the same text.
 deploy/tm --help shows the command line. deploy/stop-cluster.sh stops everything.
 TEXT
 exit "$status"

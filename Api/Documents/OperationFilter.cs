@@ -13,7 +13,7 @@ namespace TimeMachine.Api.Documents;
 /// <summary>Documents the parts of an operation that <see cref="OperationPipeline"/> implements: key, headers, body and
 /// errors.</summary>
 /// <remarks>People send the forms of Swagger UI unchanged. So only required parameters have examples, and they name
-/// the demo's database and route, or things called "swagger".</remarks>
+/// things called "swagger" that a form further up has created.</remarks>
 internal static class OperationFilter
 {
     public const string SecurityScheme = "key";
@@ -77,19 +77,23 @@ internal static class OperationFilter
         }
         else
         {
-            // The example of a delete names a job or route that no other example needs.
-            var id = rules.Method == HttpMethods.Delete ? "swagger-2" : "swagger-1";
+            // No form needs what an earlier one has deleted.
+            var id = rules.Id is "putRoute" or "deleteRoute" or "deleteSchedule" ? "swagger-2" : "swagger-1";
             (schema.Description, var example) = (parameter.Name, tag) switch
             {
                 ("db", _) => ("The database.", rules.IsOfCluster ? "swagger" : "demo"),
                 ("collection", _) => ("The collection.", "orders"),
                 ("key", _) => ("The lane: the text between the braces of its jobs' ids.", "swagger"),
                 ("id", "Jobs") when rules.Id == "giveUpJob" => ("The job. It must have failed.", "swagger-failed"),
+                ("id", "Jobs") when rules.Method == HttpMethods.Post =>
+                    ("The job. The example of a batch creates this one.", "swagger-2"),
                 ("id", "Jobs") => ("The job.", id),
                 ("id", "Schedules") => ("The schedule. Its id has no braces, and at most 200 code points.", id),
                 ("id", "Applications") => ("The application. Its name has no braces, and at most 200 code points.", id),
-                ("id", "Routes") => ("The route.", rules.IsChange ? id : "hook"),
-                ("id", "Workers") => ("The route. Create it first, with the type `pull`.", "swagger-work"),
+                ("id", "Routes") when rules.Id == "testRoute" =>
+                    ("The route. It must have a `webhook_url`.", "swagger-webhook"),
+                ("id", "Routes") => ("The route.", id),
+                ("id", "Workers") => ("The route. It must have the type `pull`.", id),
                 ("id", "Bulk operations") => ("The id of the operation.", "5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f"),
                 ("id", "Cluster") => ("The node. Replace `NAME` by its name.", "NAME"),
                 ("id", "Keys") => ("The id of the key.", "settings:first"),
@@ -187,8 +191,8 @@ internal static class OperationFilter
             {
                 Schema = Text("One job per line, each with the fields of JobSpec."),
                 Example = """
-                    {"delay_ms":5000,"route":"hook","meta":{"order":46}}
-                    {"delay_ms":6000,"route":"hook","meta":{"order":47}}
+                    {"delay_ms":5000,"route":"swagger-1","meta":{"order":46}}
+                    {"delay_ms":6000,"route":"swagger-1","meta":{"order":47}}
 
                     """,
             };

@@ -22,9 +22,9 @@ internal static class SwaggerSetup
         A job's data is its `meta`. A job that is running has the state `claimed`, and one that has succeeded is
         `delivered`.
 
-        **Try it out.** *Authorize* takes an API key, or an access token of your company's sign-in. The examples use the
-        database `demo` with the route `hook`, which the README creates. Sent unchanged, they create jobs, schedules,
-        routes and limits called `swagger`, and change nothing else.
+        **Try it out.** *Authorize* takes an API key, the content of its file, or an access token of your company's
+        sign-in. Send the examples from top to bottom, beginning with the route. They create routes, jobs, schedules and
+        limits called `swagger`, mostly in the database `demo`, and change nothing else.
 
         - Names in paths are percent-encoded once: `a/b` is `a%2Fb`.
         - Times are milliseconds since 1970.
@@ -32,9 +32,12 @@ internal static class SwaggerSetup
         - If no response arrives, repeat the request with the same `Idempotency-Key`: the change is made at most once.
         """;
 
-    /// <summary>Sends the page's requests to the level above it, whatever prefix a proxy adds.</summary>
-    private const string KeepPrefix = "function (request) { if (!request.loadSpec) { const url = new URL(request.url); "
-        + "request.url = new URL(`..${url.pathname}${url.search}`, location.href).href; } return request; }";
+    /// <summary>Sends the page's requests to the level above it, whatever prefix a proxy adds. A key file has a
+    /// whole header, so only the last word of the authorization is the key.</summary>
+    private const string Adapt = "function (request) { if (!request.loadSpec) { const url = new URL(request.url); "
+        + "request.url = new URL(`..${url.pathname}${url.search}`, location.href).href; "
+        + "request.headers.Authorization &&= `Bearer ${request.headers.Authorization.trim().split(` `).pop()}`; } "
+        + "return request; }";
 
     public static void AddDocument(this IServiceCollection services)
     {
@@ -52,7 +55,7 @@ internal static class SwaggerSetup
         {
             ui.DocumentTitle = Title;
             ui.HeadContent = PageStyle.Html;
-            ui.UseRequestInterceptor(KeepPrefix);
+            ui.UseRequestInterceptor(Adapt);
             ui.SwaggerEndpoint($"{Name}/swagger.json", Title);
         }).Add(ExplainNotFound);
     }
@@ -79,13 +82,12 @@ internal static class SwaggerSetup
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "An API key or an access token. In a cluster of `deploy/`, the key follows `Bearer` in the "
-                + "file `data/key`.",
+            Description = "An API key, an access token, or the content of a key file such as `data/key`.",
         });
         swagger.DocInclusionPredicate((_, api) =>
             api.HttpMethod != HttpMethods.Head && api.ActionDescriptor.EndpointMetadata.OfType<Operation>().Any());
 
-        // The order of mapping is kept: in this order, the examples succeed.
+        // The order of mapping is kept within each tag: in this order, the examples succeed.
         swagger.OrderActionsBy(_ => "");
         swagger.CustomSchemaIds(type =>
             type == typeof(JobStatus) ? "JobState" : type.Name.Replace("Request", "").Replace("Response", ""));
@@ -117,11 +119,11 @@ internal static class SwaggerSetup
     private static void DescribeTags(OpenApiDocument document, DocumentFilterContext _) =>
         document.Tags = new HashSet<OpenApiTag>
         {
+            new() { Name = "Routes", Description = "Define where jobs are sent." },
             new() { Name = "Jobs", Description = "Create, read, change and cancel jobs." },
             new() { Name = "Search", Description = "Find and count the jobs of a database." },
             new() { Name = "Bulk operations", Description = "Change all jobs that match a filter." },
             new() { Name = "Schedules", Description = "Create jobs again and again." },
-            new() { Name = "Routes", Description = "Define where jobs are sent." },
             new() { Name = "Applications", Description = "Let routes and schedules follow an application's code." },
             new() { Name = "Workers", Description = "Fetch the jobs of a pull route, and report how they have ended." },
             new() { Name = "Activity", Description = "See what happens in a database." },

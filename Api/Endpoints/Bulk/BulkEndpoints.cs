@@ -30,7 +30,7 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// </remarks>
     /// <response code="201">It was started.</response>
     /// <response code="200">This was a dry run, or a repeat with the same <c>Idempotency-Key</c>.</response>
-    [Body("""{"action":"redrive","filter":{"route":"hook"},"dry_run":true}""")]
+    [Body("""{"action":"redrive","filter":{"route":"swagger-1"},"dry_run":true}""")]
     [Errors(ErrorCodes.TooManyOperations, ErrorCodes.IndexBuilding)]
     [WithoutRead("OperationChange", NoCounts)]
     private async Task<ApiResult<OperationResponse>> StartAsync(string db, OperationSpecRequest body, ApiCall call)

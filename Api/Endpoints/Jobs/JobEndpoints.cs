@@ -52,7 +52,7 @@ internal sealed class JobEndpoints(
     /// </remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, with the same content. The response shows its current state.</response>
-    [Body("""{"delay_ms":5000,"route":"hook","meta":{"order":43}}""")]
+    [Body("""{"id":"swagger-1","delay_ms":600000,"route":"swagger-1","meta":{"order":43}}""")]
     [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
@@ -103,8 +103,8 @@ internal sealed class JobEndpoints(
     /// <response code="200">One result for each job.</response>
     [Body(
         """
-        [{"id":"swagger-1","delay_ms":600000,"route":"hook","meta":{"order":44}},
-         {"id":"swagger-2","delay_ms":600000,"route":"hook","meta":{"order":45}}]
+        [{"id":"swagger-2","delay_ms":600000,"route":"swagger-1","meta":{"order":44}},
+         {"id":"swagger-3","delay_ms":600000,"route":"swagger-1","meta":{"order":45}}]
         """,
         BytesMax = Limits.BatchBytesMax,
         DocumentedAs = typeof(JobSpecRequest))]
@@ -133,7 +133,7 @@ internal sealed class JobEndpoints(
     /// </remarks>
     /// <response code="200">One result for each call.</response>
     [Body(
-        """[{"create":{"delay_ms":5000,"route":"hook","meta":{"order":48}}}]""",
+        """[{"create":{"delay_ms":5000,"route":"swagger-1","meta":{"order":48}}}]""",
         DocumentedAs = typeof(GatheredCallRequest))]
     private GatheringResult Gather(string db, string collection, GatheringRequest body, ApiCall call, HttpContext http)
     {
@@ -185,7 +185,7 @@ internal sealed class JobEndpoints(
     /// </remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, and was replaced.</response>
-    [Body("""{"delay_ms":600000,"route":"hook","meta":{"order":44,"reminder":true}}""")]
+    [Body("""{"delay_ms":600000,"route":"swagger-1","meta":{"order":43,"reminder":true}}""")]
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.TooLate, ErrorCodes.TooManyRequests, ErrorCodes.RouteNotFound)]
     [Errors(ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull)]

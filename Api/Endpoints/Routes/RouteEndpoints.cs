@@ -25,11 +25,12 @@ internal sealed class RouteEndpoints(IGrainFactory grains, DeclaredFields declar
     }
 
     /// <summary>Create a route</summary>
-    /// <remarks>A route defines where jobs are sent, and how fast at most. Repeating the request is safe: it returns
-    /// 200. The same id with different content returns 409.</remarks>
+    /// <remarks>A route defines where jobs are sent, and how fast at most. For webhooks, send <c>webhook_url</c>
+    /// instead of <c>type</c>. Repeating the request is safe: it returns 200. The same id with different content
+    /// returns 409.</remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, with the same content. The response shows its current state.</response>
-    [Body("""{"id":"swagger-2","webhook_url":"http://127.0.0.1:9000/hook"}""")]
+    [Body("""{"id":"swagger-1","type":"pull"}""")]
     [Errors(ErrorCodes.RouteExists, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.DatabaseRoutesFull)]
     [Errors(ErrorCodes.StorageFull)]
     private async Task<ApiResult<RouteChangeResponse>> CreateAsync(string db, RouteSpecRequest body, ApiCall call)
@@ -80,7 +81,7 @@ internal sealed class RouteEndpoints(IGrainFactory grains, DeclaredFields declar
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, and was replaced.</response>
     [Body(
-        """{"webhook_url":"http://127.0.0.1:9000/hook","concurrency":16,"rate_per_s":100}""",
+        """{"type":"pull","concurrency":16,"rate_per_s":100}""",
         DocumentedAs = typeof(RouteSpecRequest))]
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull, ErrorCodes.DatabaseRoutesFull)]

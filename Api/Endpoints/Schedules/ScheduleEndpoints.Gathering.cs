@@ -24,7 +24,7 @@ internal sealed partial class ScheduleEndpoints
     /// </remarks>
     /// <response code="200">One result for each call.</response>
     [Body(
-        """[{"action":"put","id":"swagger-3","body":{"cron":"@daily","count":3,"route":"hook","meta":{"report":3}}}]""",
+        """[{"action":"put","id":"swagger-2","body":{"cron":"@daily","count":3,"route":"swagger-1","meta":{}}}]""",
         DocumentedAs = typeof(GatheredScheduleCallRequest))]
     private IResult Gather(string db, string collection, ScheduleGatheringRequest body, ApiCall call, HttpContext http)
     {

@@ -80,7 +80,7 @@ internal sealed partial class ScheduleEndpoints(
     /// </remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already, with the same definition.</response>
-    [Body("""{"id":"swagger-2","cron":"@daily","count":3,"route":"hook","meta":{"report":"daily"}}""")]
+    [Body("""{"id":"swagger-1","cron":"@daily","count":3,"route":"swagger-1","meta":{"report":"daily"}}""")]
     [Errors(ErrorCodes.ScheduleExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
     [WithoutRead(WrittenSchedule, OwnDefinition)]
@@ -136,7 +136,7 @@ internal sealed partial class ScheduleEndpoints(
     /// and empty lists of times and jobs.</remarks>
     /// <response code="201">It was created.</response>
     /// <response code="200">It existed already.</response>
-    [Body("""{"cron":"30 9 * * MON-FRI","time_zone":"Europe/Berlin","count":3,"route":"hook","meta":{"report":1}}""")]
+    [Body("""{"cron":"30 9 * * MON-FRI","time_zone":"Europe/Berlin","count":3,"route":"swagger-1","meta":{}}""")]
     [TakesVersion]
     [Errors(ErrorCodes.VersionMismatch, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.TooManyRequests)]
     [Errors(ErrorCodes.VNodeFull, ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]

@@ -14,7 +14,8 @@ internal sealed class WatchEndpoints(IGrainFactory grains, IHostApplicationLifet
     /// <summary>Wait until one of many routes has due jobs</summary>
     /// <remarks>Returns as soon as one of the routes has a due job, or after <c>wait_ms</c>. It takes no job, so pull
     /// the routes that it returns. An idle process thus needs one request, however many routes it serves.</remarks>
-    [Body("""{"routes":["reports"],"wait_ms":1000,"worker":"swagger"}""", BytesMax = BodyBytesMax, IsFreedEarly = true)]
+    [Body(
+        """{"routes":["swagger-1"],"wait_ms":1000,"worker":"swagger"}""", BytesMax = BodyBytesMax, IsFreedEarly = true)]
     private async Task<ApiResult<WatchedRoutesResponse>> WatchAsync(string db, WatchRequest body, HttpContext http)
     {
         var watch = body.Spec with

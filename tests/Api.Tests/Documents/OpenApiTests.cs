@@ -26,7 +26,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _host = await ApiHost.StartAsync();
-        await _host.SendAsync("PUT", "/route/demo/swagger-work", """{"type":"pull"}""");
+        await _host.SendAsync("PUT", "/route/demo/swagger-webhook", """{"webhook_url":"https://shop.example/"}""");
     }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
@@ -58,6 +58,7 @@ public sealed class OpenApiTests : IAsyncLifetime
         {
             if (form.Id == "redriveJob")
             {
+                await _host.SendAsync("PUT", "/job/demo/orders/swagger-2", """{"delay_ms":0,"route":"hook"}""");
                 await _host.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), HttpStatusCode.Gone);
                 await _host.SendAsync("PUT", "/database/demo", """{"keep_delivered":true}""");
             }
@@ -88,6 +89,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     public async Task An_absent_field_may_also_be_null()
     {
         await _host.SendAsync("PUT", "/route/demo/hook", """{"webhook_url":"https://shop.example/"}""");
+        await _host.SendAsync("PUT", "/job/demo/orders/swagger-2", """{"delay_ms":600000,"route":"hook"}""");
         var document = (await _host.SendAsync("GET", DocumentPath)).Json;
         var count = 0;
 

@@ -12,6 +12,8 @@ internal sealed record SwaggerForm(string Id, string Method, string Path, string
     [
         .. from path in document["paths"]!.AsObject()
            from operation in path.Value!.AsObject()
+           orderby document["tags"]!.AsArray()
+               .Single(tag => JsonNode.DeepEquals(tag!["name"], operation.Value!["tags"]![0]))!.GetElementIndex()
            select Of(path.Key, operation.Key, operation.Value!),
     ];
 

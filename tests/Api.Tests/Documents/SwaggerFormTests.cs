@@ -11,14 +11,14 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
 {
     private const string DocumentPath = "/swagger/v1/swagger.json";
 
-    /// <summary>An example that would succeed would change something that exists, or needs a dead job or a pull
-    /// route.</summary>
+    /// <summary>An example that would succeed would change something that exists, or needs a dead job or a recipient.
+    /// </summary>
     private static readonly Dictionary<string, (int, string)> Refused = new()
     {
         ["redriveJob"] = (409, "E008"),
         ["replayJob"] = (409, "E008"),
         ["giveUpJob"] = (404, "E002"),
-        ["pullJobs"] = (404, "E010"),
+        ["testRoute"] = (404, "E010"),
         ["getOperation"] = (404, "E080"),
         ["stopOperation"] = (404, "E080"),
         ["configureCluster"] = (409, "E030"),
@@ -61,17 +61,17 @@ public sealed partial class SwaggerFormTests(RealCluster cluster) : IClassFixtur
     }
 
     [Fact]
-    public async Task On_a_real_cluster_the_forms_succeed_in_their_order_after_the_commands_of_the_readme()
+    public async Task On_a_real_cluster_the_forms_succeed_in_their_order_and_leave_room_for_the_readme()
     {
+        foreach (var form in SwaggerForm.All((await cluster.SendAsync("GET", DocumentPath)).Json))
+        {
+            AssertExpected(form, await cluster.SendAsync(form.Method, form.Path, form.Body));
+        }
+
         foreach (var command in await CurlCommand.OfReadmeAsync(Repository.Root))
         {
             var made = await cluster.SendAsync(command.Method, command.Path, command.Body);
             Assert.True(made.Status == 201, made.Text);
-        }
-
-        foreach (var form in SwaggerForm.All((await cluster.SendAsync("GET", DocumentPath)).Json))
-        {
-            AssertExpected(form, await cluster.SendAsync(form.Method, form.Path, form.Body));
         }
     }
 

@@ -68,6 +68,7 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         ["backfillSchedule"] = ["""{"from":"2001-01-01T00:00:00Z","to":"2020-01-01T00:00:00Z"}"""],
         ["patchSchedule"] = ["{}", """{"dialect":"aws"}"""],
         ["patchRoute"] = ["""{"backoff_initial_ms":3600000}"""],
+        ["putRoute"] = ["""{"webhook_url":"http://127.0.0.1:9000/hook"}"""],
     };
 
     [Fact]
@@ -195,7 +196,8 @@ public sealed class WriteOnlyKeyTests(WriteOnlyKeyTests.Cluster cluster) : IClas
         var db = form.Id;
         var route = $$"""{"webhook_url":"{{cluster.Webhook}}{{Private}}","paused":true}""";
         await OkAsync("PUT", $"/route/{db}/hook", route);
-        await OkAsync("PUT", $"/route/{db}/reports", """{"type":"pull"}""");
+        await OkAsync("PUT", $"/route/{db}/swagger-webhook", route);
+        route = form.Id == "watchRoutes" ? """{"type":"pull","paused":true}""" : route;
         foreach (var id in (string[])["swagger-1", "swagger-2"])
         {
             var content = $$"""

@@ -23,9 +23,10 @@ public sealed class EndpointTests
         var endpoints = host.Endpoints.OfType<RouteEndpoint>().Where(endpoint => NameOf(endpoint) is not null).ToList();
 
         Assert.Equal(
-            SwaggerForm.All(document).Select(form => (form.Id, form.Method)),
+            SwaggerForm.All(document).Select(form => (form.Id, form.Method)).Order(),
             endpoints.Select(endpoint =>
-                (NameOf(endpoint)!, endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods[0])));
+                (NameOf(endpoint)!, endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods[0]))
+                .Order());
         Assert.Equal(
             document["paths"]!.AsObject().Select(path => path.Key),
             endpoints.Select(endpoint => endpoint.RoutePattern.RawText).Distinct());

@@ -681,7 +681,7 @@ export interface paths {
         put?: never;
         /**
          * Create a route
-         * @description A route defines where jobs are sent, and how fast at most. Repeating the request is safe: it returns 200. The same id with different content returns 409.
+         * @description A route defines where jobs are sent, and how fast at most. For webhooks, send `webhook_url` instead of `type`. Repeating the request is safe: it returns 200. The same id with different content returns 409.
          */
         post: operations["createRoute"];
         delete?: never;
@@ -5862,8 +5862,9 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "delay_ms": 5000,
-                 *       "route": "hook",
+                 *       "id": "swagger-1",
+                 *       "delay_ms": 600000,
+                 *       "route": "swagger-1",
                  *       "meta": {
                  *         "order": 43
                  *       }
@@ -5959,17 +5960,17 @@ export interface operations {
                 /**
                  * @example [
                  *       {
-                 *         "id": "swagger-1",
+                 *         "id": "swagger-2",
                  *         "delay_ms": 600000,
-                 *         "route": "hook",
+                 *         "route": "swagger-1",
                  *         "meta": {
                  *           "order": 44
                  *         }
                  *       },
                  *       {
-                 *         "id": "swagger-2",
+                 *         "id": "swagger-3",
                  *         "delay_ms": 600000,
-                 *         "route": "hook",
+                 *         "route": "swagger-1",
                  *         "meta": {
                  *           "order": 45
                  *         }
@@ -5978,8 +5979,8 @@ export interface operations {
                  */
                 "application/json": components["schemas"]["JobBatch"];
                 /**
-                 * @example {"delay_ms":5000,"route":"hook","meta":{"order":46}}
-                 *     {"delay_ms":6000,"route":"hook","meta":{"order":47}}
+                 * @example {"delay_ms":5000,"route":"swagger-1","meta":{"order":46}}
+                 *     {"delay_ms":6000,"route":"swagger-1","meta":{"order":47}}
                  */
                 "application/x-ndjson": string;
             };
@@ -6044,7 +6045,7 @@ export interface operations {
                  *       {
                  *         "create": {
                  *           "delay_ms": 5000,
-                 *           "route": "hook",
+                 *           "route": "swagger-1",
                  *           "meta": {
                  *             "order": 48
                  *           }
@@ -6194,9 +6195,9 @@ export interface operations {
                 /**
                  * @example {
                  *       "delay_ms": 600000,
-                 *       "route": "hook",
+                 *       "route": "swagger-1",
                  *       "meta": {
-                 *         "order": 44,
+                 *         "order": 43,
                  *         "reminder": true
                  *       }
                  *     }
@@ -6297,7 +6298,7 @@ export interface operations {
                 collection: string;
                 /**
                  * @description The job. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-2
+                 * @example swagger-1
                  */
                 id: string;
             };
@@ -6385,8 +6386,8 @@ export interface operations {
                  */
                 collection: string;
                 /**
-                 * @description The job. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @description The job. The example of a batch creates this one. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-2
                  */
                 id: string;
             };
@@ -6485,8 +6486,8 @@ export interface operations {
                  */
                 collection: string;
                 /**
-                 * @description The job. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @description The job. The example of a batch creates this one. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-2
                  */
                 id: string;
             };
@@ -6584,8 +6585,8 @@ export interface operations {
                  */
                 collection: string;
                 /**
-                 * @description The job. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @description The job. The example of a batch creates this one. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-2
                  */
                 id: string;
             };
@@ -6683,8 +6684,8 @@ export interface operations {
                  */
                 collection: string;
                 /**
-                 * @description The job. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @description The job. The example of a batch creates this one. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-2
                  */
                 id: string;
             };
@@ -7588,7 +7589,7 @@ export interface operations {
                  * @example {
                  *       "action": "redrive",
                  *       "filter": {
-                 *         "route": "hook"
+                 *         "route": "swagger-1"
                  *       },
                  *       "dry_run": true
                  *     }
@@ -7901,10 +7902,10 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "id": "swagger-2",
+                 *       "id": "swagger-1",
                  *       "cron": "@daily",
                  *       "count": 3,
-                 *       "route": "hook",
+                 *       "route": "swagger-1",
                  *       "meta": {
                  *         "report": "daily"
                  *       }
@@ -8001,14 +8002,12 @@ export interface operations {
                  * @example [
                  *       {
                  *         "action": "put",
-                 *         "id": "swagger-3",
+                 *         "id": "swagger-2",
                  *         "body": {
                  *           "cron": "@daily",
                  *           "count": 3,
-                 *           "route": "hook",
-                 *           "meta": {
-                 *             "report": 3
-                 *           }
+                 *           "route": "swagger-1",
+                 *           "meta": {}
                  *         }
                  *       }
                  *     ]
@@ -8206,10 +8205,8 @@ export interface operations {
                  *       "cron": "30 9 * * MON-FRI",
                  *       "time_zone": "Europe/Berlin",
                  *       "count": 3,
-                 *       "route": "hook",
-                 *       "meta": {
-                 *         "report": 1
-                 *       }
+                 *       "route": "swagger-1",
+                 *       "meta": {}
                  *     }
                  */
                 "application/json": components["schemas"]["ScheduleSpec"];
@@ -8882,8 +8879,8 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "id": "swagger-2",
-                 *       "webhook_url": "http://127.0.0.1:9000/hook"
+                 *       "id": "swagger-1",
+                 *       "type": "pull"
                  *     }
                  */
                 "application/json": components["schemas"]["RouteSpec"];
@@ -8952,7 +8949,7 @@ export interface operations {
                 db: string;
                 /**
                  * @description The route. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example hook
+                 * @example swagger-1
                  */
                 id: string;
             };
@@ -9019,7 +9016,7 @@ export interface operations {
                 db: string;
                 /**
                  * @description The route. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @example swagger-2
                  */
                 id: string;
             };
@@ -9030,7 +9027,7 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "webhook_url": "http://127.0.0.1:9000/hook",
+                 *       "type": "pull",
                  *       "concurrency": 16,
                  *       "rate_per_s": 100
                  *     }
@@ -9295,8 +9292,8 @@ export interface operations {
                  */
                 db: string;
                 /**
-                 * @description The route. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-1
+                 * @description The route. It must have a `webhook_url`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-webhook
                  */
                 id: string;
             };
@@ -9636,8 +9633,8 @@ export interface operations {
                  */
                 db: string;
                 /**
-                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-work
+                 * @description The route. It must have the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-1
                  */
                 id: string;
             };
@@ -9712,8 +9709,8 @@ export interface operations {
                  */
                 db: string;
                 /**
-                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-work
+                 * @description The route. It must have the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-1
                  */
                 id: string;
             };
@@ -9775,8 +9772,8 @@ export interface operations {
                  */
                 db: string;
                 /**
-                 * @description The route. Create it first, with the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
-                 * @example swagger-work
+                 * @description The route. It must have the type `pull`. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example swagger-1
                  */
                 id: string;
             };
@@ -9853,7 +9850,7 @@ export interface operations {
                 /**
                  * @example {
                  *       "routes": [
-                 *         "reports"
+                 *         "swagger-1"
                  *       ],
                  *       "wait_ms": 1000,
                  *       "worker": "swagger"
