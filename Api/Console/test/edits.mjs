@@ -241,7 +241,7 @@ scenario("An edit of a job keeps its milliseconds, its other fields and the digi
   assert.ok((await readText(path)).includes(storedMeta));
   await button(page, "Edit").click();
   await field(page, "Data (meta)").fill('1,"route":"other"');
-  await assertRefused(page, "Save", /The meta is not JSON/);
+  await assertRefused(page, "Save", /This is not JSON/);
   await field(page, "Data (meta)").fill("[98765432109876543211]");
   await confirm(page, "Save");
 
@@ -277,7 +277,7 @@ scenario("An edit or a delete is refused if somebody else has made a change mean
     await button(page, action).click();
     if (name === "job") await field(page, "Data (meta)").fill("7");
     await cluster.send(...change);
-    await assertRefused(page, action === "Edit" ? "Save" : action, /version/i);
+    await assertRefused(page, action === "Edit" ? "Save" : action, /somebody else has made a change/);
   }
 });
 

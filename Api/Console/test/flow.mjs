@@ -32,6 +32,7 @@ scenario("A waiting job links to its blocker, and giving that up frees the lane"
   await screenshot(page, "now-blocked-lane");
   await blocked.click();
   await page.getByRole("row", { name: /^customer-7.* ago / }).waitFor();
+  await link(page, "Lanes").click();
   await page.getByRole("row", { name: /customer-8.*The job has not started/ }).waitFor();
   await screenshot(page, "lanes");
   await button(page, "Give up {customer-7}first").click();
@@ -120,7 +121,8 @@ scenario("The limits of a lane are set and removed, and neither a new job nor an
   await page.getByRole("row", { name: /4 at a time fixed/ }).waitFor();
   assert.deepEqual(await limits(), [4, true]);
   await button(page, "Change the limits of k").click();
-  await save("Jobs at once", "");
+  await field(page, /Remove the fixed limits/).check();
+  await confirm(page, "Save");
   assert.equal((await limits())[1], false);
 });
 
@@ -264,16 +266,16 @@ scenario("The charts include schedules, and the forecast warns of a rate and mar
     { route: "slow", trigger_time: now + 2 * hour })));
   await cluster.send("PUT", "/schedule/ahead/reports/hourly",
     { every_ms: hour, start_at: now + 4 * hour, count: 10, route: "slow", meta: 1 });
-  const day = region(page, "Due within a day");
+  const day = region(page, "Due today and tomorrow");
 
   await show(page, "now", { db: "ahead" });
-  await link(day, "311").waitFor();
+  await day.getByText("311", { exact: true }).waitFor();
   await day.getByText(/^(9|10) from schedules$/).waitFor();
-  assert.match(await region(page, "Expected delays within a day").textContent(),
+  assert.match(await region(page, "Expected delays today and tomorrow").textContent(),
     /estimates.*Route slow will exceed its rate.*up to (4 min 5\d s|5 min( \d s)?) late.*will start at/);
   await screenshot(page, "forecast");
 
   await alter(page, /\/count\/ahead\/forecast/, (forecast) => ({ ...forecast, exact: false }));
   await page.reload();
-  await link(day, "≈ 311").waitFor();
+  await day.getByText("≈ 311").waitFor();
 });

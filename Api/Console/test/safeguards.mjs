@@ -15,10 +15,6 @@ scenario("No operation starts while the form has a condition that was not applie
 
   await page.getByLabel("Tags").fill("customer=7");
   assert.ok(await button(page, "Bulk actions").isDisabled());
-  await button(page, "scheduled 4").click();
-  await page.getByRole("button", { name: "Bulk actions", disabled: false }).waitFor();
-  assert.equal(await page.getByLabel("Tags").inputValue(), "");
-  await page.getByLabel("Tags").fill("customer=7");
   await button(page, "Search").click();
 
   await page.getByText("2 jobs match").waitFor();

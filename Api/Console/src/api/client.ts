@@ -4,6 +4,7 @@ import { followClock } from "../state/clock";
 import { folderUrl, isMapped } from "../state/mapping";
 import { apiKey, endSession, refuseKey } from "../state/session";
 import { noteWarning } from "../state/warnings";
+import { plainRefusal } from "../text/refusals";
 import { lockoutOf, protectNames } from "./mapped";
 import type { Problem, paths } from "./types";
 
@@ -24,6 +25,11 @@ export class ApiError extends Error {
 export const isPermanent = (error: unknown) =>
   error instanceof ApiError && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status);
 
+/** Returns whether a node has certainly not made a change. */
+export const isRefusal = (error: unknown) => error instanceof ApiError
+  && ((error.status >= 400 && error.status < 500) || error.status === 507
+    || ["E018", "E082"].includes(error.problem?.code ?? ""));
+
 export const rest = createClient<paths>({ baseUrl, fetch: isMapped ? sendToApplication : sendToNode });
 
 rest.use({
@@ -41,7 +47,8 @@ export async function ok<T>(call: Promise<{ data?: T; error?: unknown; response:
 
   // The error page of a proxy is not JSON.
   const problem = error as Partial<Problem> | undefined;
-  throw new ApiError(problem?.error ?? `The response has status ${response.status}.`, response.status, problem);
+  const message = plainRefusal(problem?.error ?? `The response has status ${response.status}.`);
+  throw new ApiError(message, response.status, problem);
 }
 
 /** Like ok, but returns null if the object does not exist. */

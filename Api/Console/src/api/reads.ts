@@ -1,8 +1,9 @@
 // The reads that several pages share.
 import { cached } from "../state/cache";
 import { type Filter, queryOf } from "../text/filter";
+import { rawField } from "../text/json";
 import { ok, okOrNull, rest } from "./client";
-import type { ClusterHealth, JobQuery, States } from "./types";
+import type { ClusterHealth, Job, JobQuery, Schedule, States } from "./types";
 
 const pageSizeMax = 1_000;
 
@@ -14,6 +15,9 @@ const batchSize = 3;
 
 /** A search by name reads at most this many schedules, because the nodes cannot filter them. */
 const searchedCountMax = pageCountMax * pageSizeMax;
+
+/** The searches for the letters of one word share a read. A later search must find what was created meanwhile. */
+const typingMs = 3_000;
 
 export type HistoryRange = "hour" | "day" | "week";
 
@@ -34,7 +38,7 @@ export const readSchedules = (db: string, size: number, signal?: AbortSignal, st
 
 /** All searches in a database share this read, so none of them may abort it. */
 export const readSearchedSchedules = (db: string, start?: string, only?: ScheduleQuery) =>
-  cached(["schedules", db, start, only], () => readSchedules(db, searchedCountMax, undefined, start, only));
+  cached(["schedules", db, start, only], () => readSchedules(db, searchedCountMax, undefined, start, only), typingMs);
 
 export const readOverdueSchedules = (db: string, signal: AbortSignal) =>
   readPages(pageSizeMax, undefined, async (limit, cursor) => {
@@ -61,14 +65,28 @@ export const readCluster = (signal: AbortSignal) => ok(rest.GET("/cluster", { si
 
 export const readHealth = (signal: AbortSignal): Promise<ClusterHealth> => ok(rest.GET("/cluster/health", { signal }));
 
-export const readRoute = (db: string, id: string, signal: AbortSignal) =>
+export const readRoute = (db: string, id: string, signal?: AbortSignal) =>
   okOrNull(rest.GET("/route/{db}/{id}", { params: { path: { db, id } }, signal }));
 
 export const readRoutes = (db: string, signal: AbortSignal, cursor?: string) =>
   ok(rest.GET("/route/{db}", { params: { path: { db }, query: { limit: pageSizeMax, cursor } }, signal }));
 
-export const readJob = (db: string, collection: string, id: string, signal: AbortSignal) =>
+export const readJob = (db: string, collection: string, id: string, signal?: AbortSignal) =>
   okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params: { path: { db, collection, id } }, signal }));
+
+/** The meta and the progress are also returned as text, so that large numbers keep their digits. */
+export async function readExactJob(db: string, collection: string, id: string, signal?: AbortSignal) {
+  const params = { path: { db, collection, id } };
+  const text = await okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
+  if (text === null) return null;
+  return { job: JSON.parse(text) as Job, meta: rawField(text, "meta"), progress: rawField(text, "progress") };
+}
+
+export async function readExactSchedule(db: string, collection: string, id: string, signal?: AbortSignal) {
+  const params = { path: { db, collection, id } };
+  const text = await ok(rest.GET("/schedule/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
+  return { schedule: JSON.parse(text) as Schedule, meta: rawField(text, "meta") };
+}
 
 export const readJobs = (db: string, filter: Filter, size: number, signal?: AbortSignal) =>
   readPages(size, undefined, async (limit, cursor) => {
@@ -106,6 +124,14 @@ export async function readPages<T>(
     all.cursor = page.cursor;
   }
   return all;
+}
+
+/** Like readPages, for a list with a link to its next page. A full page has a cursor even if nothing follows it. */
+export async function readListPage<T>(...[size, start, read]: Parameters<typeof readPages<T>>): Promise<Page<T>> {
+  const page = await readPages(size, start, read);
+  if (!page.cursor || page.items.length < size) return page;
+  const next = await readPages(1, page.cursor, read);
+  return next.items.length > 0 ? page : { ...page, cursor: next.cursor };
 }
 
 /** Reads a value for each item, a few at a time. */

@@ -1,5 +1,5 @@
 import { ok, rest } from "../api/client";
-import { readPages } from "../api/reads";
+import { readListPage } from "../api/reads";
 import { jobStates, type States } from "../api/types";
 import type { PageProps } from "../App";
 import { Empty, Heading, Loaded, Name, Pager } from "../parts/basics";
@@ -13,7 +13,7 @@ import { stateWord } from "../text/states";
 const pageSize = 200;
 
 export function CollectionsPage({ db, params: { q, cursor: start } }: PageProps) {
-  const list = useLive((signal) => readPages(pageSize, start, async (limit, cursor) => {
+  const list = useLive((signal) => readListPage(pageSize, start, async (limit, cursor) => {
     const params = { path: { db }, query: { limit, cursor } };
     const page = await ok(rest.GET("/count/{db}/collections", { params, signal }));
     return { items: page.groups, cursor: page.cursor };

@@ -3,11 +3,14 @@ import type { Key } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Code, Heading, Loaded, Name, Note, Time } from "../parts/basics";
 import { Check, Dialog, Field, type FormValues, open } from "../parts/Dialog";
+import { ListFilter, matches } from "../parts/ListFilter";
 import { Table } from "../parts/Table";
+import { TimeField } from "../parts/TimeField";
 import { now } from "../state/clock";
 import { useLive } from "../state/live";
 import { caller, hasScope } from "../state/session";
-import { parseTime } from "../text/times";
+import { itemsOf, readField } from "../text/forms";
+import { parseTime } from "../text/typed";
 
 const accesses = {
   read: "read jobs, schedules and routes",
@@ -22,16 +25,18 @@ const isOwn = (key: Key) => key.name === caller.value?.name;
 
 const scopeOf = (text: string) => <span title={text}>{text}</span>;
 
-export function KeysPage({ db }: PageProps) {
+export function KeysPage({ db, params: { q } }: PageProps) {
   const list = useLive((signal) => ok(rest.GET("/key", { signal })), [], 10_000);
+  const isListed = ({ id, name, scopes }: Key) => matches(q, id, name, ...scopes);
   const isAdmin = hasScope("cluster:admin");
   return (
     <>
       <Heading title="Keys">
+        <ListFilter label="Filter by name or scope" text={q} />
         {isAdmin && <button class="primary" onClick={() => open(<NewKeyDialog db={db} />)}>New key</button>}
       </Heading>
       <Loaded live={list}>{({ keys }) => (
-        <Table label="Keys" rows={keys} keyOf={({ id }) => id} columns={[
+        <Table label="Keys" rows={keys.filter(isListed)} keyOf={({ id }) => id} columns={[
           {
             title: "Name",
             kind: "main",
@@ -61,9 +66,12 @@ export function KeysPage({ db }: PageProps) {
 
 function NewKeyDialog({ db }: { db: string }) {
   const submit = async (values: FormValues) => {
+    // The name of the open database may itself have a comma.
+    const databases = values.db === db ? [db] : itemsOf(values.db, ",");
     const scopes = Object.keys(accesses).filter((access) => access in values)
-      .map((access) => (access.includes(":") ? access : `${access}:${values.db}`));
-    const body = { name: values.name!, scopes, expires_at: values.expires ? parseTime(values.expires) : undefined };
+      .flatMap((access) => (access.includes(":") ? access : databases.map((name) => `${access}:${name}`)));
+    if (scopes.length === 0) throw new Error("Tick at least one scope, and name its database.");
+    const body = { name: values.name!, scopes, expires_at: readField(values, "expires", parseTime) };
     const { name, key } = await ok(rest.POST("/key", { body }));
     open(
       <Dialog title={`The key ${name} is created`}>
@@ -76,8 +84,9 @@ function NewKeyDialog({ db }: { db: string }) {
     <Dialog title="New key" confirm="Create" onSubmit={submit}>
       <div class="fields">
         <Field label="Name" name="name" required />
-        <Field label="Database" name="db" required defaultValue={db || "*"} hint="* means all databases." />
-        <Field label="Expires" name="expires" placeholder="never" hint="Example: +90d." />
+        <Field label="Database" name="db" required defaultValue={db || "*"}
+          hint="Separate several with commas. * means all." />
+        <TimeField label="Expires" name="expires" placeholder="never" hint="Example: +90d." />
       </div>
       {Object.entries(accesses).map(([access, meaning]) => (
         <Check name={access} isOn={access === "read"}><code>{access}</code>: {meaning}</Check>

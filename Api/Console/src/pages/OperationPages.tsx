@@ -5,13 +5,14 @@ import type { Operation } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Empty, Facts, Heading, Loaded, Name, Note, Time, type Tone } from "../parts/basics";
 import { Dialog, open } from "../parts/Dialog";
+import { ListFilter, matches } from "../parts/ListFilter";
 import { Table } from "../parts/Table";
 import { link } from "../state/address";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
-import { type Filter, filterNames, filterOfBody, queryOf, textOf } from "../text/filter";
+import { type Filter, filterLabels, filterNames, filterOfBody, queryOf, textOf } from "../text/filter";
 import { atLeast, count, plural } from "../text/numbers";
-import { duration } from "../text/times";
+import { duration, exactDuration } from "../text/times";
 import { rules } from "./jobs/actions";
 import { FilterFacts } from "./jobs/BulkDialog";
 
@@ -26,20 +27,21 @@ const StateOf = ({ operation }: { operation: Operation }) =>
 function conditions(operation: Operation): string {
   const filter = filterOfBody(operation.filter);
   const names = filterNames.filter((name) => filter[name]);
-  return names.map((name) => `${name}: ${textOf(filter, name)}`).join("; ") || "all jobs";
+  return names.map((name) => `${filterLabels[name]}: ${textOf(filter, name)}`).join("; ") || "all jobs";
 }
 
-export function OperationsPage({ db }: PageProps) {
+export function OperationsPage({ db, params: { q } }: PageProps) {
   const list = useLive((signal) => ok(rest.GET("/operation/{db}", { params: { path: { db } }, signal })), [db], 2_000);
+  const isListed = (one: Operation) => matches(q, one.action, one.state, conditions(one), one.id ?? undefined);
   return (
     <>
-      <Heading title="Operations" />
+      <Heading title="Operations"><ListFilter label="Filter by action, state or condition" text={q} /></Heading>
       <Loaded live={list}>{({ operations }) => operations.length === 0 ? (
         <Empty>
           An operation changes all jobs that match a filter. To start one, <a href={link("jobs")}>search for jobs</a>.
         </Empty>
       ) : (
-        <Table label="Operations" rows={operations} keyOf={({ id }) => id!} columns={[
+        <Table label="Operations" rows={operations.filter(isListed)} keyOf={({ id }) => id!} columns={[
           { title: "Action", cell: ({ id, action }) => <a href={link("operation", { id })}>{rules[action].verb}</a> },
           { title: "State", cell: (operation) => <StateOf operation={operation} /> },
           { title: "Filter", kind: "main", cell: (operation) => <Name text={conditions(operation)} /> },
@@ -58,8 +60,8 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
   const live = useLive<Operation>((signal) => ok(rest.GET("/operation/{db}/{id}", { params, signal })), [db, id],
     ({ finished_at }) => (finished_at ? Infinity : 1_000));
   const stop = async () => {
-    await ok(rest.POST("/operation/{db}/{id}/stop", { params }));
-    return "The operation is stopped.";
+    const { state } = await ok(rest.POST("/operation/{db}/{id}/stop", { params }));
+    return state === "done" ? "Nothing was stopped: the operation had already finished." : `The operation is ${state}.`;
   };
   const confirmStop = () => open(
     <Dialog title="Stop the operation" confirm="Stop" isDangerous onSubmit={stop}>
@@ -132,13 +134,15 @@ function Progress({ operation }: { operation: Operation }) {
             {state === "running" && "The operation runs in the cluster, so you can close this page. "}
             {skipped > 0 && "A job is skipped if it has changed since the start, or if its route is gone. "}
             {skipped > 0 && operation.action === "run" && "A scheduled job of a lane is skipped too."}
-            {skipped > 0 && operation.action === "redrive" && "A job in doubt needs a filter on that reason."}
+            {skipped > 0 && operation.action === "redrive" && "A job in doubt needs a filter on that reason. "}
+            {skipped > 0 && ["redrive", "replay"].includes(operation.action)
+              && "Jobs are also skipped while the database has as many unfinished jobs as it may."}
           </p>
           <Facts facts={{
             Started: <Time at={created_at} withDate />,
             "Started by": operation.started_by,
             Took: finished_at && duration(finished_at - created_at),
-            "Moves by": by_ms && duration(by_ms),
+            "Moves by": by_ms && exactDuration(by_ms),
             Limit: limit && count(limit),
             Id: <code>{id}</code>,
           }} />

@@ -1,5 +1,7 @@
 import { ifMatch, ok, randomText, rest } from "../api/client";
-import { readSchedules } from "../api/reads";
+import { useKnownVersion } from "../api/conflicts";
+import { useIdempotencyKey } from "../api/idempotency";
+import { readExactSchedule, readSchedules } from "../api/reads";
 import type { Schedule } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Code, Empty, Facts, Heading, Loaded, Name, Note, Pager, StateBadge, Time } from "../parts/basics";
@@ -12,15 +14,16 @@ import { shownZone } from "../state/clock";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
 import { useTitle } from "../state/title";
-import { indent, rawField } from "../text/json";
+import { indent } from "../text/json";
 import { runText, scheduleNaming, scheduleText, typeOf } from "../text/names";
 import { count } from "../text/numbers";
 import { longReason } from "../text/reasons";
-import { absolute, duration } from "../text/times";
+import { absolute, exactDuration } from "../text/times";
 import { ResponseText } from "./routes/Keeping";
 import { overdueText } from "./schedules/alert";
 import { BackfillDialog } from "./schedules/BackfillDialog";
 import { type CheckedSchedule, checkSchedules } from "./schedules/failures";
+import { scheduleTextsOf } from "./schedules/fields";
 import { localText } from "./schedules/Preview";
 import { hasName, isReminder, keyOf, readCandidates, reminderLabel, withoutReminders } from "./schedules/reminders";
 import { ScheduleDialog } from "./schedules/ScheduleDialog";
@@ -129,10 +132,8 @@ const columnsOf = (rows: Schedule[]): (Column<Schedule> | false)[] => [
 
 export function SchedulePage({ db, params: { collection = "", id = "" } }: PageProps) {
   const live = useLive(async (signal) => {
-    const params = { path: { db, collection, id } };
-    const text = await ok(rest.GET("/schedule/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
-    const { items: [schedule] } = await checkSchedules([JSON.parse(text) as Schedule], signal);
-    return { schedule: schedule!, meta: rawField(text, "meta") };
+    const { schedule, meta } = await readExactSchedule(db, collection, id, signal);
+    return { schedule: (await checkSchedules([schedule], signal)).items[0]!, meta };
   }, [db, collection, id]);
   const found = live.value?.schedule;
   const { type, label } = scheduleNaming(found ?? { collection, id });
@@ -165,7 +166,7 @@ const ScheduleButtons = ({ schedule, meta }: { schedule: Schedule; meta?: string
       <button onClick={() => confirm(change, schedule)}>{changes[change].verb}</button>
     ))}
     <button onClick={() => open(<BackfillDialog schedule={schedule} />)}>Backfill</button>
-    <button class="destroys" onClick={() => confirmDelete(schedule)}>Delete</button>
+    <button class="destroys" onClick={() => open(<DeleteDialog schedule={schedule} meta={meta} />)}>Delete</button>
   </>
 );
 
@@ -180,18 +181,20 @@ function FailureNote({ schedule: { db, route, failure } }: { schedule: CheckedSc
   );
 }
 
-function confirmDelete(schedule: Schedule) {
-  const { db, collection, id, version } = schedule;
-  const params = { path: { db, collection, id }, header: { ...ifMatch(version), "Idempotency-Key": randomText() } };
-  const submit = async () => {
+function DeleteDialog({ schedule, meta }: { schedule: Schedule; meta?: string }) {
+  const { db, collection, id } = schedule;
+  const keyOf = useIdempotencyKey();
+  const change = useKnownVersion({ schedule, meta }, () => readExactSchedule(db, collection, id), scheduleTextsOf);
+  const submit = () => change(async ({ schedule: { version } }) => {
+    const params = { path: { db, collection, id }, header: { ...ifMatch(version), ...keyOf(String(version)) } };
     await ok(rest.DELETE("/schedule/{db}/{collection}/{id}", { params }));
     go(link("schedules", { db }));
     return "The schedule is deleted.";
-  };
-  open(
+  });
+  return (
     <Dialog title={`Delete the schedule ${scheduleText(schedule)}`} confirm="Delete" isDangerous onSubmit={submit}>
       <p>{changes.pause.effect} Its finished jobs stay readable. This cannot be undone.</p>
-    </Dialog>,
+    </Dialog>
   );
 }
 
@@ -255,7 +258,7 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     "Last success": schedule.last_success_at ? <Time at={schedule.last_success_at} withDate /> : "none is known",
     Alert: schedule.alert && (
       <>
-        after {duration(schedule.alert.after_ms)} without a success, to{" "}
+        after {exactDuration(schedule.alert.after_ms)} without a success, to{" "}
         <a href={routeLink(schedule.alert.route)}>{schedule.alert.route}</a>
         {schedule.alert.on_recovery && ", and again after the recovery"}
       </>
@@ -269,7 +272,7 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
     Lane: schedule.lane?.key,
     Overlap: schedule.overlap,
     Retries: schedule.replace_retries && "a new run cancels earlier ones that wait for a retry",
-    "Delay by jitter": schedule.delay_ms > 0 && duration(schedule.delay_ms),
+    "Delay by jitter": schedule.delay_ms > 0 && exactDuration(schedule.delay_ms),
     "Regular jobs": count(schedule.created_count) + (schedule.count ? ` of ${count(schedule.count)}` : "")
       + " (without backfills and extra runs)",
     "Times skipped": count(schedule.skipped_count),

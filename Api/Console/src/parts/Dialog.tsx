@@ -5,9 +5,11 @@ import { clearCache } from "../state/cache";
 import { refresh } from "../state/live";
 import { Store, useStore } from "../state/store";
 import { warnings } from "../state/warnings";
+import { FieldError, type FormValues } from "../text/forms";
 import { hiddenCodes } from "../text/visible";
 import { announce } from "./Announcements";
 import { Failure, type Parent } from "./basics";
+import { FormError, placeError, useFieldError } from "./problems";
 import { Suggestions } from "./Suggestions";
 
 /** A dialog is outside of its page, so a live update neither closes it nor changes what the user confirms. */
@@ -23,7 +25,7 @@ export function open(dialog: ComponentChildren) {
 
 export const Dialogs = () => <>{useStore(current)}</>;
 
-export type FormValues = Record<string, string>;
+export type { FormValues };
 
 /** Trims typed texts. A text that was not edited stays as it is, because a name may begin or end with a space. */
 export const valuesOf = (form: HTMLFormElement): FormValues =>
@@ -33,6 +35,14 @@ export const valuesOf = (form: HTMLFormElement): FormValues =>
     // A text area converts all line breaks to line feeds.
     return [name, value === defaultValue?.replace(/\r\n?/g, "\n") ? defaultValue : String(value).trim()];
   }));
+
+/** The browser accepts a required field that has only spaces. */
+function checkedValuesOf(form: HTMLFormElement): FormValues {
+  const values = valuesOf(form);
+  const empty = [...form.querySelectorAll<HTMLInputElement>("[name][required]")].find(({ name }) => !values[name]);
+  if (empty) throw new FieldError(empty.name, "It must not be empty.");
+  return values;
+}
 
 interface Props extends Parent {
   title: string;
@@ -62,15 +72,15 @@ export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, onVal
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     if (isBusy || isBlocked || !onSubmit) return;
-    const before = location.href;
+    const [form, before] = [event.currentTarget as HTMLFormElement, location.href];
     setIsBusy(true);
     setError(undefined);
     try {
-      const result = await onSubmit(valuesOf(event.currentTarget as HTMLFormElement));
+      const result = await onSubmit(checkedValuesOf(form));
       if (result) announce(result);
       dialog.current?.close();
     } catch (failure) {
-      if (dialog.current?.open) setError(failure as Error);
+      if (dialog.current?.open) setError(placeError(form, failure as Error));
       else announce(`${title}: ${(failure as Error).message}`);
     }
     setIsBusy(false);
@@ -86,8 +96,8 @@ export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, onVal
       onClose={() => current.value === self.content && current.set(null)}>
       <form onSubmit={submit} onInput={onEdit}>
         <h2 id={titleId}>{title}</h2>
-        <div class="content">{children}</div>
-        {error && <Failure error={error} />}
+        <div class="content"><FormError value={error}>{children}</FormError></div>
+        {error && !(error instanceof FieldError) && <Failure error={error} />}
         <div class="buttons">
           <button type="button" disabled={isBusy} onClick={() => dialog.current!.close()}>Close</button>
           {confirm && (
@@ -103,7 +113,7 @@ export function Dialog({ title, confirm, isDangerous, isBlocked, onSubmit, onVal
 
 type InputNames = "name" | "value" | "defaultValue" | "placeholder" | "pattern" | "list" | "type" | "autocomplete";
 
-interface FieldProps extends Partial<Record<InputNames, string>> {
+export interface FieldProps extends Partial<Record<InputNames, string>> {
   label: string;
   hint?: ComponentChildren;
   required?: boolean;
@@ -114,15 +124,24 @@ interface FieldProps extends Partial<Record<InputNames, string>> {
 export function Field({ label, hint, ...input }: FieldProps) {
   const id = useId();
   const [typed, setTyped] = useState(input.defaultValue);
+  const error = useFieldError(input.name);
   return (
     <div class="field" onInput={(event) => setTyped((event.target as HTMLInputElement).value)}>
       <label for={id}>{label}</label>
       <input id={id} aria-describedby={hint ? `${id}-hint` : undefined} autocomplete="off" autocapitalize="off"
-        spellcheck={false} {...(input as object)} />
+        spellcheck={false} aria-invalid={error && true} {...(input as object)} />
+      <Problem name={input.name} />
       {hint && <small id={`${id}-hint`}>{hint}</small>}
       <HiddenCharacters text={input.value ?? typed} />
     </div>
   );
+}
+
+function Problem({ name }: { name?: string }) {
+  const error = useFieldError(name);
+  const element = useRef<HTMLElement>(null);
+  useLayoutEffect(() => void element.current?.scrollIntoView({ block: "nearest" }), [error]);
+  return error ? <small ref={element} class="invalid" role="alert">{error.message}</small> : null;
 }
 
 /** A field must keep its exact value, so its hidden characters are named below it. */
@@ -159,6 +178,7 @@ export function MetaField({ initial = "{}", rows }: { initial?: string; rows: nu
       <label for={id}>Data (meta)</label>
       <textarea id={id} name="meta" rows={rows} required spellcheck={false} defaultValue={initial}
         onInput={(event) => setTyped(event.currentTarget.value)} />
+      <Problem name="meta" />
       <HiddenCharacters text={typed} />
     </div>
   );
@@ -178,6 +198,7 @@ export function Choice({ label, name, options, titles, initial, onChange }: Reco
       <select id={id} name={name} value={value} onInput={(event) => choose(event.currentTarget.value)}>
         {options.map((option) => <option value={option}>{titles?.[option] ?? option}</option>)}
       </select>
+      <Problem name={name} />
     </div>
   );
 }

@@ -6,10 +6,11 @@ import { baseUrl } from "../api/client";
 import { hasAccount } from "../state/account";
 import { go, link } from "../state/address";
 import { browserZone, showsUtc } from "../state/clock";
-import { isPaused } from "../state/live";
+import { isPaused, refresh } from "../state/live";
 import { folderUrl, isMapped } from "../state/mapping";
 import { apiKey, caller, hasScope, may, signOut } from "../state/session";
 import { useStore } from "../state/store";
+import { searchOf } from "../text/filter";
 import { Badge } from "./basics";
 import { DatabaseChoice } from "./Databases";
 
@@ -34,7 +35,9 @@ export function Header({ section, db, databases }: { section?: string; db?: stri
   const find = (event: SubmitEvent) => {
     event.preventDefault();
     const text = search.current!.value.trim();
-    go(link("jobs", /^[\w.:/-]+=[^=]+$/.test(text) ? { tags: text } : { id_prefix: text }));
+    const before = location.href;
+    go(link("jobs", searchOf(text)));
+    if (location.href === before) refresh();
     search.current!.value = "";
     document.querySelector("main")!.focus();
   };

@@ -73,7 +73,7 @@ function Attempts({ history, route }: { history: History; route?: string }) {
         <span><strong>{count(sum(failed))}</strong> <span class="swatch bad">failed</span></span>
         <span>
           <strong>{count(Number(rate.toFixed(rate < 10 ? 2 : 0)))}</strong> a second{" "}
-          since {absolute(since).slice(-8, -3)}
+          since {absolute(since).slice(11, 16)}
         </span>
       </div>
       <Bars label="Attempts" empty="No job has run." unit="count" {...timesOf(history, route)} series={[

@@ -1,7 +1,5 @@
 import { caller } from "./session";
 
-const ageMsMax = 60_000;
-
 const results = new Map<string, Promise<unknown>>();
 
 export const clearCache = () => results.clear();
@@ -9,8 +7,8 @@ export const clearCache = () => results.clear();
 // Another key may not be allowed to read the same data.
 caller.subscribe(clearCache);
 
-/** Shares the result of an expensive read for a minute. A failure is not kept. */
-export function cached<T>(keys: unknown[], read: () => Promise<T>): Promise<T> {
+/** Shares the result of an expensive read, by default for a minute. A failure is not kept. */
+export function cached<T>(keys: unknown[], read: () => Promise<T>, ageMsMax = 60_000): Promise<T> {
   const key = JSON.stringify(keys);
   if (results.has(key)) return results.get(key) as Promise<T>;
   const result = read();

@@ -33,7 +33,7 @@ export function checkedMeta(text: string): string {
     JSON.parse(text);
     return text;
   } catch (error) {
-    throw new Error(`The meta is not JSON: ${(error as Error).message}`);
+    throw new Error(`This is not JSON: ${(error as Error).message}`);
   }
 }
 

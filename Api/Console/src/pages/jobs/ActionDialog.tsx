@@ -1,57 +1,110 @@
 import { useState } from "preact/hooks";
-import type { Action, Job } from "../../api/types";
+import { isRefusal } from "../../api/client";
+import { isConflict } from "../../api/conflicts";
+import { useIdempotencyKey } from "../../api/idempotency";
+import { readJob } from "../../api/reads";
+import type { Action, Job, States } from "../../api/types";
 import { Name } from "../../parts/basics";
-import { Dialog, Field, type FormValues } from "../../parts/Dialog";
-import { shownZone } from "../../state/clock";
+import { Dialog } from "../../parts/Dialog";
+import { readQuietly, TimeField } from "../../parts/TimeField";
+import { now } from "../../state/clock";
+import { Conflict, FieldError, type FormValues, readField } from "../../text/forms";
 import { jobText } from "../../text/names";
 import { plural } from "../../text/numbers";
-import { absolute, parseDuration, parseTime } from "../../text/times";
-import { act, countsOf, type Outcome, rules, sentenceOf } from "./actions";
+import { absolute } from "../../text/times";
+import { parseDuration, parseTime } from "../../text/typed";
+import { act, countsOf, fits, movedTimeOf, type Outcome, rules, sentenceOf } from "./actions";
+import { jobTextsOf } from "./EditJobDialog";
+import { LeftOut, MoveByField, MovedRetries } from "./notes";
 
 const namedCountMax = 5;
 
-export const MoveByField = () => (
-  <Field label="Move by" name="by" required placeholder="1h" hint="Examples: 90s, 2h, 1d. -2h moves earlier." />
-);
-
-/** Confirms an action on the given jobs, and sends one request for each. */
-export function ActionDialog({ action, jobs, onDone }: { action: Action; jobs: Job[]; onDone?: () => void }) {
+/** Confirms an action on those of the chosen jobs that it fits, and sends one request for each. */
+export function ActionDialog({ action, chosen, onDone }: { action: Action; chosen: Job[]; onDone?: () => void }) {
   const { verb, effect, isDangerous, destroys } = rules[action];
+  const jobs = chosen.filter((job) => fits(action, job));
+  const shownTime = absolute(movedTimeOf(jobs[0]!));
+  const keyOf = useIdempotencyKey();
+  const [typed, setTyped] = useState<FormValues>({});
 
-  // After a failure, a second try leaves out the jobs that were changed.
+  // After a failure, a second try leaves out the jobs that were changed, and has the same time for a text like +1h.
   const [left, setLeft] = useState(jobs);
-  const [outcomes] = useState<Outcome[]>([]);
-  const submit = async ({ by, time }: FormValues) => {
-    const [at, byMs] = [time ? parseTime(time) : undefined, by ? parseDuration(by) : 0];
-    const results = await Promise.allSettled(left.map((job) => act(action, job, at ?? job.trigger_time + byMs)));
-    outcomes.push(...results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
-    const failed = left.filter((_, index) => results[index]!.status === "rejected");
-    const error = results.find((result) => result.status === "rejected")?.reason as Error | undefined;
-    if (error) {
-      setLeft(failed);
-      const failure = `The jobs above have failed. The first reason: ${error.message}`;
-      throw jobs.length === 1 ? error : new Error(`${failure} ${countsOf(outcomes)}`);
+  const [{ outcomes, times }] = useState({ outcomes: [] as Outcome[], times: new Map<string, number | undefined>() });
+  const submit = async (values: FormValues) => {
+    const { time = "" } = values;
+    if (time === shownTime) return "Nothing was changed.";
+    if (!times.has(time)) times.set(time, readField(values, "time", parseTime));
+    const byMs = readField(values, "by", parseDuration);
+    if (byMs === 0) throw new FieldError("by", "It must not be 0.");
+    const results = await Promise.all(left.map((job) =>
+      tryOn(job, action, keyOf, times.get(time) ?? movedTimeOf(job) + (byMs ?? 0))));
+    const failures = results.filter((result) => typeof result !== "string");
+    outcomes.push(...results.filter((result) => typeof result === "string"));
+    if (failures.length > 0) {
+      setLeft(failures.map(({ job }) => job));
+      throw jobs.length === 1 ? failures[0]!.error : new Error(`${failureText(failures)} ${countsOf(outcomes)}`);
     }
     onDone?.();
     return jobs.length === 1 ? sentenceOf(outcomes[0]!) : countsOf(outcomes);
   };
   const title = `${verb} ${plural(left.length, "job")}`;
   return (
-    <Dialog title={title} confirm={title} isDangerous={destroys} onSubmit={submit}>
+    <Dialog title={title} confirm={title} isDangerous={destroys} onSubmit={submit} onValues={setTyped}>
       <ul>
         {left.slice(0, namedCountMax).map((job) => (
           <li><Name text={job.lane ? `${jobText(job)}, in the lane ${job.lane.key}` : jobText(job)} /></li>
         ))}
         {left.length > namedCountMax && <li>and {left.length - namedCountMax} more</li>}
       </ul>
+      <LeftOut states={countByState(chosen.filter((job) => !jobs.includes(job)))} exact />
       <p>
         {action === "delete" ? "Each job becomes cancelled, and loses its data and its attempts." : effect}
         {isDangerous && " This cannot be undone."}
       </p>
-      {action === "move" && (jobs.length > 1 ? <MoveByField /> : (
-        <Field label={`New time (${shownZone()})`} name="time" required defaultValue={absolute(jobs[0]!.trigger_time)}
-          hint="Or from now, such as +15m." />
+      {action === "move" && jobs.some(({ state }) => state === "retrying") && <MovedRetries />}
+      {action === "move" && (jobs.length > 1 ? <MoveByField typed={typed.by} past={pastOf(left, typed.by)} /> : (
+        <TimeField label="New time" name="time" required defaultValue={shownTime} hint="Or from now, such as +15m."
+          ifPast="Run the job now." />
       ))}
     </Dialog>
   );
+}
+
+interface Failure {
+  /** The version for the next try. */
+  job: Job;
+  error: Error;
+}
+
+async function tryOn(
+  job: Job, action: Action, keyOf: Parameters<typeof act>[2], triggerTime: number,
+): Promise<Outcome | Failure> {
+  try {
+    return await act(action, job, keyOf, triggerTime);
+  } catch (error) {
+    // If this read fails too, the conflict is shown without its details.
+    const current = isConflict(error) && await readJob(job.db, job.collection, job.id).catch(() => null);
+    if (!current) return { job, error: error as Error };
+
+    // A node may have forgotten the key of a move whose response was lost.
+    if (action === "move" && (current.successor ?? current).trigger_time === triggerTime) return "moved";
+    return { job: current, error: new Conflict(jobTextsOf({ job }), jobTextsOf({ job: current })) };
+  }
+}
+
+function failureText(failures: Failure[]): string {
+  const isKnown = failures.every(({ error }) => error instanceof Conflict || isRefusal(error));
+  return isKnown ? `The jobs above were not changed. The first reason: ${failures[0]!.error.message}`
+    : "No result has arrived for the jobs above. Confirm again to get it: no job is changed twice.";
+}
+
+function countByState(jobs: Job[]): Partial<States> {
+  const counts: Partial<States> = {};
+  for (const { state } of jobs) counts[state] = (counts[state] ?? 0) + 1;
+  return counts;
+}
+
+function pastOf(jobs: Job[], by = "") {
+  const byMs = readQuietly(by, parseDuration) ?? 0;
+  return { total: jobs.map(movedTimeOf).filter((at) => at >= now() && at + byMs < now()).length, exact: true };
 }

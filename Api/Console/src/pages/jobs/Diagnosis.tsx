@@ -7,7 +7,7 @@ import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
-import { absolute, duration, lateMs, minute } from "../../text/times";
+import { absolute, exactDuration, lateMs, minute } from "../../text/times";
 import { isBusy, lacksWorker } from "../routes/health";
 import { ResponseText } from "../routes/Keeping";
 import { isOverdue } from "./pace";
@@ -70,7 +70,7 @@ function headline(job: Job, isLate: boolean) {
     case "cancelled":
       return job.attempt_count > 0 ? `Cancelled after ${attempts}.` : "Cancelled before it started.";
     case "expired":
-      return `Expired. It did not succeed within ${duration(job.expire_after_ms ?? 0)} of its trigger time.`;
+      return `Expired. It did not succeed within ${exactDuration(job.expire_after_ms ?? 0)} of its trigger time.`;
   }
 }
 

@@ -1,24 +1,23 @@
 import { useState } from "preact/hooks";
 import { ok, rest } from "../../api/client";
 import type { ReasonCounts } from "../../api/types";
-import { Card, Empty, Loaded, Name } from "../../parts/basics";
+import { Card, Empty, Loaded } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
 import { Table } from "../../parts/Table";
-import { linkHere } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { type Filter, queryOf, statesOf } from "../../text/filter";
 import { atLeast, plural } from "../../text/numbers";
 import { BulkDialog } from "./BulkDialog";
+import type { Search } from "./FilterForm";
 
 /** More reasons would push the list of jobs off the screen. */
 const foldedCountMax = 5;
 
 interface Props {
   db: string;
-  filter: Filter;
   /** A redrive uses the filter of the address, so it is disabled while the form shows another one. */
-  isEdited: boolean;
+  search: Search;
 }
 
 /** Counting reads every dead job, so the groups appear only if the filter asks for such jobs. */
@@ -27,7 +26,7 @@ export const hasFailureGroups = (filter: Filter) =>
 
 /** The dead and unknown jobs of a filter, grouped by their reasons. */
 export function FailureGroups(props: Props) {
-  const { db, filter } = props;
+  const { db, search: { filter } } = props;
   const counts = useLive((signal) =>
     ok(rest.GET("/count/{db}/reasons", { params: { path: { db }, query: queryOf(filter) }, signal })),
   [db, filter], 5_000);
@@ -38,7 +37,8 @@ export function FailureGroups(props: Props) {
   );
 }
 
-function Groups({ db, filter, isEdited, counts: { reasons, other, exact } }: Props & { counts: ReasonCounts }) {
+function Groups({ db, search, counts: { reasons, other, exact } }: Props & { counts: ReasonCounts }) {
+  const { filter, isEdited, linkTo } = search;
   const [isFolded, setIsFolded] = useState(true);
   const rows = isFolded ? reasons.slice(0, foldedCountMax) : reasons;
   const redrive = (reason: string) => open(<BulkDialog db={db} action="redrive" filter={{ ...filter, reason }} />);
@@ -46,7 +46,11 @@ function Groups({ db, filter, isEdited, counts: { reasons, other, exact } }: Pro
   return (
     <>
       <Table label="Reasons" rows={rows} keyOf={({ reason }) => reason} columns={[
-        { title: "Reason", kind: "main", cell: ({ reason }) => <Name text={reason} href={linkHere({ reason })} /> },
+        {
+          title: "Reason",
+          kind: "main",
+          cell: ({ reason }) => <a class="name" title={reason} {...linkTo({ reason })}>{reason}</a>,
+        },
         { title: "Jobs", kind: "number", cell: ({ total }) => atLeast(total, exact) },
         may("write", db) && {
           title: "Action",

@@ -1,88 +1,101 @@
 import { ChevronDown } from "lucide-preact";
-import { useState } from "preact/hooks";
-import { Failure } from "../../parts/basics";
+import { useRef, useState } from "preact/hooks";
 import { Field } from "../../parts/Dialog";
+import { FormError, placeError } from "../../parts/problems";
 import { Suggestions } from "../../parts/Suggestions";
 import { go, link, linkHere, type Params } from "../../state/address";
 import { shownZone } from "../../state/clock";
 import { refresh } from "../../state/live";
-import {
-  type Filter, filterLabels, filterNames, isTime, parseTags, textOf, timeNames, timeValue,
-} from "../../text/filter";
+import { addressValue, type Filter, filterLabels, filterNames, filterOf, textOf, timeNames } from "../../text/filter";
+import { readField } from "../../text/forms";
 import { midnight } from "../../text/times";
 import { overdueFilter } from "../now/late";
 
-/** The texts that the user has typed, but not submitted. Each change of the address discards them. */
-export function useEdits(params: Params): [Filter, (edits: Filter) => void] {
-  const [state, setState] = useState<{ params: Params; edits: Filter }>();
-  return [state?.params === params ? state.edits : {}, (edits) => setState({ params, edits })];
+type Values = Parameters<typeof linkHere>[0];
+
+export type Search = ReturnType<typeof useSearch>;
+
+/** Holds the texts that the user has typed, but not applied. Each change of the address discards them. */
+export function useSearch(params: Params) {
+  const [state, setState] = useState<{ params: Params; edits: Filter; error?: Error }>();
+  const form = useRef<HTMLFormElement>(null);
+  const filter = filterOf(params);
+  const { edits = {}, error } = state?.params === params ? state : {};
+  const edited = filterNames.filter((name) => name in edits && edits[name] !== textOf(filter, name));
+
+  /** Applies the typed texts and further values. Returns false if a text is invalid. */
+  const apply = (values: Values = {}) => {
+    try {
+      // Other fields stay as they are: a name keeps its spaces, and a time its milliseconds.
+      const typed = edited.map((name) =>
+        [name, readField({ [name]: edits[name]!.trim() }, name, (text) => addressValue(name, text, filter[name]))]);
+      const before = location.href;
+      go(linkHere({ ...(edited.includes("tags") && { or_id: undefined }), ...Object.fromEntries(typed), ...values }));
+
+      // A new address starts its own search.
+      if (location.href === before) {
+        setState(undefined);
+        refresh();
+      }
+      return true;
+    } catch (failure) {
+      setState({ params, edits, error: placeError(form.current!, failure as Error) });
+      return false;
+    }
+  };
+
+  /** Returns the properties of a link that changes some values. It does not drop the typed texts. */
+  const linkTo = (values: Values) => ({
+    href: linkHere(values),
+    onClick: (event: MouseEvent) => {
+      if (edited.length === 0) return;
+      event.preventDefault();
+      apply({ ...values, cursor: undefined });
+    },
+  });
+  const edit = (name: keyof Filter, text: string) => setState({ params, edits: { ...edits, [name]: text } });
+  return { filter, form, edits, error, isEdited: edited.length > 0, edit, apply, linkTo };
 }
 
-/** Returns the names of the fields that differ from the address. */
-export const editedNames = (filter: Filter, edits: Filter) =>
-  filterNames.filter((name) => name in edits && edits[name] !== textOf(filter, name));
-
-interface Props {
-  db: string;
-  filter: Filter;
-  edits: Filter;
-  setEdits: (edits: Filter) => void;
-}
-
-export function FilterForm({ db, filter, edits, setEdits }: Props) {
-  const [error, setError] = useState<Error>();
+export function FilterForm({ db, search }: { db: string; search: Search }) {
+  const { filter, form, edits, error, edit, apply } = search;
   const [isOpen, setIsOpen] = useState(false);
   const conditions = filterNames.filter((name) => filter[name])
     .map((name) => `${filterLabels[name]}: ${textOf(filter, name)}`);
   const field = (name: keyof Filter, input?: { list?: string; placeholder?: string }) => (
     <Field label={filterLabels[name]} name={name} value={edits[name] ?? textOf(filter, name)} {...input}
-      onInput={(event) => setEdits({ ...edits, [name]: event.currentTarget.value })} />
+      onInput={(event) => edit(name, event.currentTarget.value)} />
   );
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    try {
-      // Other fields stay as they are: a name keeps its spaces, and a time its milliseconds.
-      const values = Object.fromEntries(editedNames(filter, edits).map((name) =>
-        [name, isTime(name) ? timeValue(edits[name]!.trim()) : edits[name]!.trim()]));
-      if (values.tags) parseTags(values.tags);
-      const before = location.href;
-      go(linkHere(values));
-      setError(undefined);
-      setIsOpen(false);
-
-      // A new address starts its own search.
-      if (location.href !== before) return;
-      setEdits({});
-      refresh();
-    } catch (failure) {
-      setError(failure as Error);
-    }
+    if (apply()) setIsOpen(false);
   };
   return (
-    <form class="card filter" aria-label="Filter" onSubmit={submit}>
-      <button type="button" class="fold" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+    <form ref={form} class="card filter" aria-label="Filter" onSubmit={submit}>
+      <button type="button" class="fold" aria-expanded={isOpen || Boolean(error)} onClick={() => setIsOpen(!isOpen)}>
         Filter <span class="muted">{conditions.join("; ")}</span><ChevronDown />
       </button>
-      <div class="fields">
-        {field("id_prefix")}
-        {field("collection", { list: "collections" })}
-        {field("route", { list: "routes" })}
-        {field("tags", { placeholder: "name=value" })}
-        {filter.lane_id && field("lane_id")}
-        {filter.reason && field("reason")}
-      </div>
-      <details open={timeNames.some((name) => filter[name])}>
-        <summary>Times</summary>
+      <FormError value={error}>
         <div class="fields">
-          {timeNames.map((name) => field(name))}
+          {field("id_prefix")}
+          {field("collection", { list: "collections" })}
+          {field("route", { list: "routes" })}
+          {field("tags", { placeholder: "name=value" })}
+          {filter.lane_id && field("lane_id")}
+          {filter.reason && field("reason")}
         </div>
-        <small>Examples: now, +1h, -2d, 2030-01-31 18:00 ({shownZone()}).</small>
-      </details>
-      {error && <Failure error={error} />}
+        <details open={timeNames.some((name) => filter[name])}>
+          <summary>Times</summary>
+          <div class="fields">
+            {timeNames.map((name) => field(name))}
+          </div>
+          <small>Examples: now, +1h, -2d, 2030-01-31 18:00 ({shownZone()}).</small>
+        </details>
+      </FormError>
       <div class="buttons">
         <button>Search</button>
         {Object.keys(filter).length > 0 && <a class="button" href={link("jobs")}>Clear</a>}
-        <Presets onChoose={() => setEdits({})} />
+        <Presets search={search} />
       </div>
       <Suggestions db={db} id="collections" group="collections" />
       <Suggestions db={db} id="routes" group="routes" />
@@ -91,7 +104,7 @@ export function FilterForm({ db, filter, edits, setEdits }: Props) {
 }
 
 /** A preset replaces the states, the times and the reason, and keeps the other conditions. */
-function Presets({ onChoose }: { onChoose: () => void }) {
+function Presets({ search }: { search: Search }) {
   const presets = {
     "Due in the next hour": { state: "scheduled,retrying", due_from: "now", due_to: "+1h" },
     Late: overdueFilter,
@@ -104,7 +117,7 @@ function Presets({ onChoose }: { onChoose: () => void }) {
   return (
     <span class="presets">
       {Object.entries(presets).map(([title, values]) => (
-        <a href={linkHere({ ...noTimes, reason: undefined, ...values })} onClick={onChoose}>{title}</a>
+        <a {...search.linkTo({ ...noTimes, reason: undefined, ...values })}>{title}</a>
       ))}
     </span>
   );

@@ -7,17 +7,15 @@ import { open } from "../../parts/Dialog";
 import { JobName } from "../../parts/JobName";
 import { Menu } from "../../parts/Menu";
 import { type Column, Table } from "../../parts/Table";
-import { address, link, routeLink } from "../../state/address";
+import { link, routeLink } from "../../state/address";
 import { useLive } from "../../state/live";
 import { may } from "../../state/session";
-import { filterOf } from "../../text/filter";
 import { typeOf, typeTag } from "../../text/names";
 import { plural } from "../../text/numbers";
 import { shortReason } from "../../text/reasons";
 import { laneLink } from "../lanes/lanes";
 import { ActionDialog } from "./ActionDialog";
 import { actions, fits, rules } from "./actions";
-import { Elsewhere } from "./Elsewhere";
 import { isLock, LockBadge } from "./locks";
 import { isOverdue, listPaceMs } from "./pace";
 import { RunTime } from "./RunTime";
@@ -29,10 +27,8 @@ interface Props<T> {
   db: string;
   cursor?: string;
   read: (signal: AbortSignal) => Promise<T>;
-  /** Whether the page shows jobs that have the searched id behind the key of a lane. */
-  isFoundInLanes: boolean;
-  /** Whether the search in shared lanes may have missed a type. */
-  mayMissTypes: boolean;
+  /** Shown if the search has ended without a job. */
+  empty: ComponentChildren;
   /** Shown above the list while no job is selected. */
   summary: (hasFailed: boolean) => ComponentChildren;
   footer: (page: T) => ComponentChildren;
@@ -45,7 +41,7 @@ interface Selection {
 }
 
 export function JobList<T extends Page<Row>>(props: Props<T>) {
-  const { db, cursor, read, isFoundInLanes, mayMissTypes, summary, footer } = props;
+  const { db, cursor, read, empty, summary, footer } = props;
   const page = useLive<T>(read, [], listPaceMs);
   const [selection, setSelection] = useState<Selection>();
   const rows = selection?.rows ?? page.value?.items ?? [];
@@ -74,26 +70,13 @@ export function JobList<T extends Page<Row>>(props: Props<T>) {
             <Table label="Jobs" columns={[may("write", db) && check, ...columnsOf(rows)]} rows={rows}
               keyOf={(job) => `${job.collection}\n${job.id}`} />
           ) : value.cursor ? <Empty>No job was found so far. The search continues on the next page.</Empty>
-            : isFoundInLanes ? <Empty>No other job was found.</Empty>
-            : <NoJob db={db} mayMissTypes={mayMissTypes} />}
+            : cursor ? <Empty>The search has ended. No further job was found.</Empty>
+            : empty}
           <Pager current={cursor} next={value.cursor} />
           {footer(value)}
         </>
       )}</Loaded>
     </>
-  );
-}
-
-function NoJob({ db, mayMissTypes }: { db: string; mayMissTypes: boolean }) {
-  const { id_prefix, tags } = address.value.params;
-  return (
-    <div class="empty">
-      <p>No job was found in the database {db}.</p>
-      {id_prefix && <p>The search matches the start of an id, or a whole id behind the key of a lane.</p>}
-      {mayMissTypes && <p>A rare type in a shared lane may have been missed. Search for TYPE:{id_prefix}.</p>}
-      {(id_prefix || tags) && <Elsewhere db={db} filter={filterOf(address.value.params)} />}
-      <p>By default, finished jobs are kept for a day, and dead ones until you redrive or delete them.</p>
-    </div>
   );
 }
 
@@ -107,7 +90,7 @@ const Selected = ({ jobs, clear }: { jobs: Job[]; clear: () => void }) => (
       return fitting.length === 0 ? [] : {
         text: `${rules[action].verb} ${fitting.length} selected`,
         destroys: rules[action].destroys,
-        onChoose: () => open(<ActionDialog action={action} jobs={fitting} onDone={clear} />),
+        onChoose: () => open(<ActionDialog action={action} chosen={jobs} onDone={clear} />),
       };
     })} />
   </>

@@ -1,6 +1,5 @@
 import { useState } from "preact/hooks";
-import { okOrNull, rest } from "../../api/client";
-import { readLinkTemplates, readRoute } from "../../api/reads";
+import { readExactJob, readLinkTemplates, readRoute } from "../../api/reads";
 import type { Job } from "../../api/types";
 import type { PageProps } from "../../App";
 import { Card, Code, Facts, Failure, Heading, Loaded, Name, Note, Time } from "../../parts/basics";
@@ -12,11 +11,11 @@ import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { useTitle } from "../../state/title";
 import { curl } from "../../text/curl";
-import { indent, rawField, withRawMeta } from "../../text/json";
+import { indent, withRawMeta } from "../../text/json";
 import { jobNaming, jobText, scheduleIdOf, scheduleNaming, typeOf } from "../../text/names";
 import { count } from "../../text/numbers";
 import { restNameHint } from "../../text/states";
-import { duration } from "../../text/times";
+import { duration, exactDuration } from "../../text/times";
 import { GiveUpDialog } from "../lanes/GiveUpDialog";
 import { laneLink, limitsText } from "../lanes/lanes";
 import { KeepHint } from "../routes/Keeping";
@@ -42,12 +41,8 @@ interface Found {
 }
 
 export function JobPage({ db, params: { collection = "", id = "" } }: PageProps) {
-  const found = useLive<Found | null>(async (signal) => {
-    const params = { path: { db, collection, id } };
-    const text = await okOrNull(rest.GET("/job/{db}/{collection}/{id}", { params, signal, parseAs: "text" }));
-    if (text === null) return null;
-    return { job: JSON.parse(text) as Job, meta: rawField(text, "meta"), progress: rawField(text, "progress") };
-  }, [db, collection, id], (value) => (value ? paceMs(value.job) : 3_000));
+  const found = useLive<Found | null>((signal) => readExactJob(db, collection, id, signal), [db, collection, id],
+    (value) => (value ? paceMs(value.job) : 3_000));
   const { type, label } = jobNaming(found.value?.job ?? { collection, id });
   useTitle(found.value && jobText(found.value.job), db);
   return (
@@ -57,7 +52,8 @@ export function JobPage({ db, params: { collection = "", id = "" } }: PageProps)
       </Heading>
       <Loaded live={found}>{(value) => value ? <Story {...value} /> : (
         <Note tone="warn">
-          The collection {collection} has no such job. It was never created, or it has finished and was removed.{" "}
+          The collection {collection} has no such job. It was never created, or it was deleted or has been removed after
+          its retention.{" "}
           <a href={link("jobs", { id_prefix: id })}>Search all collections</a>
         </Note>
       )}</Loaded>
@@ -74,7 +70,7 @@ const JobButtons = ({ job, meta }: Found) => (
     )}
     {actions.filter((action) => fits(action, job)).map((action) => (
       <button key={action} class={rules[action].destroys ? "destroys" : undefined}
-        onClick={() => open(<ActionDialog action={action} jobs={[job]} />)}>{rules[action].verb}</button>
+        onClick={() => open(<ActionDialog action={action} chosen={[job]} />)}>{rules[action].verb}</button>
     ))}
   </>
 );
@@ -129,7 +125,7 @@ function Details({ job, progress }: Found) {
         Attempts: count(job.attempt_count),
         Lateness: job.lateness_ms != null && duration(job.lateness_ms),
         Mode: job.mode?.replaceAll("_", " "),
-        Expires: job.expire_after_ms && `${duration(job.expire_after_ms)} after its trigger time (expire_after_ms)`,
+        Expires: job.expire_after_ms && `${exactDuration(job.expire_after_ms)} after its trigger time`,
         Version: job.version,
         Successor: job.successor && (
           <>version {job.successor.version}, due <Time at={job.successor.trigger_time} withDate /></>

@@ -1,16 +1,15 @@
 import { ok, rest } from "../../api/client";
-import { countJobs, readPages } from "../../api/reads";
+import { countJobs, readListPage } from "../../api/reads";
 import { type Job, type JobState, jobStates } from "../../api/types";
 import type { PageProps } from "../../App";
 import { Code, Failure, Heading, stateTones } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
 import { Menu } from "../../parts/Menu";
-import { go, linkHere } from "../../state/address";
 import { useLive } from "../../state/live";
 import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { curl } from "../../text/curl";
-import { type Filter, filterOf, queryOf, statesOf } from "../../text/filter";
+import { type Filter, queryOf, statesOf } from "../../text/filter";
 import { rawField, rawObjects } from "../../text/json";
 import { atLeast, sum } from "../../text/numbers";
 import { restNameHint, stateWord } from "../../text/states";
@@ -20,28 +19,30 @@ import { actions, rules } from "./actions";
 import { BulkDialog, statesFor } from "./BulkDialog";
 import { Changes } from "./Changes";
 import { FailureGroups, hasFailureGroups } from "./FailureGroups";
-import { editedNames, FilterForm, useEdits } from "./FilterForm";
+import { FilterForm, type Search, useSearch } from "./FilterForm";
 import { JobList } from "./JobList";
 import { NewJobDialog } from "./NewJobDialog";
+import { NoJob, UnfinishedNote } from "./NoJob";
 
 const pageSize = 50;
 
 type Counts = Awaited<ReturnType<typeof countJobs>>;
 
 export function JobsPage({ db, params }: PageProps) {
-  const filter = filterOf(params);
-  const [edits, setEdits] = useEdits(params);
-  const isEdited = editedNames(filter, edits).length > 0;
+  const search = useSearch(params);
+  const { filter, isEdited } = search;
+  const searchedId = filter.id_prefix ?? params.or_id;
 
   // With counters, the other states cost nothing, and their buttons show what they would find.
   // Any other count reads jobs, and needs the states to find them in an index.
   const hasCounters = Object.keys(filter).every((name) => ["collection", "route", "state"].includes(name));
   const counted = hasCounters ? { ...filter, state: undefined } : filter;
   const counts = useLive((signal) => countJobs(db, queryOf(counted), signal), [db, counted]);
-  const inLanes = useLive((signal) => findInLanes(db, filter, signal), [db, filter], Infinity);
+  const inLanes = useLive(
+    (signal) => findInLanes(db, filter, params.or_id, signal), [db, filter, searchedId], Infinity);
   const read = (signal: AbortSignal) => {
     const query = queryOf(filter);
-    return readPages(pageSize, params.cursor, async (limit, cursor) => {
+    return readListPage(pageSize, params.cursor, async (limit, cursor) => {
       const request = { params: { path: { db }, query: { ...query, limit, cursor } }, signal };
       const text = await ok(rest.GET("/job/{db}", { ...request, parseAs: "text" }));
       const page = JSON.parse(text) as { jobs: Job[]; cursor?: string };
@@ -52,19 +53,20 @@ export function JobsPage({ db, params }: PageProps) {
   return (
     <>
       <Heading title="Jobs">
-        <a class="button" href={linkHere({ watch: params.watch ? undefined : 1, cursor: params.cursor })}>
+        <a class="button" {...search.linkTo({ watch: params.watch ? undefined : 1, cursor: params.cursor })}>
           {params.watch ? "Stop watching" : "Watch changes"}
         </a>
         {may("write", db) && <button class="primary" onClick={() => open(<NewJobDialog db={db} />)}>New job</button>}
       </Heading>
-      {filter.id_prefix && <FoundSchedules db={db} text={filter.id_prefix} />}
-      <FilterForm db={db} filter={filter} edits={edits} setEdits={setEdits} />
+      {searchedId && <FoundSchedules db={db} text={searchedId} />}
+      <FilterForm db={db} search={search} />
       <FoundInLanes found={inLanes} />
-      <StateButtons filter={filter} counted={counted} counts={counts.value} />
-      {hasFailureGroups(filter) && <FailureGroups db={db} filter={filter} isEdited={isEdited} />}
+      <StateButtons search={search} counted={counted} counts={counts.value} />
+      {filter.finished_to && !filter.state && <UnfinishedNote db={db} filter={filter} />}
+      {hasFailureGroups(filter) && <FailureGroups db={db} search={search} />}
       {params.watch && <Changes key={JSON.stringify(filter)} db={db} filter={filter} />}
       <JobList key={JSON.stringify([filter, params.cursor])} db={db} cursor={params.cursor} read={read}
-        isFoundInLanes={Boolean(inLanes.value?.items.length)} mayMissTypes={Boolean(inLanes.value?.isPartial)}
+        empty={<NoJob db={db} params={params} inLanes={inLanes} />}
         summary={(hasFailed) => counts.value
           ? <Matches db={db} filter={filter} counts={counts.value} isEdited={isEdited} />
           : counts.error && !hasFailed ? <Failure error={counts.error}> The jobs were not counted.</Failure>
@@ -82,12 +84,12 @@ export function JobsPage({ db, params }: PageProps) {
   );
 }
 
-function StateButtons({ filter, counted, counts }: { filter: Filter; counted: Filter; counts?: Counts }) {
+function StateButtons({ search, counted, counts }: { search: Search; counted: Filter; counts?: Counts }) {
   const isCounted = (state: JobState) => !counted.state || statesOf(counted).includes(state);
-  const chosen = statesOf(filter);
-  const toggle = (state: JobState) => go(linkHere({
+  const chosen = statesOf(search.filter);
+  const toggle = (state: JobState) => search.apply({
     state: jobStates.filter((other) => chosen.includes(other) !== (other === state)).join(","),
-  }));
+  });
   return (
     <div class="buttons states" role="group" aria-label="States">
       {jobStates.map((state) => (
@@ -119,7 +121,7 @@ function Matches({ db, filter, counts: { states, exact }, isEdited }:
         text: action === "replay" ? "Replay matching"
           : `${rules[action].verb} ${atLeast(total(statesFor(action, filter)), exact)} matching`,
         destroys: rules[action].destroys,
-        onChoose: () => open(<BulkDialog db={db} action={action} filter={filter} />),
+        onChoose: () => open(<BulkDialog db={db} action={action} filter={filter} counts={{ states, exact }} />),
       }))} />
     </>
   );

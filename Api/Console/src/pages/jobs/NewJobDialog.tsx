@@ -3,12 +3,13 @@ import { ok, rest } from "../../api/client";
 import { useIdempotencyKey } from "../../api/idempotency";
 import type { Job } from "../../api/types";
 import { Dialog, Field, type FormValues, MetaField, NameField } from "../../parts/Dialog";
+import { TimeField } from "../../parts/TimeField";
 import { go, jobLink } from "../../state/address";
-import { shownZone } from "../../state/clock";
 import { parseTags, tagsText } from "../../text/filter";
+import { readField } from "../../text/forms";
 import { checkedMeta, withRawMeta } from "../../text/json";
 import { typeTag } from "../../text/names";
-import { isRelative, parseDuration, parseTime } from "../../text/times";
+import { delayOf, parseTime } from "../../text/typed";
 import { LaneFields } from "../lanes/LaneFields";
 import { keyOfId, laneOf } from "../lanes/lanes";
 
@@ -23,22 +24,23 @@ export function NewJobDialog({ db, original, meta = "{}" }: { db: string; origin
   const keyOf = useIdempotencyKey();
   const copyId = useMemo(() => typedIdOf(original), []);
   const submit = async (values: FormValues) => {
-    const { collection = "", id, route = "", time = "", tags, meta = "" } = values;
+    const { collection = "", id, route = "", meta = "" } = values;
+    const delayMs = readField(values, "time", delayOf);
     const lane = laneOf(values);
     const body = {
       id: lane && id && !keyOfId(id) ? `{${lane.key}}${id}` : id || undefined,
       lane,
       route,
-      ...(isRelative(time)
-        ? { delay_ms: time === "now" ? 0 : Math.max(0, parseDuration(time)) }
-        : { trigger_time: parseTime(time) }),
-      tags: tags ? parseTags(tags) : undefined,
+      ...(delayMs === undefined
+        ? { trigger_time: readField(values, "time", parseTime) }
+        : { delay_ms: Math.max(0, delayMs) }),
+      tags: readField(values, "tags", (typed) => parseTags(typed, tagsText(original?.tags))),
       mode: original?.mode,
       expire_after_ms: original?.expire_after_ms,
     };
-    const text = withRawMeta(body, checkedMeta(meta));
+    const text = withRawMeta(body, readField(values, "meta", checkedMeta)!);
     const created = await ok(rest.POST("/job/{db}/{collection}", {
-      params: { path: { db, collection }, header: keyOf(text) },
+      params: { path: { db, collection }, header: keyOf(collection + text) },
       body: { ...body, meta },
       bodySerializer: () => text,
     }));
@@ -53,7 +55,7 @@ export function NewJobDialog({ db, original, meta = "{}" }: { db: string; origin
         <Field label="Id" name="id" defaultValue={copyId} placeholder="chosen by the cluster" />
       </div>
       <div class="fields">
-        <Field label={`Time (${shownZone()})`} name="time" required defaultValue="now"
+        <TimeField label="Time" name="time" required defaultValue="now" ifPast="Run the job now."
           hint="Examples: now, +15m, 2030-01-31 18:00." />
         <Field label="Tags" name="tags" defaultValue={tagsText(original?.tags)} placeholder="name=value" />
       </div>

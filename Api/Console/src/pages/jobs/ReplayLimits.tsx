@@ -6,7 +6,8 @@ import { now } from "../../state/clock";
 import { useLive } from "../../state/live";
 import { type Filter, queryOf } from "../../text/filter";
 import { plural } from "../../text/numbers";
-import { absolute, duration, parseTime } from "../../text/times";
+import { absolute, exactDuration } from "../../text/times";
+import { parseTime } from "../../text/typed";
 
 /** Says which delivered jobs a replay misses, because they were not kept or their retention has ended. */
 export function ReplayLimits({ db, filter, keptCount }: { db: string; filter: Filter; keptCount?: number }) {
@@ -23,8 +24,8 @@ export function ReplayLimits({ db, filter, keptCount }: { db: string; filter: Fi
   return (
     <>
       <p class="muted">
-        This covers only kept jobs. This database removes them {duration(retentionMs)} after they succeed. To keep
-        future jobs, turn on <code>keep_delivered</code> for{" "}
+        This covers only kept jobs. This database removes them {exactDuration(retentionMs)} after they succeed.
+        To keep future jobs, turn on <code>keep_delivered</code> for{" "}
         {filter.route ? <a href={link("route", { db, id: filter.route })}>the route</a>
           : <a href={link("routes", { db })}>their routes</a>}.
       </p>

@@ -1,4 +1,5 @@
 import { ifMatch, ok, rest } from "../../api/client";
+import type { useIdempotencyKey } from "../../api/idempotency";
 import { type Action, type Job, type JobState, jobStates } from "../../api/types";
 import { plural } from "../../text/numbers";
 
@@ -7,6 +8,8 @@ interface Rule {
   /** The states of the jobs that the action changes. */
   states: JobState[];
   effect: string;
+  /** An operation skips these jobs, although it counts them. */
+  skips?: string;
   isDangerous?: boolean;
   /** The action deletes data, so its button is red. */
   destroys?: boolean;
@@ -22,19 +25,20 @@ export const rules: Record<Action, Rule> = {
   replay: {
     verb: "Replay",
     states: ["delivered"],
-    effect: "Each job runs again now, as a new job. A webhook gets a new webhook-id.",
+    effect: "Each job is due again now, as a new job. A webhook gets a new webhook-id.",
     isDangerous: true,
   },
   run: {
     verb: "Run",
     states: ["scheduled", "retrying"],
-    effect: "Each job runs now, and does not wait for its time.",
+    effect: "Each job becomes due now. It still waits for a paused or closed route, and for its lane.",
+    skips: "The scheduled jobs of lanes are skipped, because they would lose their order.",
     isDangerous: true,
   },
   move: {
     verb: "Move",
-    states: ["scheduled"],
-    effect: "Each job gets a new trigger time. If that is in the past, the job runs now.",
+    states: ["scheduled", "retrying"],
+    effect: "Each job gets a new trigger time. If that is in the past, the job is due at once.",
   },
   cancel: {
     verb: "Cancel",
@@ -63,7 +67,7 @@ export const fits = (action: Action, job: Job) =>
 /** The outcomes of an action, as sentences about one job and about a number of jobs. */
 const outcomes = {
   redriven: ["The job will run again.", "redriven"],
-  replayed: ["The job runs again, as a new version.", "replayed"],
+  replayed: ["The job is due again, as a new version.", "replayed"],
   due: ["The job is due now.", "due now"],
   moved: ["The job is moved.", "moved"],
   won: ["The job is cancelled. It never ran.", "cancelled before any attempt"],
@@ -86,10 +90,17 @@ export function countsOf(all: Outcome[]): string {
   return [...new Set(all)].map((outcome) => `${plural(countOf(outcome), "job")} ${outcomes[outcome][1]}.`).join(" ");
 }
 
-/** Changes the version of a job that the user has seen. */
-export async function act(action: Action, job: Job, triggerTime?: number): Promise<Outcome> {
+/** Returns the time to which a move adds its span, as an operation does. */
+export const movedTimeOf = ({ successor, state, next_attempt_at, trigger_time }: Job) =>
+  successor?.trigger_time ?? (state === "retrying" ? next_attempt_at ?? trigger_time : trigger_time);
+
+/** Changes the version of a job that the user has seen. A repeat has the same key, so it gets the first response. */
+export async function act(
+  action: Action, job: Job, keyOf: ReturnType<typeof useIdempotencyKey>, triggerTime?: number,
+): Promise<Outcome> {
   const path = { db: job.db, collection: job.collection, id: job.id };
-  const params = { path, header: ifMatch(job.successor?.version ?? job.version) };
+  const version = job.successor?.version ?? job.version;
+  const params = { path, header: { ...ifMatch(version), ...keyOf(JSON.stringify([path, version, triggerTime])) } };
   switch (action) {
     case "redrive":
       await ok(rest.POST("/job/{db}/{collection}/{id}/redrive", { params }));

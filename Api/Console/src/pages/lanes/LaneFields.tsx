@@ -8,7 +8,7 @@ export function LaneFields({ lane, hint }: { lane?: Lane | null; hint: string })
     <div class="fields">
       <Field label="Lane" name="lane_key" defaultValue={texts.lane_key} placeholder="none" hint={hint} />
       <Field label="Jobs at once" name="lane_concurrency" defaultValue={texts.lane_concurrency} placeholder="1"
-        pattern="[0-9]+" hint="A limit that you enter applies to the whole lane." />
+        hint="A limit that you enter applies to the whole lane." />
       <Field label="Gap between jobs" name="lane_gap" defaultValue={texts.lane_gap} placeholder="none" />
     </div>
   );

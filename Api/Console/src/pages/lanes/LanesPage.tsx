@@ -10,7 +10,7 @@ import { isMapped } from "../../state/mapping";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { GiveUpDialog } from "./GiveUpDialog";
-import { laneLink, limitsText } from "./lanes";
+import { isPaced, laneLink, limitsText } from "./lanes";
 import { LimitsDialog } from "./LimitsDialog";
 
 const rowCountMax = 100;
@@ -52,9 +52,9 @@ const columns: Column<LaneSummary>[] = [
     ),
   },
   { title: "Waiting", kind: "number", cell: (lane) => count(lane.waiting_count) },
-  { title: "Blocked since", cell: ({ waiting_since }) => waiting_since && <Time at={waiting_since} /> },
+  { title: "Next job due", cell: ({ waiting_since }) => waiting_since && <Time at={waiting_since} /> },
   {
-    title: "Blocked by",
+    title: "In front",
     cell: ({ collection, key, blocker }) => blocker && (
       <>
         <MentionedJob job={{ collection, id: blocker.id, lane: { key } }} />
@@ -78,8 +78,11 @@ const Limits = ({ db, lane }: { db: string; lane: LaneSummary }) => (
   </>
 );
 
-function Remedy({ db, lane: { collection, blocker, waiting_count } }: { db: string; lane: LaneSummary }) {
+function Remedy({ db, lane }: { db: string; lane: LaneSummary }) {
+  const { collection, blocker, waiting_count, waiting_since } = lane;
   if (waiting_count === 0) return <>No job waits.</>;
+  if (isPaced(lane)) return <>It moves at the pace of its gap.</>;
+  if (!waiting_since && blocker?.state !== "retrying") return <>No waiting job is due yet.</>;
   if (!blocker) return <>The next job is about to begin.</>;
   if (blocker.state === "claimed") return <>Wait for the attempt to end. To prevent another one, cancel the job.</>;
   if (blocker.state !== "retrying") return <>The job has not started. Open it to see why, and to run or cancel it.</>;

@@ -22,7 +22,7 @@ import {
   clusterConcerns, type Concern, doubtConcerns, isBlocked, laneConcern, limitConcerns, routeConcern, scheduleConcerns,
   stateConcerns,
 } from "./concerns";
-import { failureFilterOf, findCommonFailure } from "./failures";
+import { countDeadByReason, failureFilterOf, findCommonFailure } from "./failures";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
 /** The console reads the failed jobs of this many routes, and the first job of this many blocked lanes. */
@@ -82,6 +82,9 @@ export function Attention({ db, activity, states }: Props) {
   };
   const ofRoutes = [...byId.values()].filter((concern) => concern !== undefined);
   const deadRouteCount = [...byRoute.value?.values() ?? []].filter(({ dead }) => dead > 0).length;
+  const hasSeveral = deadRouteCount > 1;
+  const reasons = useLive(
+    async (signal) => (hasSeveral ? countDeadByReason(db, signal) : null), [db, hasSeveral], 15_000);
   const areDeadNamed = deadRouteCount > 0 && ofRoutes.filter(({ deadHref }) => deadHref).length === deadRouteCount;
   const blocked = (lanes.value ?? []).map(({ lane, front }) => laneConcern(lane, front, trouble));
   const concerns: Concern[] = [
@@ -90,10 +93,10 @@ export function Attention({ db, activity, states }: Props) {
       ...ofRoutes,
       ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
       ...blocked,
-    ]),
+    ], reasons.value ?? undefined),
     ...doubtConcerns(db, doubts.value ?? 0),
     ...(states.value ? stateConcerns(states.value.states, areDeadNamed, doubts.value ?? 0) : []),
-    ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0)] : []),
+    ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0, Boolean(closed?.length))] : []),
     ...(overdue.value === null ? [uncounted()] : []),
     ...expiredJobs(activity.value, expired.value),
     ...(limits.value ? limitConcerns(limits.value) : []),
@@ -103,7 +106,7 @@ export function Attention({ db, activity, states }: Props) {
   // The absence of concerns is good news only if every check has a result.
   const checks: Live<unknown>[] = [
     activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failures,
-    doubts,
+    doubts, reasons,
   ];
   const error = checks.find((check) => check.error)?.error;
   return (
@@ -142,12 +145,13 @@ interface Count {
   exact: boolean;
 }
 
-const lateJobs = ({ total, exact }: Count, hasBlockedLanes: boolean): Concern => ({
+const lateJobs = ({ total, exact }: Count, hasBlockedLanes: boolean, hasClosedRoutes: boolean): Concern => ({
   tone: "warn",
   title: `${exact ? "" : "At least "}${plural(total, "late job")}`,
   detail: `Due for more than ${duration(lateMs)}. ` + (hasBlockedLanes
-    ? "They include the due jobs of the blocked lanes."
-    : "They may wait for an exclusive job, or their route may be paused, held, at its limit or without a worker."),
+    ? "They include the due jobs that wait in lanes."
+    : "They may wait for an exclusive job, or their route may be paused, held, at its limit or without a worker.")
+    + (hasClosedRoutes ? " Their list also has the due jobs of closed routes, which are not counted here." : ""),
   href: link("jobs", overdueFilter),
 });
 

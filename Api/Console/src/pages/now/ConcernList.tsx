@@ -25,16 +25,24 @@ export function ConcernList({ concerns }: { concerns: Concern[] }) {
   );
 }
 
+const DeadLink = ({ concern: { deadHref } }: { concern: Concern }) =>
+  (deadHref ? <a href={deadHref}>Show the dead jobs</a> : null);
+
 function Box({ concern, isFolded }: { concern: Concern; isFolded: boolean }) {
-  const { tone, title, detail, cause, href, jobHref, deadHref, parts = [] } = concern;
+  const { tone, title, detail, cause, href, jobHref, parts = [] } = concern;
   const shown = isFolded ? parts.slice(0, partCountMax) : parts;
   const hasPage = !isMapped || href !== link("cluster");
   return (
     <li class={tone}>
       {hasPage ? <a href={href}>{title}</a> : <strong>{title}</strong>} <span>{detail} {cause?.detail}</span>{" "}
-      {jobHref && <a href={jobHref}>Show a failed job</a>} {deadHref && <a href={deadHref}>Show the dead jobs</a>}
+      {jobHref && <a href={jobHref}>Show a failed job</a>} <DeadLink concern={concern} />
+      {cause?.short && <small class="short">{cause.short}</small>}
       {cause?.message && <Excerpt text={[cause.errorType, cause.message].filter(Boolean).join(": ")} />}
-      {shown.map((part) => <div><a href={part.href}>{part.title}</a> {part.detail}</div>)}
+      {shown.map((part) => (
+        <div>
+          <a href={part.href}>{part.title}</a> {part.detail} {!concern.deadHref && <DeadLink concern={part} />}
+        </div>
+      ))}
       {shown.length < parts.length && <div>and {count(parts.length - shown.length)} more</div>}
     </li>
   );

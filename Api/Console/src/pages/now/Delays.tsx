@@ -9,12 +9,12 @@ import type { Concern } from "./concerns";
 import type { Due } from "./due";
 
 /** Lists the routes whose rate or hours will delay jobs. A paused route already needs attention. */
-export function Delays({ range, due: { routes, routes_omitted, exact } }: { range: string; due: Due }) {
+export function Delays({ span, due: { routes, routes_omitted, exact } }: { span: string; due: Due }) {
   const delayed = routes
     .filter(({ paused, estimate }) => !paused && (estimate.over_rate_from != null || estimate.outside_hours > 0))
     .sort((a, b) => latenessOf(b) - latenessOf(a));
   return delayed.length === 0 ? null : (
-    <Card title={`Expected delays within a ${range}`}>
+    <Card title={`Expected delays ${span}`}>
       <small>
         These are estimates{exact ? "" : " from a sample"}. They assume one attempt for each job.
         {routes_omitted ? ` They leave out ${plural(routes_omitted, "route")}.` : ""}

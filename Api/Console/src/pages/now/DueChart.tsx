@@ -6,26 +6,32 @@ import type { Live } from "../../state/live";
 import { about, sum } from "../../text/numbers";
 import type { Due } from "./due";
 
-const jobsLink = (from: number, to: number) =>
-  link("jobs", { state: "scheduled,claimed,retrying", due_from: from, due_to: to });
+interface Props extends Parent {
+  title: string;
+  due: Live<Due>;
+  route?: string;
+}
 
-export const DueChart = ({ title, due, children }: Parent & { title: string; due: Live<Due> }) => (
-  <Card title={title} aside={<>{children}{due.value && <Total {...due.value} />}</>}>
-    <Loaded live={due}>{(value) => (
-      <>
-        <Bars label={title} empty={value.exact ? "No job is due." : ""} unit="count"
-          from={value.from} stepMs={value.step_ms} linkOf={jobsLink} series={seriesOf(value)} />
-        <Legend {...value} />
-      </>
-    )}</Loaded>
-  </Card>
-);
+export function DueChart({ title, due, route, children }: Props) {
+  const linkOf = (from: number, to: number) =>
+    link("jobs", { route, state: "scheduled,claimed,retrying", due_from: from, due_to: to });
+  const storedLink = ({ from, step_ms, stored }: Due) => linkOf(from, from + stored.length * step_ms);
+  return (
+    <Card title={title} aside={<>{children}{due.value && <Total {...due.value} href={storedLink(due.value)} />}</>}>
+      <Loaded live={due}>{(value) => (
+        <>
+          <Bars label={title} empty={value.exact ? "No job is due." : ""} unit="count"
+            from={value.from} stepMs={value.step_ms} linkOf={linkOf} series={seriesOf(value)} />
+          <Legend {...value} href={storedLink(value)} />
+        </>
+      )}</Loaded>
+    </Card>
+  );
+}
 
-const Total = ({ from, step_ms, stored, coming, exact }: Due) => (
-  <a class="total" href={jobsLink(from, from + stored.length * step_ms)}>
-    {about(sum(stored) + sum(coming), exact)}
-  </a>
-);
+/** No list has the jobs that schedules will create, so a total that includes some has no link. */
+const Total = ({ stored, coming, exact, href }: Due & { href: string }) =>
+  <a class="total" href={sum(coming) === 0 ? href : undefined}>{about(sum(stored) + sum(coming), exact)}</a>;
 
 function seriesOf({ stored, coming, exact }: Due): Series[] {
   const mark = exact ? "" : " (estimated)";
@@ -35,9 +41,9 @@ function seriesOf({ stored, coming, exact }: Due): Series[] {
   ];
 }
 
-const Legend = ({ stored, coming, exact }: Due) => (
+const Legend = ({ stored, coming, exact, href }: Due & { href: string }) => (
   <small class="legend">
-    <span class="swatch busy">{about(sum(stored), exact)} stored</span>{" "}
+    <a class="swatch busy" href={href}>{about(sum(stored), exact)} stored</a>{" "}
     <span class="swatch pale">{about(sum(coming), exact)} from schedules</span>{" "}
     {!exact && <span>Estimated from a sample.</span>}
   </small>

@@ -1,6 +1,8 @@
 // One cause often shows in several routes, schedules and lanes. Now puts them into one box.
 import type { Attempt, Route } from "../../api/types";
-import { longReason, type Outcome } from "../../text/reasons";
+import { link } from "../../state/address";
+import { sum } from "../../text/numbers";
+import { longReason, type Outcome, shortReason } from "../../text/reasons";
 import { shortened } from "../../text/visible";
 import type { Concern } from "./concerns";
 
@@ -13,6 +15,8 @@ export interface Cause {
   /** Completes a title that begins with one type, and one that begins with several. */
   verbs: [string, string];
   detail?: string;
+  /** A few words for the detail, such as "HTTP 500". */
+  short?: string;
   /** The recipient or the worker has sent this text. */
   message?: string | null;
 }
@@ -23,6 +27,9 @@ export const noWorker: Cause =
 export const paused: Cause = { key: "paused", verbs: ["is paused", "are paused"] };
 
 export const blockedLanes: Cause = { key: "lanes", verbs: ["has blocked lanes", "have blocked lanes"] };
+
+export const pacedLanes: Cause =
+  { key: "gaps", verbs: ["has lanes with a backlog", "have lanes with a backlog"] };
 
 export const scheduleCause = (text: string): Cause =>
   ({ key: text, verbs: ["has failing schedules", "have failing schedules"] });
@@ -45,6 +52,7 @@ export function causeOf(failed: Failed | null | undefined, route?: Route): Cause
     errorType: failed.error_type,
     verbs: ["has failures", "fail with the same error"],
     detail: longReason(failed),
+    short: failed.error === "worker" ? undefined : shortReason(failed),
     message: failed.message,
   };
 }
@@ -53,14 +61,24 @@ const isSame = (a?: Cause, b?: Cause) =>
   a && b && a.key === b.key && (!a.errorType || !b.errorType || a.errorType === b.errorType);
 
 /** Replaces the concerns that share a cause with one concern, which has them as its parts. */
-export function groupByCause(concerns: Concern[]): Concern[] {
+export function groupByCause(concerns: Concern[], deadByReason?: Map<string, number>): Concern[] {
   const groups: Concern[][] = [];
   for (const concern of concerns) {
     const group = groups.find((parts) => parts.every(({ cause }) => isSame(cause, concern.cause)));
     if (group) group.push(concern);
     else groups.push([concern]);
   }
-  return groups.map((parts) => (parts.length === 1 ? parts[0]! : joined(parts)));
+  return groups.map((parts) =>
+    (parts.length === 1 ? parts[0]! : { ...joined(parts), ...deadOf(parts, deadByReason) }));
+}
+
+/** A filter cannot name several routes. So a box has one link only if its reason finds exactly its dead jobs. */
+function deadOf(parts: Concern[], deadByReason?: Map<string, number>): Pick<Concern, "deadHref"> {
+  const all = parts.filter(({ deadHref }) => deadHref).map(({ dead }) => dead);
+  const reason = all[0]?.reason;
+  const isExact = reason && all.every((dead) => dead?.reason === reason)
+    && deadByReason?.get(reason) === sum(all.map((dead) => dead!.count));
+  return isExact ? { deadHref: link("jobs", { reason, state: "dead" }) } : {};
 }
 
 function joined(parts: Concern[]): Concern {
@@ -75,7 +93,6 @@ function joined(parts: Concern[]): Concern {
     cause,
     href: parts.find(({ jobHref }) => jobHref)?.jobHref ?? href,
     jobHref: parts.find(({ jobHref }) => jobHref)?.jobHref,
-    deadHref: parts.find(({ reasonHref }) => reasonHref)?.reasonHref,
     parts,
   };
 }

@@ -10,10 +10,11 @@ import { bytes, count, plural } from "../../text/numbers";
 import { absolute, duration, lateMs } from "../../text/times";
 import { shortened } from "../../text/visible";
 import { inDoubt } from "../jobs/doubts";
+import { isPaced, limitsText } from "../lanes/lanes";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
 import type { CheckedSchedule } from "../schedules/failures";
-import { blockedLanes, type Cause, causeOf, noWorker, paused, scheduleCause } from "./causes";
+import { blockedLanes, type Cause, causeOf, noWorker, pacedLanes, paused, scheduleCause } from "./causes";
 import type { CommonFailure } from "./failures";
 
 export const skewMsMax = 500;
@@ -31,8 +32,8 @@ export interface Concern {
   jobHref?: string;
   /** This link leads to the dead jobs that the concern counts. */
   deadHref?: string;
-  /** This link leads to the dead jobs of all routes that have the same reason. */
-  reasonHref?: string;
+  /** These jobs, if they all have one reason. */
+  dead?: { reason: string; count: number };
   /** The concerns that share the cause. */
   parts?: Concern[];
 }
@@ -68,7 +69,7 @@ function failureConcern({ id, route, activity, states }: RouteRow, failure?: Com
   const failed = (["retrying", "dead"] as const)
     .flatMap((state) => (states?.[state] ? plural(states[state], `${state} job`) : [])).join(" and ");
   if (!isFailing && !failed) return undefined;
-  const { job, share } = failure ?? {};
+  const { job, share, deadCount } = failure ?? {};
   const type = job ? typeOf(job) : id;
   const name = job && type === id ? shortened(type) : `Route ${shortened(id)}`;
   const sentences = [
@@ -86,7 +87,7 @@ function failureConcern({ id, route, activity, states }: RouteRow, failure?: Com
     href: routeLink(id),
     jobHref: job && jobLink(job),
     deadHref: states?.dead ? link("jobs", { route: id, state: "dead" }) : undefined,
-    reasonHref: job?.reason ? link("jobs", { reason: job.reason, state: "dead" }) : undefined,
+    dead: job?.reason && deadCount && deadCount === states?.dead ? { reason: job.reason, count: deadCount } : undefined,
   };
 }
 
@@ -97,6 +98,13 @@ export const isBlocked = ({ blocker, waiting_since }: LaneSummary, nowMs: number
 /** `front` is the job that blocks the lane. It is absent if it was not read. */
 export function laneConcern(lane: LaneSummary, front: Job | undefined, trouble: RouteTrouble): Concern {
   const { collection, key, blocker, waiting_count, waiting_since } = lane;
+  const waits = `${plural(waiting_count, "job")} wait${waiting_count === 1 ? "s" : ""}`;
+  const href = link("lanes", { q: key });
+  if (isPaced(lane)) {
+    const detail = `It runs ${limitsText(lane)}. Its next job has been due since ${absolute(waiting_since!)}.`;
+    const title = `Lane ${shortened(key)} has a backlog, ${waits}`;
+    return { tone: "warn", title, detail, cause: pacedLanes, type: front ? typeOf(front) : collection, href };
+  }
   const isFailing = blocker?.state === "retrying";
   const name = front ? `${shortened(jobText(front))} is in front, and` : "The job in front";
   const sentences = [
@@ -106,11 +114,11 @@ export function laneConcern(lane: LaneSummary, front: Job | undefined, trouble: 
   ];
   return {
     tone: isFailing ? "bad" : "warn",
-    title: `Lane ${shortened(key)} is blocked, ${plural(waiting_count, "job")} wait${waiting_count === 1 ? "s" : ""}`,
+    title: `Lane ${shortened(key)} is blocked, ${waits}`,
     detail: sentences.filter(Boolean).join(" "),
     cause: (front && front.state !== "claimed" ? causeOfJob(front, trouble) : undefined) ?? blockedLanes,
     type: front ? typeOf(front) : collection,
-    href: link("lanes"),
+    href,
     jobHref: isFailing ? jobLink({ collection, id: blocker.id }) : undefined,
   };
 }
@@ -158,8 +166,9 @@ export const stateConcerns = ({ dead, unknown }: States, areDeadNamed: boolean, 
   }),
   ...when(unknown > inDoubtCount, {
     tone: "bad",
-    title: `${plural(unknown - inDoubtCount, "job")} with an unknown outcome`,
-    detail: "They may have run. Check their effects before you redrive.",
+    title: `${plural(unknown, "job")} with an unknown outcome`,
+    detail: "They may have run. Check their effects before you redrive."
+      + (inDoubtCount > 0 ? ` They include the ${plural(inDoubtCount, "job")} in doubt.` : ""),
     href: link("jobs", { state: "unknown" }),
   }),
 ];

@@ -5,11 +5,14 @@ import { useLive } from "../../state/live";
 export interface Steps {
   stepMs: number;
   stepCount: number;
+  /** Only the jobs of this route. */
+  route?: string;
 }
 
 export type Due = Forecast;
 
 export const useDue = (db: string, steps: Steps, everyMs: number) => useLive<Due>((signal) => {
-  const params = { path: { db }, query: { window_ms: steps.stepCount * steps.stepMs, step_ms: steps.stepMs } };
+  const { stepMs, stepCount, route } = steps;
+  const params = { path: { db }, query: { window_ms: stepCount * stepMs, step_ms: stepMs, route } };
   return ok(rest.GET("/count/{db}/forecast", { params, signal }));
 }, [db, steps], everyMs);

@@ -14,6 +14,8 @@ export interface CommonFailure {
   job: Job;
   /** Says how many jobs have this failure, if the route has others too. */
   share?: string;
+  /** The number of dead jobs with its reason. */
+  deadCount?: number;
 }
 
 /** Retrying jobs show the current cause. So do the dead jobs of the last hour, if the route is failing. */
@@ -25,13 +27,20 @@ export function failureFilterOf({ id, route, activity, states }: RouteRow): Filt
 export const findCommonFailure = (db: string, filter: Filter, signal: AbortSignal) =>
   (filter.state === "dead" ? findAmongDead : findAmongRetrying)(db, filter, signal);
 
+/** Returns the number of dead jobs of the whole database by their reasons. It is empty unless it is exact. */
+export async function countDeadByReason(db: string, signal: AbortSignal): Promise<Map<string, number>> {
+  const params = { path: { db }, query: { state: "dead" } };
+  const { reasons, exact } = await ok(rest.GET("/count/{db}/reasons", { params, signal }));
+  return new Map(exact ? reasons.map(({ reason, total }) => [reason, total]) : []);
+}
+
 async function findAmongDead(db: string, filter: Filter, signal: AbortSignal): Promise<CommonFailure | undefined> {
   const params = { path: { db }, query: queryOf(filter) };
   const counts = await ok(rest.GET("/count/{db}/reasons", { params, signal }));
   const [first, second] = counts.reasons;
   const { items: [job] } = await readJobs(db, { ...filter, ...(first && { reason: first.reason }) }, 1, signal);
   const share = second && `This is the most frequent reason, with ${atLeast(first!.total, counts.exact)} of them.`;
-  return job && { job, share };
+  return job && { job, share, deadCount: first?.total };
 }
 
 async function findAmongRetrying(db: string, filter: Filter, signal: AbortSignal): Promise<CommonFailure | undefined> {

@@ -1,13 +1,13 @@
 import { countJobs } from "../../api/reads";
 import { queryOf } from "../../text/filter";
 import { sum } from "../../text/numbers";
-import { exactDuration, lateMs } from "../../text/times";
+import { lateMs, second } from "../../text/times";
 import type { RouteRow } from "../routes/health";
 
 /** Each closed route needs its own count. */
 const closedCountMax = 20;
 
-export const overdueFilter = { state: "scheduled,retrying", due_to: `-${exactDuration(lateMs)}` };
+export const overdueFilter = { state: "scheduled,retrying", due_to: `-${lateMs / second}s` };
 
 export const closedRoutesOf = (rows: RouteRow[]) => rows
   .filter(({ route, states }) => route?.open_now === false && (states?.scheduled || states?.retrying))

@@ -1,14 +1,19 @@
 import { useState } from "preact/hooks";
 import { ApiError, ifMatch, ok, rest } from "../../api/client";
+import { useKnownVersion } from "../../api/conflicts";
+import { readRoute } from "../../api/reads";
 import type { Route } from "../../api/types";
 import { Note } from "../../parts/basics";
 import { Check, Dialog, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
+import { routeTextsOf } from "./fields";
 
 /** Deletes a route. It offers force only after the cluster has refused because the route is in use. */
-export function DeleteRouteDialog({ route: { db, id, version } }: { route: Route }) {
+export function DeleteRouteDialog({ route }: { route: Route }) {
+  const { db, id } = route;
   const [isInUse, setIsInUse] = useState(false);
-  const submit = async (values: FormValues) => {
+  const change = useKnownVersion(route, () => readRoute(db, id), routeTextsOf);
+  const submit = (values: FormValues) => change(async ({ version }) => {
     const params = { path: { db, id }, query: { force: "force" in values }, header: ifMatch(version) };
     try {
       await ok(rest.DELETE("/route/{db}/{id}", { params }));
@@ -19,7 +24,7 @@ export function DeleteRouteDialog({ route: { db, id, version } }: { route: Route
     }
     go(link("routes", { db }));
     return "The route is deleted.";
-  };
+  });
   return (
     <Dialog title={`Delete the route ${id}`} confirm="Delete" isDangerous onSubmit={submit}>
       <p>The route is removed with its headers and secrets, and new jobs for it are refused. This cannot be undone.</p>

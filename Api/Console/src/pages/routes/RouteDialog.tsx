@@ -1,65 +1,28 @@
 import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
-import { noTimeout, type Route, type RoutePatch } from "../../api/types";
+import { useKnownVersion } from "../../api/conflicts";
+import { readRoute } from "../../api/reads";
+import type { Route } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
-import { exactDuration, parseDuration } from "../../text/times";
-import { hoursChangeOf } from "./hours";
+import { changesOf, headersOf, noLimitText, numbersOf, routeTextsOf, secretsOf, textOf } from "./fields";
 import { HoursFields } from "./OpeningHours";
-
-const webhookNumbers = [
-  { name: "concurrency", label: "Open requests, at most", empty: "no limit" },
-  { name: "rate_per_s", label: "Requests a second, at most", empty: "no limit" },
-  { name: "timeout_ms", label: "Timeout", empty: "10s" },
-] as const;
-
-const pullNumbers = [
-  { name: "lease_ms", label: "First lease", empty: "5s" },
-  { name: "concurrency", label: "Running jobs, at most", empty: "no limit" },
-  { name: "rate_per_s", label: "Jobs a second, at most", empty: "no limit" },
-  { name: "timeout_ms", label: "Timeout", empty: "1h" },
-] as const;
-
-const retryNumbers = [
-  { name: "attempts_max", label: "Failures until dead", empty: "1000" },
-  { name: "retry_for_ms", label: "Retry for", empty: "3d" },
-  { name: "backoff_initial_ms", label: "First pause, at most", empty: "1s" },
-  { name: "backoff_max_ms", label: "Longest pause", empty: "10m" },
-] as const;
-
-const numbersOf = (isPull: boolean) => [...(isPull ? pullNumbers : webhookNumbers), ...retryNumbers];
-
-const isDuration = (name: string) => name.endsWith("_ms");
-
-const noLimitText = "none";
-
-function textOf(name: string, value?: number | null): string {
-  if (!value) return "";
-  if (name === "timeout_ms" && value === noTimeout) return noLimitText;
-  return isDuration(name) ? exactDuration(value) : String(value);
-}
-
-/** An empty field is sent as null, which restores its default. */
-function valueOf(name: string, text?: string): number | null {
-  if (!text) return null;
-  if (name === "timeout_ms" && text.toLowerCase() === noLimitText) return noTimeout;
-  return isDuration(name) ? parseDuration(text) : Number(text);
-}
 
 /** Edits a route, or creates one if there is none. */
 export function RouteDialog({ db, route }: { db: string; route?: Route }) {
   const [isPull, setIsPull] = useState(route?.type === "pull");
-  const submit = async (values: FormValues) => {
-    // A pull route refuses the fields of a webhook.
-    const webhook = isPull ? {} : webhookOf(values, route);
-    const body = { ...settingsOf(values, isPull), ...hoursChangeOf(values, route?.hours), ...webhook };
+  const change = useKnownVersion(route, () => readRoute(db, route!.id), (known) => routeTextsOf(known!));
+  const submit = (values: FormValues) => change(async (known) => {
+    const credentials = { headers: headersOf(values, known), secrets: secretsOf(values, known) };
+    const body = { ...changesOf(values, isPull, route), ...credentials };
+    if (Object.values(body).every((value) => value === undefined)) return "Nothing was changed.";
     const type = isPull ? "pull" : "REST";
-    const { id } = await ok(route
-      ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: route.id }, header: ifMatch(route.version) }, body })
+    const { id } = await ok(known
+      ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: known.id }, header: ifMatch(known.version) }, body })
       : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id, type } }));
     if (!route) go(link("route", { db, id }));
     return "The route is saved. All nodes use it now.";
-  };
+  });
   return (
     <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
       {!route && <Field label="Id" name="id" required />}
@@ -79,7 +42,6 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
           initial={route?.mode ?? "at_least_once"} />
         {numbersOf(isPull).map(({ name, label, empty }) => (
           <Field key={name} label={label} name={name} defaultValue={textOf(name, route?.[name])} placeholder={empty}
-            pattern={isDuration(name) ? undefined : "[0-9]+"}
             hint={isPull && name === "timeout_ms" && `Type ${noLimitText} for no time limit.`} />
         ))}
         <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
@@ -105,10 +67,10 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
 const Credentials = ({ route }: { route?: Route }) => (
   <details>
     <summary>Headers and signing secrets</summary>
-    {route?.headers?.map(({ name }, index) => (
+    {route?.headers?.map(({ name }) => (
       <div class="fields">
-        <Field label={name} name={`header_${index}`} placeholder="unchanged" />
-        <Check name={`remove_${index}`}>Remove {name}</Check>
+        <Field label={name} name={`header_of_${name}`} placeholder="unchanged" />
+        <Check name={`header_without_${name}`}>Remove {name}</Check>
       </div>
     ))}
     <div class="fields">
@@ -116,38 +78,8 @@ const Credentials = ({ route }: { route?: Route }) => (
       <Field label="Its value" name="header_value" />
     </div>
     <Field label="New signing secret" name="secret" placeholder="whsec_…"
-      hint={route?.secret_count ? "Requests are then signed with the new secret and with the current one." : ""} />
+      hint={route?.secret_count ? "Requests are then signed with it, and with the newest current secret." : ""} />
     {route?.secret_count === 2 && <Check name="drop_secret">Remove the older of the two secrets</Check>}
     {!!route?.secret_count && <Check name="drop_secrets">Remove the current secrets, as another host requires</Check>}
   </details>
 );
-
-function settingsOf(values: FormValues, isPull: boolean): RoutePatch {
-  return {
-    ...Object.fromEntries(numbersOf(isPull).map(({ name }) => [name, valueOf(name, values[name])])),
-    mode: values.mode as RoutePatch["mode"],
-    on_dead: values.on_dead || null,
-    prefer_new: "prefer_new" in values,
-    keep_delivered: "keep_delivered" in values,
-  };
-}
-
-const webhookOf = (values: FormValues, route?: Route): RoutePatch => ({
-  webhook_url: values.webhook_url!,
-  method: values.method as RoutePatch["method"],
-  keep_responses: "keep_responses" in values,
-  ...credentialsOf(values, route),
-});
-
-/** The console cannot read credentials. A header without a value, and a secret that is null, stay as they are. */
-function credentialsOf(values: FormValues, route?: Route): Pick<RoutePatch, "headers" | "secrets"> {
-  const headers = (route?.headers ?? [])
-    .map(({ name }, index) => ({ name, value: values[`header_${index}`] || undefined }))
-    .filter((_, index) => !(`remove_${index}` in values));
-  if (values.header_name || values.header_value) {
-    headers.push({ name: values.header_name!, value: values.header_value });
-  }
-  const kept = route?.secret_count && !("drop_secrets" in values) ? [null] : [];
-  const drops = "drop_secret" in values || "drop_secrets" in values;
-  return { headers, secrets: values.secret ? [values.secret, ...kept] : drops ? kept : undefined };
-}

@@ -12,8 +12,10 @@ import { useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
-import { duration } from "../../text/times";
+import { duration, exactDuration } from "../../text/times";
 import { BulkDialog } from "../jobs/BulkDialog";
+import { Delays } from "../now/Delays";
+import { LaterChart, useLater } from "../now/later";
 import { DeleteRouteDialog } from "./DeleteRouteDialog";
 import { healthOf, isBusy, lacksWorker } from "./health";
 import { ResponseText } from "./Keeping";
@@ -24,6 +26,7 @@ import { RecentAttempts, RouteChanges } from "./RouteLog";
 export function RoutePage({ db, params }: PageProps) {
   const id = params.id ?? "";
   const history = useHistory(db, params, id);
+  const later = useLater(db, params, id);
   const route = useLive((signal) => readRoute(db, id, signal), [db, id]);
   const all = useLive((signal) => readActivity(db, signal), [db], 2_000);
   const counts = useLive((signal) => countJobs(db, { route: id }, signal), [db, id], 2_000);
@@ -64,6 +67,8 @@ export function RoutePage({ db, params }: PageProps) {
       )}
       <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
       <HistoryCharts {...history} lastHour={activity} />
+      {route.value && <LaterChart {...later} />}
+      {later.due.value && <Delays span={later.span} due={later.due.value} />}
       <Loaded live={route}>{(value) => value && (
         <div class="columns wide-left">
           <Card title="Recent attempts" aside={<small>At most four successes are listed.</small>}>
@@ -134,8 +139,9 @@ function TestDialog({ route: { db, id, method, webhook_url, secret_count } }: { 
 }
 
 function pauseText({ backoff_initial_ms: firstMs, backoff_max_ms: lastMs }: Route): string {
-  if (firstMs >= lastMs) return `random, up to ${duration(lastMs)}`;
-  return `random, up to ${duration(firstMs)} at first. That limit doubles with each failure, to ${duration(lastMs)}.`;
+  if (firstMs >= lastMs) return `random, up to ${exactDuration(lastMs)}`;
+  return `random, up to ${exactDuration(firstMs)} at first. `
+    + `That limit doubles with each failure, to ${exactDuration(lastMs)}.`;
 }
 
 const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
@@ -143,10 +149,10 @@ const Settings = ({ route, isPull }: { route: Route; isPull: boolean }) => (
     Type: isPull && "pull: workers fetch the jobs",
     Address: !isPull && <code>{route.method} {route.webhook_url}</code>,
     Mode: route.mode.replaceAll("_", " "),
-    "First lease": route.lease_ms && duration(route.lease_ms),
-    Timeout: route.timeout_ms === noTimeout ? "none, while the worker is alive" : duration(route.timeout_ms),
+    "First lease": route.lease_ms && exactDuration(route.lease_ms),
+    Timeout: route.timeout_ms === noTimeout ? "none, while the worker is alive" : exactDuration(route.timeout_ms),
     "Gives up": route.gives_up?.text
-      ?? `after ${plural(route.attempts_max, "failure")} or ${duration(route.retry_for_ms)}`,
+      ?? `after ${plural(route.attempts_max, "failure")} or ${exactDuration(route.retry_for_ms)}`,
     "Pause after a failure": pauseText(route),
     [isPull ? "Running jobs" : "Open requests"]: route.concurrency ? `at most ${count(route.concurrency)}` : "no limit",
     Rate: route.rate_per_s ? `at most ${count(route.rate_per_s)} a second` : "no limit",

@@ -1,7 +1,8 @@
 // This module converts between the opening hours of a route and the texts of its form.
 import type { Hours, RoutePatch } from "../../api/types";
-import type { FormValues } from "../../parts/Dialog";
 import { shownZone } from "../../state/clock";
+import { FieldError, type FormValues, itemsOf, readField, touchedNames } from "../../text/forms";
+import { parseLocal } from "../../text/typed";
 
 const week = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
@@ -15,16 +16,13 @@ export const hoursTextsOf = (hours?: Hours | null) => ({
 
 /** Returns no field unless the user has edited the hours, so that the route keeps them. */
 export function hoursChangeOf(values: FormValues, hours?: Hours | null): Pick<RoutePatch, "hours"> {
-  if (Object.entries(hoursTextsOf(hours)).every(([name, text]) => values[name] === text)) return {};
-  const open = itemsOf(values.hours_open, ";").map(rangeOf);
-  const dates = itemsOf(values.hours_closed, ",");
+  if (touchedNames(values, hoursTextsOf(hours)).length === 0) return {};
+  const open = readField(values, "hours_open", (text) => itemsOf(text, ";").map(rangeOf)) ?? [];
+  const dates = readField(values, "hours_closed", (text) => itemsOf(text, ",").map(parseLocal)) ?? [];
   if (open.length > 0) return { hours: { time_zone: values.hours_zone || "UTC", open, closed_dates: dates } };
-  if (dates.length > 0) throw new Error("Closed dates need opening hours, such as mon-sun 00:00-24:00.");
+  if (dates.length > 0) throw new FieldError("hours_open", "Closed dates need hours, such as mon-sun 00:00-24:00.");
   return hours ? { hours: null } : {};
 }
-
-const itemsOf = (text: string | undefined, separator: string) =>
-  (text ?? "").split(separator).map((item) => item.trim()).filter(Boolean);
 
 function daysText(days: string[]): string {
   const isSpan = days.length > 2 && week.join().includes(days.join());

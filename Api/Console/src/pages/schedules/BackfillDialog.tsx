@@ -1,12 +1,14 @@
 import { useState } from "preact/hooks";
 import { ok, rest } from "../../api/client";
 import type { Schedule } from "../../api/types";
-import { Dialog, Field, type FormValues } from "../../parts/Dialog";
-import { reachedTime, shownZone } from "../../state/clock";
+import { Dialog, type FormValues } from "../../parts/Dialog";
+import { TimeField } from "../../parts/TimeField";
+import { reachedTime } from "../../state/clock";
 import { useWhileTyping } from "../../state/live";
 import { scheduleText } from "../../text/names";
 import { plural } from "../../text/numbers";
-import { absolute, parseTime } from "../../text/times";
+import { absolute } from "../../text/times";
+import { parseEnd, parseTime } from "../../text/typed";
 import { timingOf } from "./fields";
 
 /** A preview and a backfill cover at most this many times. */
@@ -31,8 +33,8 @@ export function BackfillDialog({ schedule }: { schedule: Schedule }) {
       isBlocked={!timeCount} confirm={timeCount ? `Backfill ${timesText(timeCount)}` : "Backfill"}>
       <p>Each past time in this range gets a job, unless it has had one. The jobs run now, even during a pause.</p>
       <div class="fields">
-        <Field label={`From (${shownZone()})`} name="from" required hint="Examples: -7d, 2030-01-31 18:00." />
-        <Field label={`To (${shownZone()})`} name="to" required defaultValue="now" hint="Both ends are included." />
+        <TimeField label="From" name="from" required hint="Examples: -7d, 2030-01-31 18:00." />
+        <TimeField label="To" parse={parseEnd} name="to" required defaultValue="now" hint="Both ends are included." />
       </div>
       <p aria-live="polite" class={error ? "problem" : "muted"}>{error?.message ?? describe(plan?.times)}</p>
     </Dialog>
@@ -44,7 +46,7 @@ const timesText = (count: number) => plural(count, "scheduled time");
 /** Resolves the typed range once, so that the backfill and its repeats cover the times that the user has seen. */
 async function readPlan(schedule: Schedule, typed: FormValues, signal: AbortSignal) {
   if (!typed.from || !typed.to) return undefined;
-  const [from, to] = [parseTime(typed.from), parseTime(typed.to)];
+  const [from, to] = [parseTime(typed.from), parseEnd(typed.to)];
   const params = { path: { db: schedule.db, collection: schedule.collection } };
   const body = { ...timingOf(schedule), count: undefined, after: from - 1, limit: timeCountMax };
   const preview = await ok(rest.POST("/schedule/{db}/{collection}/preview", { params, body, signal }));

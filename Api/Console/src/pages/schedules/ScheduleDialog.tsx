@@ -1,14 +1,19 @@
 import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
+import { useKnownVersion } from "../../api/conflicts";
 import { useIdempotencyKey } from "../../api/idempotency";
+import { readExactSchedule } from "../../api/reads";
 import type { Schedule } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues, MetaField, NameField, ZoneField } from "../../parts/Dialog";
+import { TimeField } from "../../parts/TimeField";
 import { go, scheduleLink } from "../../state/address";
 import { shownZone } from "../../state/clock";
+import { readField } from "../../text/forms";
 import { checkedMeta, withRawMeta } from "../../text/json";
 import { scheduleText } from "../../text/names";
+import { parseEnd } from "../../text/typed";
 import { alertChangeOf, alertTextsOf } from "./alert";
-import { changesOf, type FieldName, type Kind, kindOf, textOf } from "./fields";
+import { changesOf, type FieldName, type Kind, kindOf, scheduleTextsOf, textOf } from "./fields";
 import { Preview } from "./Preview";
 
 const kindTitles: Record<Kind, string> =
@@ -19,14 +24,17 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
   const keyOf = useIdempotencyKey();
   const [kind, setKind] = useState(kindOf(schedule));
   const [typed, setTyped] = useState<FormValues>();
-  const submit = async (values: FormValues) => {
+  const change = useKnownVersion(schedule && { schedule, meta },
+    () => readExactSchedule(db, schedule!.collection, schedule!.id), (known) => scheduleTextsOf(known!));
+  const submit = (values: FormValues) => change(async (known) => {
     const [collection, id] = schedule ? [schedule.collection, schedule.id] : [values.collection!, values.id!];
     const body = { id, ...changesOf(values, schedule), ...alertChangeOf(values, schedule) };
-    const text = values.meta === meta ? JSON.stringify(body) : withRawMeta(body, checkedMeta(values.meta!));
+    const newMeta = values.meta === meta ? undefined : readField(values, "meta", checkedMeta);
+    const text = newMeta ? withRawMeta(body, newMeta) : JSON.stringify(body);
     const [path, header, bodySerializer] = [{ db, collection, id }, keyOf(collection + text), () => text];
-    if (schedule) {
+    if (known) {
       // An unchanged schedule is sent too, because that connects it to a route that was created again.
-      const params = { path, header: { ...header, ...ifMatch(schedule.version) } };
+      const params = { path, header: { ...header, ...ifMatch(known.schedule.version) } };
       await ok(rest.PATCH("/schedule/{db}/{collection}/{id}", { params, body, bodySerializer }));
     } else {
       const spec = { ...body, route: values.route!, meta: values.meta };
@@ -34,7 +42,7 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
       go(scheduleLink(path));
     }
     return "The schedule is saved.";
-  };
+  });
   return (
     <Dialog title={schedule ? `Edit the schedule ${scheduleText(schedule)}` : "New schedule"} confirm="Save"
       onSubmit={submit} onValues={setTyped}>
@@ -76,7 +84,7 @@ function Timing({ kind, schedule }: { kind: Kind; schedule?: Schedule }) {
       return (
         <>
           <Field label="Every" {...field("every_ms")} required hint="Examples: 90s, 15m, 1h 30m." />
-          <Field label={`Counted from (${shownZone()})`} {...field("anchor_at")} placeholder="its start" />
+          <TimeField label="Counted from" {...field("anchor_at")} placeholder="its start" />
         </>
       );
     case "interval":
@@ -101,9 +109,9 @@ function Options({ schedule, countsFromStart }: { schedule?: Schedule; countsFro
     <details>
       <summary>More settings</summary>
       <div class="fields">
-        <Field label={`Starts (${shownZone()})`} {...field("start_at")} placeholder="now"
+        <TimeField label="Starts" {...field("start_at")} placeholder="now"
           hint={countsFromStart && "A new start shifts all times, unless you set Counted from."} />
-        <Field label={`Ends (${shownZone()})`} {...field("end_at")} placeholder="never" />
+        <TimeField label="Ends" parse={parseEnd} {...field("end_at")} placeholder="never" />
         <Field label="Jobs, at most" {...field("count")} placeholder="no limit" />
         <Field label="Excluded days" {...field("exclude_dates")} placeholder="e.g. 2030-12-24" />
         <Choice label="Missed times to run" {...choice("missed", "latest", "all", "none")} />

@@ -1,7 +1,8 @@
 // This module converts between the alert of a schedule and its texts.
 import type { Schedule, SchedulePatch } from "../../api/types";
-import type { FormValues } from "../../parts/Dialog";
-import { absolute, exactDuration, parseDuration } from "../../text/times";
+import { FieldError, type FormValues, readField, touchedNames } from "../../text/forms";
+import { absolute, exactDuration } from "../../text/times";
+import { parseDuration } from "../../text/typed";
 
 export const alertTextsOf = (schedule?: Schedule) => ({
   alert_after: schedule?.alert ? exactDuration(schedule.alert.after_ms) : "",
@@ -11,14 +12,15 @@ export const alertTextsOf = (schedule?: Schedule) => ({
 
 /** Returns no field unless the user has edited the alert. */
 export function alertChangeOf(values: FormValues, schedule?: Schedule): Pick<SchedulePatch, "alert"> {
-  if (Object.entries(alertTextsOf(schedule)).every(([name, text]) => (values[name] ?? "") === text)) return {};
-  const { alert_after: after, alert_route: route } = values;
+  if (touchedNames(values, alertTextsOf(schedule)).length === 0) return {};
+  const [after, route] = [readField(values, "alert_after", parseDuration), values.alert_route];
 
   // Older nodes refuse the field, so it is sent only if it is on.
   const recovery = values.alert_recovery ? { on_recovery: true } : {};
-  if (after && route) return { alert: { after_ms: parseDuration(after), route, ...recovery } };
-  if (after || route || (values.alert_recovery && !schedule?.alert?.on_recovery)) {
-    throw new Error("An alert needs both its time and its route. For no alert, clear both.");
+  if (after !== undefined && route) return { alert: { after_ms: after, route, ...recovery } };
+  if (after !== undefined || route || (values.alert_recovery && !schedule?.alert?.on_recovery)) {
+    const missing = after === undefined ? "alert_after" : "alert_route";
+    throw new FieldError(missing, "An alert needs both its time and its route. For no alert, clear both.");
   }
   return { alert: null };
 }

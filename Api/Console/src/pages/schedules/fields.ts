@@ -1,34 +1,31 @@
 // This module converts between the fields of a schedule and the texts of its form.
 import type { Schedule, SchedulePatch } from "../../api/types";
-import type { FormValues } from "../../parts/Dialog";
 import { parseTags, tagsText } from "../../text/filter";
-import { absolute, exactDuration, parseDuration, parseTime } from "../../text/times";
+import { flagText, type FormValues, itemsOf, readField } from "../../text/forms";
+import { absolute, exactDuration } from "../../text/times";
+import { parseCount, parseDuration, parseEnd, parseLocal, parseTime } from "../../text/typed";
+import { alertTextsOf } from "./alert";
 
 interface Format<T> {
   show(value: T): string;
-  read(text: string): T;
+  read(text: string, shown: string): T;
 }
 
 const text: Format<string> = { show: String, read: String };
 const span: Format<number> = { show: (ms) => (ms > 0 ? exactDuration(ms) : ""), read: parseDuration };
 const time: Format<number> = { show: (at) => absolute(at), read: parseTime };
-const flag: Format<boolean> = { show: (isOn) => (isOn ? "on" : ""), read: Boolean };
-const local: Format<string> = { show: (value) => value.replace("T", " "), read: (typed) => typed.replace(" ", "T") };
+const end: Format<number> = { ...time, read: parseEnd };
+const flag: Format<boolean> = { show: flagText, read: Boolean };
+const local: Format<string> = { show: (value) => value.replace("T", " "), read: parseLocal };
 const locals: Format<string[]> = {
   show: (values) => values.map(local.show).join(", "),
-  read: (typed) => typed.split(",").map((item) => local.read(item.trim())).filter(Boolean),
+  read: (typed) => itemsOf(typed, ",").map(parseLocal),
 };
-const whole: Format<number> = {
-  show: String,
-  read(typed) {
-    if (!/^\d{1,15}$/.test(typed)) throw new Error(`'${typed}' is not a whole number of at most 15 digits.`);
-    return Number(typed);
-  },
-};
+const whole: Format<number> = { show: String, read: parseCount };
 
 const formats = {
   cron: text, dialect: text, every_ms: span, anchor_at: time, interval: whole, unit: text, anchor_local: local,
-  dates: locals, time_zone: text, start_at: time, end_at: time, count: whole, exclude_dates: locals,
+  dates: locals, time_zone: text, start_at: time, end_at: end, count: whole, exclude_dates: locals,
   route: text, tags: { show: tagsText, read: parseTags }, mode: text, expire_after_ms: span, missed: text,
   missed_window_ms: span, pause_with_route: flag, overlap: text, jitter_ms: span, keep_last: whole,
   replace_retries: flag,
@@ -60,10 +57,19 @@ export const kindOf = (schedule?: Schedule) =>
 export const textOf = (name: FieldName, schedule?: Schedule) =>
   (schedule?.[name] == null ? "" : (formats[name] as Format<unknown>).show(schedule[name]));
 
+/** Returns all that a conflict may have to name. */
+export const scheduleTextsOf = ({ schedule, meta = "" }: { schedule: Schedule; meta?: string }): FormValues => ({
+  ...Object.fromEntries((Object.keys(formats) as FieldName[]).map((name) => [name, textOf(name, schedule)])),
+  ...alertTextsOf(schedule),
+  state: schedule.state,
+  meta,
+});
+
 /** An emptied field becomes null, which restores its default. */
 const editsOf = (names: FieldName[], values: FormValues, schedule?: Schedule): SchedulePatch => Object.fromEntries(names
   .filter((name) => (values[name] ?? "") !== textOf(name, schedule))
-  .map((name) => [name, values[name] ? formats[name].read(values[name]) : null]));
+  .map((name) =>
+    [name, readField<unknown>(values, name, (typed) => formats[name].read(typed, textOf(name, schedule))) ?? null]));
 
 /** Returns only the edited fields, so that the others keep what their texts leave out, such as milliseconds. */
 export const changesOf = (values: FormValues, schedule?: Schedule) =>
