@@ -205,7 +205,7 @@ scenario("The jobs of a closed route are not late, and an edit keeps, changes or
   await page.getByText(/The route is closed until/).waitFor();
   await screenshot(page, "route-closed");
   await show(page, "job", { db: "closed", collection: "letters", id: "old" });
-  await page.getByText(/Its route is closed. It will start at/).waitFor();
+  await page.getByText(/Its route is closed. It opens at/).waitFor();
   assert.equal(await page.locator("h1 .badges").textContent(), "scheduled waits for opening");
 
   assert.deepEqual(await save("Timeout", "5m"), hours);
@@ -266,12 +266,12 @@ scenario("The charts include schedules, and the forecast warns of a rate and mar
     { route: "slow", trigger_time: now + 2 * hour })));
   await cluster.send("PUT", "/schedule/ahead/reports/hourly",
     { every_ms: hour, start_at: now + 4 * hour, count: 10, route: "slow", meta: 1 });
-  const day = region(page, "Due today and tomorrow");
+  const day = region(page, "Due by tomorrow");
 
   await show(page, "now", { db: "ahead" });
   await day.getByText("311", { exact: true }).waitFor();
   await day.getByText(/^(9|10) from schedules$/).waitFor();
-  assert.match(await region(page, "Expected delays today and tomorrow").textContent(),
+  assert.match(await region(page, "Expected delays by tomorrow").textContent(),
     /estimates.*Route slow will exceed its rate.*up to (4 min 5\d s|5 min( \d s)?) late.*will start at/);
   await screenshot(page, "forecast");
 

@@ -186,7 +186,7 @@ scenario("A chart shows the values under the pointer, and the keyboard opens the
   await createJobs("values", 2);
   await alter(page, /\/activity\/values\/history/, (history) => ({ ...history, points }));
   await show(page, "now", { db: "values" });
-  await link(region(page, "Due today and tomorrow"), /^week$/i).click();
+  await link(region(page, "Due by tomorrow"), /^week$/i).click();
   await region(page, "Due within a week").locator("[aria-valuemax='41']").waitFor();
   await link(region(page, "Due within a week"), "2").waitFor();
   await show(page, "route", { db: "values", id: "hook", range: "day" });

@@ -28,8 +28,8 @@ visit("The links of a box lead only to its own dead jobs", "hosts", async (page,
   await createDead(db, { mail: 1, sms: 2 });
   await createDead(db, { fax: 3, post: 4 });
   await show(page, "now", { db });
-  const box = region(page, "Needs attention").getByRole("listitem").filter({ hasText: "mail and sms fail" });
-  await box.waitFor();
+  const box = region(page, "Needs attention").getByRole("listitem").filter({ hasText: "Route mail" });
+  await link(box, "Show a failed job").waitFor();
   await check(page, "now-hosts");
 
   const totals = [];
@@ -143,7 +143,7 @@ visit("The forecast covers all of tomorrow, and a route's page has its own", "to
   const lastMinute = await page.evaluate((at) => new Date(at).setHours(47, 59, 0, 0), now);
   await send("PUT", `/route/${db}/other`, { type: "pull" });
   await create(db, { id: "late", trigger_time: lastMinute }, { route: "other", delay_ms: hour });
-  const forecast = region(page, "Due today and tomorrow");
+  const forecast = region(page, "Due by tomorrow");
 
   await show(page, "now", { db });
   await link(forecast, "2 stored").waitFor();

@@ -23,7 +23,7 @@ scenario("A failing route is found and repaired, and its dead jobs arrive after 
   await page.getByText("It does not know this path").first().waitFor();
   await screenshot(page, "route");
   await link(page, "Show the job").click();
-  await page.getByText("Failed. The cluster gave up after 3 attempts.").waitFor();
+  await page.getByText("Failed. It was given up after 3 attempts.").waitFor();
   await screenshot(page, "job");
   await link(page, "Show the route").click();
   await link(page, `${deadCount} dead`).click();

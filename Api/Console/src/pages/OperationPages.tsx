@@ -61,7 +61,9 @@ export function OperationPage({ db, params: { id = "" } }: PageProps) {
     ({ finished_at }) => (finished_at ? Infinity : 1_000));
   const stop = async () => {
     const { state } = await ok(rest.POST("/operation/{db}/{id}/stop", { params }));
-    return state === "done" ? "Nothing was stopped: the operation had already finished." : `The operation is ${state}.`;
+
+    // A stopped operation still counts as running while it cleans up.
+    return state === "done" ? "Nothing was stopped: the operation had already finished." : "The operation is stopped.";
   };
   const confirmStop = () => open(
     <Dialog title="Stop the operation" confirm="Stop" isDangerous onSubmit={stop}>

@@ -19,7 +19,7 @@ export function TimeField({ label, hint, parse = parseTime, ifPast, ...input }: 
   const before = now();
   const at = typed === input.defaultValue ? undefined : readQuietly(typed, parse);
   return (
-    <div>
+    <div class="with-consent">
       <Field label={`${label} (${shownZone()})`} {...input}
         onInput={(event) => setTyped(event.currentTarget.value.trim())}
         hint={at === undefined ? hint : `Read as ${absolute(at)}, ${relative(at)}.`} />

@@ -40,6 +40,8 @@ function conflictText(form: HTMLFormElement, { message, before, after }: Conflic
     const label = labelOf(inputOf(form, name)) ?? name.replace(/_(ms|at)$/, "").replaceAll("_", " ");
     return `"${label}" was ${text(before[name])}, and is now ${text(after[name])}.`;
   });
-  const kept = form.querySelector("input:not([type=checkbox])") ? "Your input is kept. " : "";
-  return [message, ...changes, `${kept}Confirm again to make your change on top of theirs.`].join(" ");
+  const advice = form.querySelector("input:not([type=checkbox])")
+    ? "Your input is kept. Confirm again to save only the fields that you have edited."
+    : "Confirm again if you still want this.";
+  return [message, ...changes, advice].join(" ");
 }

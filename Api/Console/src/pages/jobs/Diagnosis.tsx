@@ -37,11 +37,10 @@ export function Diagnosis({ job }: { job: Job }) {
 function FlowReasons({ job }: { job: Job }) {
   const { collection, blocked_by: id, lane } = job;
   const blocker = id && <MentionedJob job={{ collection, id, lane }} />;
-  const sending = job.waits_in_lane ? "It opens" : "It will start";
   return (
     <>
       {job.waits_in_lane && <>It waits in its lane{blocker && <>, behind {blocker}</>}. </>}
-      {job.waits_for_opening && `Its route is closed. ${sending} at ${absolute(job.next_attempt_at!)}. `}
+      {job.waits_for_opening && `Its route is closed. It opens at ${absolute(job.next_attempt_at!)}. `}
       {job.successor && "A newer version replaces it when it is finished, or when that version is due."}
     </>
   );
@@ -64,7 +63,7 @@ function headline(job: Job, isLate: boolean) {
     case "delivered":
       return successText(job);
     case "dead":
-      return `Failed. The cluster gave up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
+      return `Failed. It was given up${job.attempt_count > 0 ? ` after ${attempts}` : ""}.`;
     case "unknown":
       return "It may or may not have run. Its mode is at most once, so it is not repeated.";
     case "cancelled":

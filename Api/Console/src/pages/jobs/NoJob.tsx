@@ -38,9 +38,9 @@ export function UnfinishedNote({ db, filter }: { db: string; filter: Filter }) {
   const { value } = useLive((signal) => countJobs(db, queryOf(retrying), signal), [db, retrying], 10_000);
   return (
     <Note tone="plain">
-      These jobs have finished in the chosen time. A job that had a failed attempt then may
-      have <a href={link("jobs", later)}>finished later</a>, or be among
-      the <a href={link("jobs", retrying)}>{value && atLeast(value.total, value.exact)} retrying jobs</a>.
+      This list has only the jobs that finished in the chosen time. A job with a failed attempt in it
+      may have <a href={link("jobs", later)}>finished later</a>, or be among
+      the <a href={link("jobs", retrying)}>retrying jobs</a>{value && ` (${atLeast(value.total, value.exact)})`}.
     </Note>
   );
 }

@@ -20,7 +20,7 @@ export const rules: Record<Action, Rule> = {
     verb: "Redrive",
     states: ["dead", "unknown"],
     effect: "Each job runs again, but not before its trigger time. A job in the state unknown may then run twice. "
-      + "A webhook keeps its webhook-id.",
+      + "A webhook keeps its webhook-id. The job no longer expires.",
   },
   replay: {
     verb: "Replay",

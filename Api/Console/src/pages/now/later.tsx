@@ -9,7 +9,7 @@ import { DueChart } from "./DueChart";
 export function useLater(db: string, params: Params, route?: string) {
   const { range, span, ...steps } = params.ahead === "week"
     ? { range: "week", span: "within a week", stepMs: 4 * hour, stepCount: 42 }
-    : { range: "day", span: "today and tomorrow", stepMs: hour, stepCount: Math.ceil((midnight(2) - now()) / hour) };
+    : { range: "day", span: "by tomorrow", stepMs: hour, stepCount: Math.ceil((midnight(2) - now()) / hour) };
   return { range, span, route, due: useDue(db, { ...steps, route }, 30_000) };
 }
 

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { ifMatch, ok, rest } from "../../api/client";
 import { useKnownVersion } from "../../api/conflicts";
+import { useIdempotencyKey } from "../../api/idempotency";
 import { readRoute } from "../../api/reads";
 import type { Route } from "../../api/types";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
@@ -11,15 +12,17 @@ import { HoursFields } from "./OpeningHours";
 /** Edits a route, or creates one if there is none. */
 export function RouteDialog({ db, route }: { db: string; route?: Route }) {
   const [isPull, setIsPull] = useState(route?.type === "pull");
+  const keyOf = useIdempotencyKey();
   const change = useKnownVersion(route, () => readRoute(db, route!.id), (known) => routeTextsOf(known!));
   const submit = (values: FormValues) => change(async (known) => {
     const credentials = { headers: headersOf(values, known), secrets: secretsOf(values, known) };
     const body = { ...changesOf(values, isPull, route), ...credentials };
     if (Object.values(body).every((value) => value === undefined)) return "Nothing was changed.";
     const type = isPull ? "pull" : "REST";
+    const header = { ...keyOf(JSON.stringify(values)), ...(known && ifMatch(known.version)) };
     const { id } = await ok(known
-      ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: known.id }, header: ifMatch(known.version) }, body })
-      : rest.POST("/route/{db}", { params: { path: { db } }, body: { ...body, id: values.id, type } }));
+      ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: known.id }, header }, body })
+      : rest.POST("/route/{db}", { params: { path: { db }, header }, body: { ...body, id: values.id, type } }));
     if (!route) go(link("route", { db, id }));
     return "The route is saved. All nodes use it now.";
   });

@@ -103,7 +103,7 @@ function PauseDialog({ route: { db, id, paused } }: { route: Route }) {
   };
   return (
     <Dialog title={`${verb} the route ${id}`} confirm={verb} onSubmit={submit}>
-      <p>{paused ? "All jobs that became due during the pause start, within the route's limits."
+      <p>{paused ? "Its due jobs start, within its limits and opening hours. Those that have expired do not."
         : "None of its jobs starts until you resume it. They wait, and may expire if they have a time limit."}</p>
     </Dialog>
   );

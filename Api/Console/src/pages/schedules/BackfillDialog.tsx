@@ -31,7 +31,10 @@ export function BackfillDialog({ schedule }: { schedule: Schedule }) {
   return (
     <Dialog title={`Backfill the schedule ${scheduleText(schedule)}`} onSubmit={submit} onValues={setTyped}
       isBlocked={!timeCount} confirm={timeCount ? `Backfill ${timesText(timeCount)}` : "Backfill"}>
-      <p>Each past time in this range gets a job, unless it has had one. The jobs run now, even during a pause.</p>
+      <p>
+        Each past time in this range gets a job, unless it has had one. The jobs are due at once, even if the schedule
+        is paused.
+      </p>
       <div class="fields">
         <TimeField label="From" name="from" required hint="Examples: -7d, 2030-01-31 18:00." />
         <TimeField label="To" parse={parseEnd} name="to" required defaultValue="now" hint="Both ends are included." />
