@@ -12,6 +12,7 @@ internal sealed class ApiMeter
 
     private readonly Histogram<double> _requests;
     private readonly Counter<long> _refusals;
+    private readonly Counter<long> _gatheredCalls;
 
     public ApiMeter(IMeterFactory meters)
     {
@@ -23,8 +24,11 @@ internal sealed class ApiMeter
             advice: HistogramBounds.Seconds);
         _refusals = meter.CreateCounter<long>(
             "access_refused_total", description: "Requests refused because of their key, by reason.");
+        _gatheredCalls = meter.CreateCounter<long>(
+            "gathered_calls_total", description: "Calls that have shared a request with others.");
 
         // Alerts need an initial value.
+        _gatheredCalls.Add(0);
         foreach (var reason in Enum.GetValues<AccessOutcome>().Where(reason => reason != AccessOutcome.Granted))
         {
             _refusals.Add(0, LabelOf(reason));
@@ -34,6 +38,13 @@ internal sealed class ApiMeter
     /// <summary>Records a request. The operation is null if none matches its path and method.</summary>
     public void Record(string? operation, int status, TimeSpan duration) => _requests.Record(
         duration.TotalSeconds, new TagList { { "operation", operation ?? "none" }, { "status", status } });
+
+    /// <summary>Records a call within a request, which is recorded too.</summary>
+    public void RecordGathered(string? operation, int status, TimeSpan duration)
+    {
+        Record(operation, status, duration);
+        _gatheredCalls.Add(1);
+    }
 
     public void RecordRefusal(AccessOutcome reason) => _refusals.Add(1, LabelOf(reason));
 

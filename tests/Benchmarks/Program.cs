@@ -1,4 +1,5 @@
 using TimeMachine.Benchmarks;
+using TimeMachine.Benchmarks.Calls;
 using TimeMachine.Benchmarks.Deadlines;
 using TimeMachine.Benchmarks.Load;
 using TimeMachine.Benchmarks.Load.Workloads;
@@ -24,6 +25,8 @@ switch (args)
         return await LoadBenchmark.RunAsync(load, Console.Out);
     case ["timeouts", .. var rest] when TimerOptions.Parse(rest, TimeoutsBenchmark.Defaults) is { } timers:
         return await new TimeoutsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["queues", .. var rest] when TimerOptions.Parse(rest, QueuesBenchmark.Defaults) is { OlderSilo: null } timers:
+        return await new QueuesBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["slow-disk", .. var rest] when TimerOptions.Parse(rest, SlowDiskBenchmark.Defaults) is { Rounds: 1 } timers:
         return await new SlowDiskBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["one-slow-disk", .. var rest]
@@ -51,6 +54,10 @@ switch (args)
     case ["local", .. var rest]
         when TimerOptions.Parse(rest, LocalBenchmark.Defaults) is { Silo: null, OlderSilo: null } timers:
         return await new LocalBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
+    case ["calls", .. var rest]
+        when TimerOptions.Parse(rest, CallsBenchmark.Defaults) is { OlderSilo: null } timers
+            && CallsBenchmark.Accepts(timers):
+        return await new CallsBenchmark(timers, Console.Out).RunAsync() ? 0 : 1;
     case ["faults", .. var rest] when FaultsBenchmark.Accepts(rest):
         return await FaultsBenchmark.RunAsync(rest, Console.Out) ? 0 : 1;
     case ["routes"]:

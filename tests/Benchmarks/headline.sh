@@ -29,11 +29,14 @@ require redis-server redis-server
 require etcd etcd-server
 [ -d /usr/lib/postgresql ] || apt_install postgresql
 npm_install tests/Benchmarks/Peers
+npm_install Api/Clients/TypeScript
+npm run --prefix Api/Clients/TypeScript prepare
 
 rm -rf "$out"
 mkdir -p "$out"
 dotnet build tests/Benchmarks -c Release -p:RunAnalyzers=false
 dotnet build tests/Benchmarks/Peers/Application -c Release -p:RunAnalyzers=false
+dotnet build tests/Benchmarks/Peers/Caller -c Release -p:RunAnalyzers=false
 tests/Benchmarks/Peers/Web/publish.sh
 if [ -z "$silo" ]; then
     dotnet publish deploy/Cli -c Release --use-current-runtime --self-contained -p:PublishReadyToRun=true \
@@ -47,6 +50,8 @@ measure triggers load idle-1024 idle first-jobs steady herd schedules-herd webho
     bullmq-backlog pg-boss-backlog lanes-backlog kill lanes-herd \
     --rounds 1 --seconds 20 --steady-seconds 60 --warm-up 20 --jobs 200000 --schedules 100000 --kills 10 \
     --out "$out/triggers"
+measure calls calls --rounds 3
+measure queues queues --rounds 3
 measure comparison schedulers --out "$out"
 run local local --rounds 3
 measure light light --warm-up 120 --seconds 15 --rounds 3

@@ -76,7 +76,7 @@ internal sealed class GatheringResult(
 
             var reply = await ReplyOfAsync(i, http);
             Write(json, i, reply);
-            meter.Record(operationOf(i), reply.Status, elapsed);
+            meter.RecordGathered(operationOf(i), reply.Status, elapsed);
             _isWritten[i] = true;
             _lines.Write(--_openCount > 0 ? ",\n"u8 : "\n]}\n"u8);
         }

@@ -39,6 +39,19 @@ public sealed class MeterTests
         Assert.Equal(["no_key", "unknown_key", "forbidden"], counted);
     }
 
+    [Fact]
+    public async Task Gathered_calls_are_counted_apart_from_their_request()
+    {
+        await using var host = await ApiHost.StartAsync();
+        var counted = new ConcurrentQueue<string>();
+        using var listener = Listen<long>(host, "gathered_calls_total", counted);
+
+        await host.PutJobAsync("alone");
+        await host.SendAsync("POST", ApiHost.Collection + "/gather", """[{"cancel":"a"},{"cancel":"b"}]""");
+
+        Assert.Equal(2, counted.Count);
+    }
+
     private static MeterListener Listen<T>(ApiHost host, string instrumentName, ConcurrentQueue<string> counted)
         where T : struct
     {

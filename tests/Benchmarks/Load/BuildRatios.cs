@@ -24,6 +24,14 @@ internal static class BuildRatios
         where figure.Values.Count == other.Values.Count && !other.Values.Contains(0)
         select new Figure(figure.Name, [.. figure.Values.Zip(other.Values, static (a, b) => a / b)]);
 
+    /// <summary>Returns these ratios as a result with a name.</summary>
+    public static WorkloadResult ColumnOf(string name, WorkloadResult result, WorkloadResult divisor)
+    {
+        var ratios = new WorkloadResult(name);
+        ratios.Figures.AddRange(Divide(result, divisor));
+        return ratios;
+    }
+
     public static string ToTable(LoadReport newer, LoadReport older) => string.Join(
         '\n',
         [

@@ -23,7 +23,7 @@ internal sealed record LoadOptions
                  --warm-up N    seconds of load before a round (30)   --jobs N      for the workloads that store many
                  --steady-seconds N  for steady (--seconds, or 600)   --schedules N for schedules-* (--jobs)
                  --week-seconds N    for week (604800)
-                 --nodes N      of the own cluster, 3 to 9 (3)        --expect-nodes no  for a --silo of 0.1.0
+                 --nodes N      of the own cluster, 1 or 3 to 9 (3)   --expect-nodes no  for a --silo of 0.1.0
                  --kills N      for kill (30)                         --out DIR     for table, JSON and plots
                  --silo FILE    another build of TimeMachine.Silo.dll --first-port N  of the own cluster (18000)
                  --older-silo FILE  a second build, which takes turns with the first; their ratios are shown
@@ -107,7 +107,7 @@ internal sealed record LoadOptions
                 this with { Seconds = number, SteadySeconds = SteadySeconds ?? number },
             "--steady-seconds" when number is >= 1 and <= 7_200 => this with { SteadySeconds = number },
             "--week-seconds" when number is >= 10 and <= 6_048_000 => this with { WeekSeconds = number },
-            "--nodes" when number is >= 3 and <= 9 => this with { Nodes = number },
+            "--nodes" when number is 1 or (>= 3 and <= 9) => this with { Nodes = number },
             "--expect-nodes" when value is "yes" or "no" => this with { ExpectsNodes = value == "yes" },
             "--schedules" when number is >= 100 and <= 10_000_000 => this with { Schedules = number },
             "--warm-up" when number is >= 0 and <= 600 => this with { WarmUpSeconds = number },

@@ -17,6 +17,9 @@ internal sealed record NodeCosts(
     /// <summary>The time for which garbage collections have stopped the nodes.</summary>
     public double PauseSeconds { get; init; }
 
+    /// <summary>The REST requests. One that gathers many calls counts once.</summary>
+    public double Requests { get; init; }
+
     /// <summary>The counters of events that can delay jobs, by the names of their figures.</summary>
     public Dictionary<string, double> Events { get; init; } = [];
 
@@ -38,6 +41,8 @@ internal sealed record NodeCosts(
             nodes.Max(static lines => Sum(lines, Runtime + "process_memory_working_set")))
         {
             PauseSeconds = nodes.Sum(static lines => Sum(lines, Runtime + "gc_pause_time_total")),
+            Requests = nodes.Sum(static lines => ByLabel(lines, "timemachine_request_seconds_count").Sum(
+                static operation => operation.Sum) - Sum(lines, "timemachine_gathered_calls_total")),
             Events = EventsOf(target, [.. nodes.SelectMany(static lines => lines)]),
         };
     }
@@ -68,6 +73,7 @@ internal sealed record NodeCosts(
         ResidentBytesMax)
     {
         PauseSeconds = PauseSeconds - earlier.PauseSeconds,
+        Requests = Requests - earlier.Requests,
         Events = Events.ToDictionary(
             static counter => counter.Key, counter => counter.Value - earlier.Events.GetValueOrDefault(counter.Key)),
     };

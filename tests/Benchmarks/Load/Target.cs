@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using TimeMachine.Chaos;
+using TimeMachine.Chaos.Memory;
 using TimeMachine.Client;
 
 namespace TimeMachine.Benchmarks.Load;
@@ -74,6 +75,7 @@ internal sealed class Target : IDisposable
             ApiKey = RandomNumberGenerator.GetHexString(KeyLength),
             Settings = options.ExpectsNodes ? [$"--Node:ExpectedNodes={options.Nodes}"] : [],
         };
+        nodes = options.Nodes == 1 ? WatchedCluster.Adapt(nodes with { Copies = 1 }) : nodes;
         var own = await ChaosCluster.StartAsync(adapt?.Invoke(nodes) ?? nodes);
         return new Target(options, own, directory, nodes.ApiKey);
     }

@@ -14,7 +14,8 @@ internal sealed class LocalBenchmark(TimerOptions options, TextWriter output)
 
     private static readonly Dictionary<string, string> Titles = new()
     {
-        ["local"] = "Local node",
+        ["local"] = "Native node",
+        ["local-r2r"] = "ReadyToRun node",
         ["quartz"] = "Quartz.NET",
         ["quartz-wal"] = "Quartz.NET with WAL",
         ["hangfire"] = "Hangfire",
@@ -33,16 +34,16 @@ internal sealed class LocalBenchmark(TimerOptions options, TextWriter output)
     /// <summary>Returns whether each request has succeeded, and each due job has run.</summary>
     public async Task<bool> RunAsync()
     {
-        if (!File.Exists(WebProcess.ProgramFile))
-        {
-            await output.WriteLineAsync("First run: tests/Benchmarks/Peers/Web/publish.sh");
-            return false;
-        }
-
         var products = options.Systems
             .Select((system, index) => new LocalProduct(system, Titles[system], options.FirstPort + index)).ToList();
         try
         {
+            if (!products.TrueForAll(static product => File.Exists(product.ProgramFile)))
+            {
+                await output.WriteLineAsync("First run: tests/Benchmarks/Peers/Web/publish.sh");
+                return false;
+            }
+
             await MeasureAsync(products);
         }
         finally
@@ -57,9 +58,17 @@ internal sealed class LocalBenchmark(TimerOptions options, TextWriter output)
         }
 
         var facts = await RunFacts.ReadAsync();
-        await output.WriteLineAsync($"\n{SchedulersBenchmark.TableOf(results)}\n{facts.Machine}");
+        var table = SchedulersBenchmark.TableOf([.. results, .. RatiosOf(products)]);
+        await output.WriteLineAsync($"\n{table}\n{facts.Machine}");
         return results.TrueForAll(static result => result.Problems.Count == 0);
     }
+
+    /// <summary>Returns a column for each of our nodes, with its ratios to Quartz.NET with WAL.</summary>
+    private static IEnumerable<WorkloadResult> RatiosOf(List<LocalProduct> products) =>
+        from ours in products
+        from peer in products
+        where ours.IsOurs && peer.Result.Name == Titles["quartz-wal"]
+        select BuildRatios.ColumnOf($"{ours.Result.Name} / {peer.Result.Name}", ours.Result, peer.Result);
 
     private static async Task InTurnAsync(List<LocalProduct> products, int rounds, Func<LocalProduct, Task> step)
     {
@@ -148,8 +157,10 @@ internal sealed class LocalBenchmark(TimerOptions options, TextWriter output)
             var usage = product.Process.StartUsage();
             await _clock.WaitAsync(fromMs + (1_000L * round * options.Seconds));
             product.Result.Add($"{load}: CPU, % of a core", usage.PercentOfCore);
-            product.Result.Add($"{load}: memory, MiB", usage.MemoryMib);
         }
+
+        // Reading the pages locks them, so it must not disturb a sample.
+        product.AddMemory(load);
     }
 
     private Task<double> CreateAsync(LocalProduct product) =>

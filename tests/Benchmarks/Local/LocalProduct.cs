@@ -20,11 +20,16 @@ internal sealed class LocalProduct(string name, string title, int port) : IDispo
     /// <summary>Hangfire runs all jobs of a poll at once, which would delay the jobs of a product beside it.</summary>
     public bool RunsInBursts => name.StartsWith("hangfire", StringComparison.Ordinal);
 
-    public bool MayBeEarly => name != "local";
+    public bool IsOurs => name is "local" or "local-r2r";
+
+    public string ProgramFile => Path.Combine(
+        AppContext.BaseDirectory, "..", "..", "..", "local", Build, "TimeMachine.BenchmarkWeb.dll");
 
     /// <summary>A file that was deleted meanwhile does not count.</summary>
     public double DiskMib => _directory.EnumerateFiles("*", SearchOption.AllDirectories)
         .Sum(static file => file.Exists ? file.Length : 0) / Mib;
+
+    private string Build => name == "local" ? "native" : "ready-to-run";
 
     /// <summary>Runs a step, unless a start or a request has failed. The other products go on regardless.</summary>
     public async Task TryAsync(Func<Task> step)
@@ -50,7 +55,7 @@ internal sealed class LocalProduct(string name, string title, int port) : IDispo
     {
         await StartAsync();
         await AddStartAsync("new directory");
-        Result.Add("alone, after the first job: memory, MiB", Process.StartUsage().MemoryMib);
+        AddMemory("after the first job");
         Result.Notes.Add(await Process.Versions);
         Kill();
 
@@ -70,6 +75,13 @@ internal sealed class LocalProduct(string name, string title, int port) : IDispo
     /// <summary>Stores a job that does not run during the benchmark.</summary>
     public Task CreateLaterJobAsync() => Process.CreateAsync(-1, SeededJobs.NowMs + TimeSpan.MillisecondsPerDay);
 
+    public void AddMemory(string state)
+    {
+        var memory = Process.ReadMemory();
+        Result.Add($"{state}: memory (PSS), MiB", memory.Mib);
+        Result.Add($"{state}: anonymous memory, MiB", memory.AnonymousMib);
+    }
+
     public void Dispose()
     {
         Kill();
@@ -78,7 +90,7 @@ internal sealed class LocalProduct(string name, string title, int port) : IDispo
 
     private Task RestartAsync()
     {
-        _process = new WebProcess(name, _directory.FullName, port);
+        _process = new WebProcess(ProgramFile, IsOurs ? "local" : name, _directory.FullName, port);
         return _process.WaitForAnswerAsync();
     }
 

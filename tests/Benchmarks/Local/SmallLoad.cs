@@ -32,7 +32,7 @@ internal sealed record SmallLoad(LocalProduct Product, RunClock Clock, long Firs
         {
             await Clock.WaitAsync(() => jobs.MissingCount == 0, PatienceMs);
             Product.Result.ExpectNone(jobs.MissingCount, "jobs are missing");
-            Product.Result.ExpectNone(Product.MayBeEarly ? 0 : jobs.EarlyCount, "jobs were early");
+            Product.Result.ExpectNone(Product.IsOurs ? jobs.EarlyCount : 0, "jobs were early");
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class WebProcess : IDisposable
     private readonly Application _application;
     private readonly Stopwatch _watch;
 
-    public WebProcess(string product, string directory, int port)
+    public WebProcess(string programFile, string product, string directory, int port)
     {
         var url = $"http://127.0.0.1:{port}";
         _client = new HttpClient(new SocketsHttpHandler { UseProxy = false })
@@ -25,12 +25,9 @@ internal sealed class WebProcess : IDisposable
             Timeout = Loops.Patience,
         };
         _watch = Stopwatch.StartNew();
-        _application = new Application([ProgramFile, product, directory, url], StartsUs);
+        _application = new Application([programFile, product, directory, url], StartsUs);
         Versions = _application.ReadReplyAsync();
     }
-
-    public static string ProgramFile =>
-        Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "local", "TimeMachine.BenchmarkWeb.dll");
 
     /// <summary>Maps a job's number to its start time, in microseconds since 1970.</summary>
     public ConcurrentDictionary<long, long> StartsUs { get; } = new();
@@ -43,6 +40,8 @@ internal sealed class WebProcess : IDisposable
     private int[] ProcessIds => [_application.ProcessId, .. ProcessUsage.ChildrenOf(_application.ProcessId)];
 
     public ProcessUsage StartUsage() => new(() => ProcessIds);
+
+    public OwnMemory ReadMemory() => OwnMemory.Of(ProcessIds);
 
     /// <summary>Waits until the application has answered a request that needs no scheduler.</summary>
     public async Task WaitForAnswerAsync()

@@ -19,10 +19,12 @@ internal sealed class Application : IDisposable
     /// <param name="command">The program's file and its arguments.</param>
     /// <param name="startsUs">Gets the start of each job's first complete attempt, in us since 1970. A silo
     /// counts from the job's time instead.</param>
-    public Application(IEnumerable<string> command, ConcurrentDictionary<long, long> startsUs)
+    /// <param name="runtime">The program that runs the file.</param>
+    public Application(
+        IEnumerable<string> command, ConcurrentDictionary<long, long> startsUs, string runtime = "dotnet")
     {
         _startsUs = startsUs;
-        _process = Process.Start(new ProcessStartInfo("dotnet", command)
+        _process = Process.Start(new ProcessStartInfo(runtime, command)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -15,11 +15,7 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
         var results = new List<WorkloadResult>();
         foreach (var system in options.Systems)
         {
-            results.Add(system switch
-            {
-                "one" or "three" => await RunNodesAsync(options.For(system)),
-                _ => await RunPeerAsync(system),
-            });
+            results.Add(await MeasureAsync(system));
         }
 
         foreach (var other in results.Skip(1))
@@ -29,6 +25,9 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
 
         return results.TrueForAll(static result => result.Problems.Count == 0);
     }
+
+    public Task<WorkloadResult> MeasureAsync(string system) =>
+        system is "one" or "three" ? RunNodesAsync(options.For(system)) : RunPeerAsync(system);
 
     private async Task<WorkloadResult> RunNodesAsync(TimerOptions nodes)
     {
@@ -47,16 +46,9 @@ internal sealed class TimeoutsBenchmark(TimerOptions options, TextWriter output)
     {
         var result = new WorkloadResult(system);
         var peer = new Peer(system, system, options.Connections) { TimeoutMetaBytes = options.MetaBytes };
-        var load = new LoadOptions
-        {
-            Jobs = options.Jobs,
-            Seconds = options.Seconds,
-            WarmUpSeconds = options.WarmUpSeconds,
-            FirstPort = options.FirstPort,
-        };
         for (var round = 0; round < options.Rounds; round++)
         {
-            await peer.RunAsync(load, result);
+            await peer.RunAsync(options.ToLoad(), result);
         }
 
         await output.WriteResultAsync(result);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using TimeMachine.Benchmarks.Load;
 
 namespace TimeMachine.Benchmarks.Timers;
 
@@ -50,7 +51,15 @@ internal sealed record TimerOptions
                dotnet run -c Release --project tests/Benchmarks -- local [OPTION VALUE]...
                  a web application with a local node, and with Quartz.NET and Hangfire on SQLite. Needs Linux
                  --seconds N  of a sample of CPU (15)   --warm-up N (120)   --rounds N (1)   --connections N (32)
-                 --systems local,quartz,quartz-wal,hangfire,hangfire-polls,none   --first-port N
+                 --systems local,local-r2r,quartz,quartz-wal,hangfire,hangfire-polls,none   --first-port N
+               dotnet run -c Release --project tests/Benchmarks -- calls [OPTION VALUE]...
+                 rate, CPU, requests and syncs of each operation of the clients and of tm. Needs Linux
+                 --rows required,others  or parts of names, such as outbox,python/   --rounds N (1)
+                 --seconds N  of a sample (2)   --silo FILE  with tm beside it   --first-port N
+               dotnet run -c Release --project tests/Benchmarks -- queues [OPTION VALUE]...
+                 creates, timeouts and a backlog: one node beside BullMQ and pg-boss, and three nodes. Needs Linux
+                 --jobs N  timers, and half as many in a backlog (100000)   --seconds N (3)   --warm-up N (6)
+                 --systems one,three,bullmq,pg-boss   --rounds N (1)   --silo FILE   --first-port N
 
         """;
 
@@ -106,6 +115,9 @@ internal sealed record TimerOptions
 
     public IReadOnlyList<string> Systems { get; init; } = ["one", "three", "bullmq", "pg-boss"];
 
+    /// <summary>The selectors of the rows of <c>calls</c>.</summary>
+    public IReadOnlyList<string> Rows { get; init; } = [];
+
     /// <summary>More settings of each node, as arguments.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
 
@@ -136,6 +148,10 @@ internal sealed record TimerOptions
     /// <summary>Returns the options of the system <c>one</c> or <c>three</c>.</summary>
     public TimerOptions For(string system) => this with { Copies = system == "one" ? 1 : 3 };
 
+    /// <summary>Returns the same options for the workloads of <c>load</c>.</summary>
+    public LoadOptions ToLoad() =>
+        new() { Jobs = Jobs, Seconds = Seconds, WarmUpSeconds = WarmUpSeconds, FirstPort = FirstPort, Silo = Silo };
+
     private TimerOptions? With(string name, string value)
     {
         var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
@@ -160,6 +176,7 @@ internal sealed record TimerOptions
             "--only" when value == "worker-kill" => this with { KillsWorkerOnly = true },
             "--only" when value == "low-rates" => this with { HasLowRatesOnly = true },
             "--systems" when value.Split(',').All(Systems.Contains) => this with { Systems = value.Split(',') },
+            "--rows" when Rows.Count > 0 => this with { Rows = value.Split(',') },
             "--silo" when File.Exists(value) => this with { Silo = value },
             "--older-silo" when File.Exists(value) => this with { OlderSilo = value },
             _ => null,

@@ -14,9 +14,7 @@ internal static class TrialReport
         List<WorkloadResult> columns = [result];
         if (older is not null)
         {
-            var ratios = new WorkloadResult("ratio");
-            ratios.Figures.AddRange(BuildRatios.Divide(result, older));
-            columns.AddRange(older, ratios);
+            columns.AddRange(older, BuildRatios.ColumnOf("ratio", result, older));
         }
 
         var names = columns.SelectMany(static column => column.Figures).Select(static figure => figure.Name).Distinct();
@@ -46,7 +44,7 @@ internal static class TrialReport
     private static string TextOf(IEnumerable<Figure> figures) =>
         string.Join("; ", figures.Select(static figure => $"{figure.Name} = {TextOf(figure)}"));
 
-    private static string TextOf(Figure? figure) => figure switch
+    public static string TextOf(Figure? figure) => figure switch
     {
         null => "",
         { Values: [var only] } => LoadReport.Text(only),

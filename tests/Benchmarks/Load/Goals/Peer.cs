@@ -31,9 +31,13 @@ internal sealed record Peer(string Name, string System, int CallerCount)
     /// <summary>Returns the peer's workload with a name; null if there is none.</summary>
     public static Peer? Find(string name) => Array.Find(All, peer => peer.Name == name);
 
+    /// <summary>Returns the full path of a file of the repository; null if the benchmark runs elsewhere.</summary>
+    public static string? FindScript(string script) =>
+        FindScript(script, AppContext.BaseDirectory) ?? FindScript(script, Environment.CurrentDirectory);
+
     public async Task RunAsync(LoadOptions options, WorkloadResult result)
     {
-        if ((FindScript(AppContext.BaseDirectory) ?? FindScript(Environment.CurrentDirectory)) is not { } script)
+        if (FindScript(Script) is not { } script)
         {
             result.Notes.Add($"It was skipped, because {Script} was not found. Run the benchmark in the repository.");
             return;
@@ -86,10 +90,10 @@ internal sealed record Peer(string Name, string System, int CallerCount)
         }
     }
 
-    private static string? FindScript(string? directory) => directory switch
+    private static string? FindScript(string script, string? directory) => directory switch
     {
         null => null,
-        _ when Path.Combine(directory, Script) is var path && File.Exists(path) => path,
-        _ => FindScript(Path.GetDirectoryName(directory)),
+        _ when Path.Combine(directory, script) is var path && File.Exists(path) => path,
+        _ => FindScript(script, Path.GetDirectoryName(directory)),
     };
 }

@@ -12,7 +12,7 @@ namespace TimeMachine.Benchmarks.Load.Workloads;
 /// <summary>The workloads in which no job is due.</summary>
 internal static class CreateWorkloads
 {
-    private const int ColdSeconds = 10;
+    public const int ColdSeconds = 10;
     private const int OpenPerSecond = 2_000;
     private const int OpenClients = 256;
     private const int OverloadClients = 6_000;
