@@ -38,7 +38,7 @@ internal sealed class CallsBenchmark(TimerOptions options, TextWriter output)
         var measured = rows.SelectMany(static row => new[] { row, row.Against! }).DistinctBy(static row => row.Name);
         foreach (var cluster in measured.GroupBy(static row => row.Nodes))
         {
-            await MeasureAsync([.. cluster], cluster.Key);
+            await MeasureAsync([.. cluster.Select(Limit)], cluster.Key);
         }
 
         List<Ratio> ratios = [.. rows.Select(RatioOf)];
@@ -53,6 +53,9 @@ internal sealed class CallsBenchmark(TimerOptions options, TextWriter output)
 
     private static bool SelectsFirstSeconds(string selector) =>
         CallRows.Matches(selector, FirstSeconds, isRequired: true);
+
+    private CallRow Limit(CallRow row) =>
+        options.Operations > 0 ? row with { Count = Math.Min(row.Count, options.Operations) } : row;
 
     private async Task MeasureAsync(List<CallRow> rows, int nodeCount)
     {

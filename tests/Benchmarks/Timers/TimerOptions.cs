@@ -56,6 +56,7 @@ internal sealed record TimerOptions
                  rate, CPU, requests and syncs of each operation of the clients and of tm. Needs Linux
                  --rows required,others  or parts of names, such as outbox,python/   --rounds N (1)
                  --seconds N  of a sample (2)   --silo FILE  with tm beside it   --first-port N
+                 --operations N  at most in a sample, for a small trial
                dotnet run -c Release --project tests/Benchmarks -- queues [OPTION VALUE]...
                  creates, timeouts and a backlog: one node beside BullMQ and pg-boss, and three nodes. Needs Linux
                  --jobs N  timers, and half as many in a backlog (100000)   --seconds N (3)   --warm-up N (6)
