@@ -198,6 +198,7 @@ internal sealed partial class JobRouter : IDisposable
         var done = new TaskCompletionSource<JobAnswer[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         var batch = new JobBatch(requests, VNodeCount, SeededKeys)
         {
+            Level = _local.Level,
             OnDone = answers => Complete(
                 done, answers, hasDefect: Array.Exists(answers, static one => one.Code == ErrorCode.InternalError)),
         };

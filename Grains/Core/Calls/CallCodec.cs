@@ -40,6 +40,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => new ListFixedLanes { Range = ListRange.Read(ref reader) }),
         Kind(static (_, ref reader) => new GetLosses { Key = reader.Key() }),
         Kind(FillVNode.Read),
+        Kind(CreateJobBlock.Read),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =
@@ -56,6 +57,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => VNodeForecast.Read(ref reader)),
         Kind(LaneView.Read),
         Kind(static (_, ref reader) => LossList.Read(ref reader)),
+        Kind(static (_, ref reader) => BlockAnswers.Read(ref reader)),
     ];
 
     public static void Write(ByteWriter writer, GroupCall call)

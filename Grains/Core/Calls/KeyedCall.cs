@@ -18,7 +18,7 @@ public abstract record KeyedCall : GroupCall
     /// <summary>Whether the call stores new data. It waits while memory is short.</summary>
     public bool IsNewWork => this is RestoreJobBlock or FillVNode or ChangeSchedule { PayloadBytes: > 0 }
         or JobRequest { Kind: JobRequestKind.Create or JobRequestKind.Upsert or JobRequestKind.Edit }
-        or JobRequest { Kind: JobRequestKind.Debounce };
+        or JobRequest { Kind: JobRequestKind.Debounce } or CreateJobBlock;
 
     public override bool IsRead => false;
 

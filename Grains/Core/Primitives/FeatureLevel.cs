@@ -33,6 +33,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A separate REST process reads only the keys that have changed. Below this level it reads all.</summary>
     public static readonly FeatureLevel KeyChanges = new(7);
 
+    /// <summary>A batch sends the jobs of a lane in blocks. Below this level each job takes a commit.</summary>
+    public static readonly FeatureLevel JobBlocks = new(7);
+
     /// <summary>A job shows that its lane waits after a refusal. Below this level that is left out.</summary>
     public static readonly FeatureLevel LaneWaitViews = new(7);
 

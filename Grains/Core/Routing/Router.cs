@@ -169,7 +169,7 @@ public sealed partial class Router
 
         request.End();
         Count--;
-        _results.Add(new RouterResult(request.Token, answer));
+        _results.Add(new RouterResult(request.Token, answer) { HasOpenTries = request.OpenTries.Count > 0 });
     }
 
     private static bool IsAtTimeLimit(RoutedRequest request, MonoMs now) =>

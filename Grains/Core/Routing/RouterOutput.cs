@@ -8,7 +8,11 @@ namespace TimeMachine.Core.Routing;
 public readonly record struct RouterSend(NodeId Node, GroupId Group, ulong TryId, GroupCall Call);
 
 /// <summary>The result of a request, with the token that the caller passed to the router.</summary>
-public readonly record struct RouterResult(ulong Token, JobAnswer Answer);
+public readonly record struct RouterResult(ulong Token, JobAnswer Answer)
+{
+    /// <summary>Whether a try has no definite response. It may take effect even after this result.</summary>
+    public bool HasOpenTries { get; init; }
+}
 
 /// <summary>The output of a <see cref="Router"/>. The caller owns and reuses it.</summary>
 public sealed class RouterOutput

@@ -119,6 +119,28 @@ public sealed class RealClusterTests(RealCluster cluster) : IClassFixture<RealCl
     }
 
     [Fact]
+    public async Task A_batch_in_one_lane_takes_one_commit_for_each_block_and_keeps_its_order()
+    {
+        // A node may not know the cluster's level yet, and a change of leader may split a block.
+        var poll = new Poll();
+        for (var lane = 0; await CountCommitsAsync($"lane-{lane}") != 2; lane++)
+        {
+            await poll.PauseAsync("300 jobs of a lane take more than two commits.");
+        }
+
+        async Task<int> CountCommitsAsync(string lane)
+        {
+            var job = $$"""{"delay_ms":3600000,"route":"hook","meta":1,"lane":{"key":"{{lane}}"} }""";
+            var body = $"[{string.Join(',', Enumerable.Repeat(job, 300))}]";
+            var answer = await cluster.SendAsync("POST", "/job/shop/lanes/batch", body, ("Idempotency-Key", lane));
+            var results = answer.Json["results"]!.AsArray();
+            var versions = results.Select(result => (long?)result!["version"]).OfType<long>().ToList();
+            Assert.Equal(versions.Order(), versions);
+            return versions.Count == 300 ? results.DistinctBy(result => (long)result!["offset"]!).Count() : 0;
+        }
+    }
+
+    [Fact]
     public async Task A_route_is_guarded_paused_and_deleted_with_its_jobs_by_force_alone()
     {
         const string route = "/route/routes/hook";

@@ -65,6 +65,11 @@ public sealed class CallCodecTests
         new ListFixedLanes { Range = Range },
         new GetLosses { Key = Key },
         new FillVNode { Key = Key, RequestId = new RequestId(2), Command = Losses.LossCodecTests.Sample },
+        new CreateJobBlock
+        {
+            Key = Key,
+            Jobs = [new() { Kind = JobRequestKind.Create, Key = Key, RequestId = new RequestId(2), Content = Content }],
+        },
     ];
 
     private static readonly JobView Job = new()
@@ -107,6 +112,7 @@ public sealed class CallCodecTests
                 new VNodeForecast([[new DueRun(new UnixMs(1), new UnixMs(2), Count: 3)]], [[]], IsExact: true),
                 Lane with { FirstWait = new UnixMs(6), IsFixed = true },
                 Losses.LossCodecTests.List,
+                new BlockAnswers([new JobAnswer(ErrorCode.JobExists)]),
             ];
             var refusal = new JobAnswer(ErrorCode.TooLate, new CommandNumber(5), JobState.Retrying)
             {

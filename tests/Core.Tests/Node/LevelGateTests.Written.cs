@@ -109,6 +109,8 @@ public sealed partial class LevelGateTests
         KeyedCall: Key RequestId
         JobRequestKind: Create Upsert Cancel RunNow Redrive Move Replay Edit GiveUp Debounce
         JobRequest: Kind TriggerTime DelayMs Content IfMatch WaitMaxMs
+        CreateJobBlock: Jobs=7
+        BlockAnswers: Answers
         RestoreJobBlock: Block ChecksLimits
         ChangeSchedule: Command ChecksLimits
         ListCall`1: Range
@@ -240,6 +242,6 @@ public sealed partial class LevelGateTests
         typeof(LeaseId), typeof(LeaseView), typeof(LeaseStatus), typeof(WorkResult), typeof(PullDemand),
         typeof(PullSupply), typeof(PulledJob), typeof(TimetableSwitch), typeof(CronDialect), typeof(CalendarInterval),
         typeof(CalendarUnit), typeof(ContactList), typeof(DiskWaits), typeof(WorkNote), typeof(AttemptDetails),
-        typeof(FillPart), typeof(FillSource), typeof(LossState), typeof(KeyRange),
+        typeof(FillPart), typeof(FillSource), typeof(LossState), typeof(KeyRange), typeof(BlockAnswers),
     ];
 }

@@ -14,6 +14,7 @@ public sealed partial class LevelGateTests
     /// <summary>What the product says about each part above the floor.</summary>
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
+        ["CreateJobBlock.Jobs"] = new CreateJobBlock { Key = default, Jobs = [] }.LevelNeeded,
         ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
         ["ListSchedules.IdPrefix"] = new ListSchedules { Range = new("d", "c"), IdPrefix = "a" }.LevelNeeded,
         ["NodeMessageKind.LongOperations"] = LongOperations.LevelNeeded,

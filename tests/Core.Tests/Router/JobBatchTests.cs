@@ -67,6 +67,57 @@ public sealed class JobBatchTests
         Assert.Equal([true, true, false], maySend);
     }
 
+    [Fact]
+    public void The_creates_of_a_lane_travel_in_blocks_that_continue_after_the_last_answer()
+    {
+        var batch = ALane(300, FeatureLevel.JobBlocks);
+
+        var first = (CreateJobBlock)batch.CallOf(0, End - 1);
+        var next = batch.OnResult(0, Answers(new JobAnswer[200]));
+        var rest = (CreateJobBlock)batch.CallOf(next!.Value, End - 1);
+
+        Assert.Equal((256, 100, "{a}200"), (first.Jobs.Length, rest.Jobs.Length, rest.Key.Id));
+        Assert.Null(batch.OnResult(200, Answers(new JobAnswer[100])));
+        Assert.Equal(300, _answers.Count);
+    }
+
+    [Fact]
+    public void A_block_fits_a_log_entry_and_needs_its_level()
+    {
+        var large = ALane(9, FeatureLevel.JobBlocks, metaBytes: 20_000).CallOf(0, End - 1);
+
+        Assert.Equal(3, Assert.IsType<CreateJobBlock>(large).Jobs.Length);
+        Assert.IsType<JobRequest>(ALane(9, FeatureLevel.JobBlocks, metaBytes: 70_000).CallOf(0, End - 1));
+        Assert.IsType<JobRequest>(ALane(9, FeatureLevel.Floor).CallOf(0, End - 1));
+    }
+
+    [Theory]
+    [InlineData(false, ErrorCode.StorageFull)]
+    [InlineData(true, ErrorCode.OutcomeUnknown)]
+    public void No_job_of_a_block_is_refused_while_a_try_of_it_is_open(bool hasOpenTries, ErrorCode code)
+    {
+        var batch = ALane(3, FeatureLevel.JobBlocks);
+        var full = new JobAnswer(ErrorCode.StorageFull);
+
+        batch.CallOf(0, End - 1);
+        batch.OnResult(0, Answers(default, full), hasOpenTries);
+        batch.CallOf(2, End - 1);
+        batch.OnResult(2, full);
+
+        Assert.Equal([ErrorCode.None, code, code], _answers.Select(answer => answer.Code));
+    }
+
+    private static JobAnswer Answers(params JobAnswer[] answers) =>
+        new(ErrorCode.None) { Body = new BlockAnswers([.. answers]) };
+
+    private JobBatch ALane(int count, FeatureLevel level, int metaBytes = 0)
+    {
+        var content = JobContent.None with { Lane = new(1), Meta = new byte[metaBytes] };
+        var requests = Enumerable.Range(0, count)
+            .Select(i => ACreate($"{{a}}{i}") with { Content = content, RequestId = RequestId.Drawn(1, (ulong)i + 1) });
+        return new([.. requests], vnodeCount: 1) { Level = level, End = End, OnDone = _answers.AddRange };
+    }
+
     private JobBatch ABatch(params string[] ids) =>
         new(Array.ConvertAll(ids, ACreate), vnodeCount: 1) { Id = 1, End = End, OnDone = _answers.AddRange };
 

@@ -78,7 +78,7 @@ internal sealed class FrontDoor : ISimProcess, IVNodes, ISystemGroup, IPolls
 
         Prepare(calls.MaxBy(static call => call.LevelNeeded.Value)!);
         var done = new TaskCompletionSource<JobAnswer[]>();
-        _router.Queue.Add(new JobBatch(calls, Count) { OnDone = done.SetResult }, _host.Clock.Mono);
+        _router.Queue.Add(new JobBatch(calls, Count) { Level = Level, OnDone = done.SetResult }, _host.Clock.Mono);
         return done.Task;
     }
 

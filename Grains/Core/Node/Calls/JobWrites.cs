@@ -1,15 +1,16 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Commands;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Turns a client's change of a job into a timestamped command.</summary>
+/// <summary>Turns a client's change of a job, or a block of creates, into timestamped commands.</summary>
 internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits routeWaits, LimitedWrites limited)
     : IWriteOwner
 {
     public void Serve(ulong token, GroupId group, KeyedCall call, MonoMs now, NodeOutput output)
     {
-        var request = (JobRequest)call;
+        var request = call is CreateJobBlock { Jobs: [var first, ..] } ? first : (JobRequest)call;
         if (request.Content.Meta.Length > JobContent.MetaBytesMax)
         {
             OpenCalls.Refuse(token, ErrorCode.InvalidRequest, output);
@@ -25,7 +26,7 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
 
         if (isNewWork && node.KnownRoutes.RefusalFor(group, request.Content.Route) != ErrorCode.None)
         {
-            routeWaits.Defer(new WriteCall(this, token, group, request), request.Content.Route, now, output);
+            routeWaits.Defer(new WriteCall(this, token, group, call), request.Content.Route, now, output);
             return;
         }
 
@@ -41,13 +42,48 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        var command = request.ToCommand(time, node.NextSalt(), node.Routes.Revision);
-        if (request.MayBeDelayedInLane)
+        var write = new WriteCall(this, token, group, call);
+        if (call is CreateJobBlock block)
         {
-            command = command with { HasDelay = true };
+            Propose(write, block, time, now, output);
+        }
+        else
+        {
+            limited.Add(write, CommandOf(request, time), now, output);
+        }
+    }
+
+    /// <summary>Proposes the first job of a block like a single one. The next ones join its entry, up to the first that
+    /// would have to wait or does not fit.</summary>
+    private void Propose(in WriteCall call, CreateJobBlock block, UnixMs time, MonoMs now, NodeOutput output)
+    {
+        var proposed = new ProposedBlock(node.Calls);
+        var waiter = new Waiter(proposed, call.Token);
+        if (!limited.TryAdd(call, CommandOf(block.Jobs[0], time), waiter, now, output))
+        {
+            return;
         }
 
-        limited.Add(new WriteCall(this, token, group, request), command, now, output);
+        // With an old route table, a fence could stop one route's jobs, and let the later jobs of another route pass.
+        var hasRoutes = node.Gate.IsConfirmed(now);
+        foreach (var job in block.Jobs.AsSpan()[1..])
+        {
+            var route = job.Content.Route;
+            var mayJoin = route == block.Jobs[0].Content.Route
+                || (hasRoutes && node.KnownRoutes.RefusalFor(call.Group, route) == ErrorCode.None);
+            if (!mayJoin || !limited.TryJoin(call.Group, CommandOf(job, time), waiter, now))
+            {
+                return;
+            }
+
+            proposed.Count++;
+        }
+    }
+
+    private KeyedCommand CommandOf(JobRequest request, UnixMs time)
+    {
+        var command = request.ToCommand(time, node.NextSalt(), node.Routes.Revision);
+        return request.MayBeDelayedInLane ? command with { HasDelay = true } : command;
     }
 
     /// <summary>Checks the route of a job that is to be sent at a new time, using the rows applied so far. If the route

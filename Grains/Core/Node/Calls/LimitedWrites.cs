@@ -22,7 +22,12 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
     public bool HasDeferred => _roomWaits.Count > 0;
 
     /// <summary>Proposes the command of a client's request, or defers the request.</summary>
-    public void Add(in WriteCall call, KeyedCommand command, MonoMs now, NodeOutput output)
+    public void Add(in WriteCall call, KeyedCommand command, MonoMs now, NodeOutput output) =>
+        TryAdd(call, command, new Waiter(this, call.Token), now, output);
+
+    /// <summary>Like <see cref="Add"/>, but the waiter gets the command's result, and must answer the call.</summary>
+    /// <returns>False if the request was deferred or refused. The waiter is not called then.</returns>
+    public bool TryAdd(in WriteCall call, KeyedCommand command, Waiter waiter, MonoMs now, NodeOutput output)
     {
         var (replica, reserved) = (node.Replicas[call.Group], default(Reservation));
         var isExempt = call.Request is RestoreJobBlock { ChecksLimits: false } or ChangeLane { IsRestore: true }
@@ -32,18 +37,35 @@ internal sealed class LimitedWrites(NodeContext node) : IWaiterOwner
             if (!isExempt && !TryAdmit((JobStateMachine)replica.Machine, ref command, now, out reserved))
             {
                 Defer(new RoomWait(call, reserved.Use, now + RoomWaitMs), reserved.Room!);
-                return;
+                return false;
             }
         }
         catch (RowsDamagedException)
         {
             node.Replicas.MarkDamaged(replica, now, output);
             OpenCalls.Refuse(call.Token, node.Replicas.DamagedAnswer(call.Group), output);
-            return;
+            return false;
         }
 
         node.Calls.Open();
-        node.Proposer.Add(replica, command, new Waiter(this, call.Token) { Reserved = reserved }, now, output);
+        node.Proposer.Add(replica, command, waiter with { Reserved = reserved }, now, output);
+        return true;
+    }
+
+    /// <summary>Adds a create to the entry of the previous command, if that entry and the database have room.</summary>
+    public bool TryJoin(GroupId group, KeyedCommand create, Waiter waiter, MonoMs now)
+    {
+        var (replica, reserved) = (node.Replicas[group], default(Reservation));
+        var growth = ((JobStateMachine)replica.Machine).GrowthMaxOf(create);
+        var room = node.Usage.RoomOf(create.Key.Database, now);
+        if (node.Usage.Reserve(room, growth, now, ref reserved) == ErrorCode.None
+            && node.Proposer.TryJoin(replica, create, waiter with { Reserved = reserved }))
+        {
+            return true;
+        }
+
+        node.Usage.Release(reserved);
+        return false;
     }
 
     /// <summary>A route fence proves only that this node's route table was old: the route may exist again. So the

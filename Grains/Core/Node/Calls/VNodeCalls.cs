@@ -72,8 +72,8 @@ internal sealed class VNodeCalls : IWriteOwner
             case KeyedCall { IsNewWork: true } work when _memoryWaits.MustDefer:
                 _memoryWaits.Defer(new WriteCall(this, token, group, work), now);
                 break;
-            case JobRequest request:
-                _jobWrites.Serve(token, group, request, now, output);
+            case JobRequest or CreateJobBlock:
+                _jobWrites.Serve(token, group, (KeyedCall)call, now, output);
                 break;
             case KeyedRead read:
                 _keyReads.Serve(token, group, read, output);

@@ -33,7 +33,7 @@ internal sealed class ColdCalls(NodeContext node, IWriteOwner owner)
     {
         // A new id almost never needs the disk, and a worker's report must not wait behind other calls.
         if (call is JobRequest { Kind: JobRequestKind.Create } or LeaseCall or RestoreJobBlock
-            or FillVNode or GetLosses)
+            or CreateJobBlock or FillVNode or GetLosses)
         {
             return [];
         }

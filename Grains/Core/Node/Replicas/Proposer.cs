@@ -42,6 +42,20 @@ internal sealed class Proposer(MultiRaft engine, ReplicaSet replicas, TriggerEng
         replica.BatchWaiters.Add(waiter);
     }
 
+    /// <summary>Adds a command to the same entry as the last <see cref="Add"/> for this replica.</summary>
+    /// <returns>False if that entry is full. The waiter is not called then.</returns>
+    public bool TryJoin(GroupReplica replica, JobCommand command, Waiter waiter)
+    {
+        Invariant.Require(replica.BatchWaiters.Count > 0);
+        if (HasManyLargeRows(replica) || !replica.Batch.TryAdd(trigger.WithRetention(command)))
+        {
+            return false;
+        }
+
+        replica.BatchWaiters.Add(waiter);
+        return true;
+    }
+
     public void ProposeAll(MonoMs now, NodeOutput output)
     {
         foreach (var group in _open)

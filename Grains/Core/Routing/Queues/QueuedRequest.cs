@@ -12,9 +12,10 @@ public readonly record struct QueuedRequest(
     /// <summary>The database of its job, decoded once.</summary>
     public string Database { get; } = Request.Key.Database;
 
-    /// <summary>The request's weight: 1, plus 1 for each full 4 KiB of meta.</summary>
-    public int Cost => 1 + (Request.PayloadBytes / BytesPerCost);
+    /// <summary>The request's weight: 1 for each job, plus 1 for each full 4 KiB of meta.</summary>
+    public int Cost => (Request is CreateJobBlock block ? block.Jobs.Length : 1)
+        + (Request.PayloadBytes / BytesPerCost);
 
-    /// <summary>Whether it has 4 KiB of meta or more.</summary>
+    /// <summary>Whether it has several jobs, or 4 KiB of meta or more.</summary>
     public bool IsLarge => Cost > 1;
 }

@@ -129,7 +129,7 @@ public sealed class QueuedRouter<TCaller>(IntakeOptions options, LeaderCache lea
         _router.Advance(now, _routed);
         foreach (var result in _routed.Results)
         {
-            if (!End(result.Token, result.Answer, now).BypassesIntake)
+            if (!End(result.Token, result.Answer, now, result.HasOpenTries).BypassesIntake)
             {
                 _intake.OnEnded(result.Token, result.Answer, now);
             }
@@ -157,7 +157,7 @@ public sealed class QueuedRouter<TCaller>(IntakeOptions options, LeaderCache lea
         return hasSubmitted;
     }
 
-    private OpenRequest End(ulong token, in JobAnswer answer, MonoMs now)
+    private OpenRequest End(ulong token, in JobAnswer answer, MonoMs now, bool hasOpenTries = false)
     {
         var isOpen = _requests.Remove(token, out var request);
         Invariant.Require(isOpen);
@@ -165,7 +165,7 @@ public sealed class QueuedRouter<TCaller>(IntakeOptions options, LeaderCache lea
         {
             Results.Add((request.Caller!, answer));
         }
-        else if (request.Batch.OnResult(request.Item, answer) is { } next)
+        else if (request.Batch.OnResult(request.Item, answer, hasOpenTries) is { } next)
         {
             Enqueue(request.Batch, next, now);
         }
@@ -185,7 +185,7 @@ public sealed class QueuedRouter<TCaller>(IntakeOptions options, LeaderCache lea
             return;
         }
 
-        var isAdded = _intake.TryAdd(++_lastToken, batch.Requests[item], batch.Id, now);
+        var isAdded = _intake.TryAdd(++_lastToken, batch.CallOf(item, now), batch.Id, now);
         Invariant.Require(isAdded);
         _requests.Add(_lastToken, new OpenRequest(default, batch, item));
     }
