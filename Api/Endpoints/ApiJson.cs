@@ -65,6 +65,7 @@ namespace TimeMachine.Api.Endpoints;
 [JsonSerializable(typeof(KeySpecRequest))]
 [JsonSerializable(typeof(KeysResponse))]
 [JsonSerializable(typeof(LaneLimitsRequest))]
+[JsonSerializable(typeof(LanePageResponse))]
 [JsonSerializable(typeof(LanesResponse))]
 [JsonSerializable(typeof(LaneSummaryResponse))]
 [JsonSerializable(typeof(LeaseResultsResponse))]

@@ -2,13 +2,17 @@ using System.Collections.Immutable;
 
 namespace TimeMachine.Grains.Interfaces;
 
-/// <summary>The blocked and the longest lanes of a database.</summary>
+/// <summary>Some lanes of a database.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("timemachine.lanes-reply")]
 public sealed record LanesReply : Reply
 {
-    /// <summary>The lanes in which due jobs wait, with the longest wait first; then the others by length.</summary>
+    /// <summary>The lanes, in the order that the method documents.</summary>
     [Id(0)]
     public ImmutableArray<LaneSummary> Lanes { get; init; } = [];
+
+    /// <summary>The cursor of the next page; null on the last page, and for a list without pages.</summary>
+    [Id(1)]
+    public string? Cursor { get; init; }
 }

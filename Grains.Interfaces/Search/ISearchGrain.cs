@@ -35,6 +35,12 @@ public interface ISearchGrain : IGrainWithStringKey
     [Alias("lanes")]
     public Task<LanesReply> ListLanesAsync(int limit);
 
+    /// <summary>Reads a page of all lanes that have waiting jobs or fixed limits, in an order that does not change.
+    /// </summary>
+    [ResponseTimeout("00:00:30")]
+    [Alias("all-lanes")]
+    public Task<LanesReply> ListAllLanesAsync(PageQuery query);
+
     /// <summary>Counts the stored jobs and the coming jobs of schedules by due time, and estimates how long each
     /// route's rate and hours will delay them.</summary>
     [ResponseTimeout("00:00:30")]

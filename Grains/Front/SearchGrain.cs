@@ -66,6 +66,8 @@ internal sealed class SearchGrain(Searches searches) : Grain, ISearchGrain
             return new LanesReply { Lanes = [.. lanes.Select(lane => LaneMapper.SummaryOf(lane, now))] };
         });
 
+    public Task<LanesReply> ListAllLanesAsync(PageQuery query) => searches.ListAllLanesAsync(Database, query);
+
     public Task<ForecastReply> ForecastAsync(ForecastSpec spec) => searches.ForecastAsync(Database, spec);
 
     public Task<JobGroupPage> CountByCollectionAsync(PageQuery query) =>

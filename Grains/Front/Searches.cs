@@ -1,3 +1,4 @@
+using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Search;
 using TimeMachine.Grains.Forecasts;
@@ -94,6 +95,38 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
                 Error = Replies.NeedsLevel("The databases with dead jobs can be listed", FeatureLevel.Undecided),
             })
             : CountGroupsAsync(AllDatabases, QueryKind.Undecided, query);
+
+    /// <inheritdoc cref="ISearchGrain.ListAllLanesAsync"/>
+    public Task<LanesReply> ListAllLanesAsync(string database, PageQuery query) =>
+        RunAsync(database, PageRules.Check(query), async _ =>
+        {
+            if (vnodes.Level < FeatureLevel.LanePages)
+            {
+                return new LanesReply { Error = Replies.NeedsLevel("All lanes can be listed", FeatureLevel.LanePages) };
+            }
+
+            var cursor = query.Cursor is { } text
+                ? ListCursor.Decode(text, database, collection: "", vnodes.Count)
+                : new ListCursor(0, default);
+            if (cursor is null)
+            {
+                return new LanesReply { Error = PageRules.BadCursor };
+            }
+
+            var call = new ListLanesByKey { Range = new ListRange(database, Collection: "") { After = cursor.After } };
+            var (lanes, next, code) = await new JobLister(vnodes).ReadAsync(call, query.Limit, cursor.VNode);
+            if (code != ErrorCode.None)
+            {
+                throw new QueryRefusedException(code);
+            }
+
+            var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
+            return new LanesReply
+            {
+                Lanes = [.. lanes.Select(lane => LaneMapper.SummaryOf(lane, now))],
+                Cursor = next?.Encode(),
+            };
+        });
 
     /// <inheritdoc cref="ISearchGrain.ForecastAsync"/>
     public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec) =>

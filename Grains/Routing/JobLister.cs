@@ -3,8 +3,8 @@ using TimeMachine.Core.Jobs;
 
 namespace TimeMachine.Grains.Routing;
 
-/// <summary>Lists jobs or schedules, vnode by vnode and by id within a vnode. This order does not change when
-/// jobs are created or deleted.</summary>
+/// <summary>Lists jobs, schedules or lanes, vnode by vnode and by id within a vnode. This order does not change
+/// when jobs are created or deleted.</summary>
 internal sealed class JobLister(IVNodes vnodes, ListFilter? filter = null)
 {
     /// <summary>The maximum number of vnodes that are read in parallel.</summary>

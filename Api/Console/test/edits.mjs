@@ -277,7 +277,7 @@ scenario("An edit or a delete is refused if somebody else has made a change mean
     await button(page, action).click();
     if (name === "job") await field(page, "Data (meta)").fill("7");
     await cluster.send(...change);
-    await assertRefused(page, action === "Edit" ? "Save" : action, /somebody else has made a change/);
+    await assertRefused(page, action === "Edit" ? "Save" : action, /Somebody else has made a change/);
   }
 });
 

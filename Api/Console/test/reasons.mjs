@@ -172,7 +172,7 @@ scenario("A route shows its attempts in each range, and when it was paused", asy
   await show(page, "route", { db: "week", id: "mail" });
 
   for (const [name, barCount] of [["day", 24], ["week", 168], ["hour", 60]]) {
-    await link(page, new RegExp(`^${name}$`, "i")).click();
+    await link(page.getByRole("group", { name: "Past range" }), new RegExp(`^${name}$`, "i")).click();
     await region(page, `The last ${name}`).locator(".figures").getByText("1 failed").waitFor();
     assert.equal(await page.getByRole("slider", { name: "Attempts" }).getAttribute("aria-valuemax"), `${barCount - 1}`);
   }

@@ -124,6 +124,26 @@ visit("A search of shared lanes finds a new type, and denies nothing while it ru
   await link(page, "scan 43").waitFor();
 });
 
+visit("The pages and the filter of Lanes reach each lane", "crowded", async (page, db) => {
+  const keys = range(250).map((n) => `customer-${1_000 + n}`);
+  await create(db, ...keys.flatMap((key) => [1, 2].map((n) => ({ id: `{${key}}${n}`, delay_ms: 0, lane: {} }))));
+  await send("PUT", `/lane/${db}/c/drained`, { gap_ms: hour });
+  const listed = [];
+  const list = async () => listed.push(...await page.locator("td.main > a").allTextContents());
+
+  await show(page, "lanes", { db });
+  await link(page, "Next page").waitFor();
+  while (await list() && await link(page, "Next page").count() > 0) {
+    await show(page, "lanes", Object.fromEntries(
+      new URLSearchParams((await link(page, "Next page").getAttribute("href")).split("?")[1])));
+  }
+  assert.deepEqual(listed.sort(), [...keys, "drained"]);
+  await page.getByLabel("Filter by lane or collection").fill("DRAIN");
+
+  await page.getByRole("row", { name: /^drained.*with a gap of 1 h fixed/ }).waitFor();
+  assert.equal(await page.locator("td.main").count(), 1);
+});
+
 visit("A lane that waits only for its gap is not called blocked", "paced", async (page, db) => {
   await create(db, ...range(3).map((n) => (
     { id: `{k}${n}`, trigger_time: Date.UTC(2020, 0) + n, lane: { gap_ms: hour } })));

@@ -163,7 +163,7 @@ scenario("A late job names its paused route, and an edit of the route keeps its 
   await button(page, "Edit").click();
   await page.getByLabel("Timeout").fill("1m 30s");
   await button(page, "Save").click();
-  await page.getByRole("alert").filter({ hasText: "timeout_ms" }).waitFor();
+  await page.getByRole("alert").filter({ hasText: "from 1 ms to 1 min" }).waitFor();
   await page.getByLabel("Timeout").fill("2.5s");
   await confirm(page, "Save");
   await button(page, "Resume").click();

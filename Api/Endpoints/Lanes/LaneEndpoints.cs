@@ -1,8 +1,9 @@
+using Microsoft.AspNetCore.Mvc;
 using TimeMachine.Api.Access;
 
 namespace TimeMachine.Api.Endpoints.Lanes;
 
-/// <summary>The operations on one lane.</summary>
+/// <summary>The operations on lanes.</summary>
 internal sealed class LaneEndpoints(IGrainFactory grains)
 {
     private const string Lane = "/lane/{db}/{collection}/{key}";
@@ -10,6 +11,7 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
 
     public void Map(RouteGroupBuilder api)
     {
+        api.MapGet("/lane/{db}", ListAsync).WithName("listAllLanes").RequireScope(ApiScope.Read);
         api.MapGet(Lane, GetAsync).WithName("getLane").RequireScope(ApiScope.Read);
         api.MapPut(Lane, PutAsync).WithName("putLane").RequireScope(ApiScope.Write);
         api.MapDelete(Lane, DeleteAsync).WithName("deleteLane").RequireScope(ApiScope.Write);
@@ -17,6 +19,19 @@ internal sealed class LaneEndpoints(IGrainFactory grains)
 
     private static ApiResult<LaneSummaryResponse> ResultOf(LaneReply reply) =>
         new(new LaneSummaryResponse(reply.Lane!), reply.Error);
+
+    /// <summary>List the lanes of a database</summary>
+    /// <remarks>Returns all lanes that have waiting jobs or fixed limits. Their order has no meaning, but does not
+    /// change between pages.</remarks>
+    private async Task<ApiResult<LanePageResponse>> ListAsync(
+        string db,
+        [FromQuery, Range(1, Limits.PageItemsMax), Description(Paging.Limit)] int? limit,
+        [FromQuery, Description(Paging.Cursor)] string? cursor)
+    {
+        var page = await grains.Search(db).ListAllLanesAsync(Paging.QueryOf(limit, cursor));
+        var lanes = page.Lanes.Select(static lane => new LaneSummaryResponse(lane));
+        return new(new LanePageResponse(lanes, page.Cursor), page.Error);
+    }
 
     /// <summary>Read a lane</summary>
     /// <remarks>Shows the limits in force, the number of waiting jobs, and the job that they wait for. A lane without

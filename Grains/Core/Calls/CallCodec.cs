@@ -41,6 +41,7 @@ public static class CallCodec
         Kind(static (_, ref reader) => new GetLosses { Key = reader.Key() }),
         Kind(FillVNode.Read),
         Kind(CreateJobBlock.Read),
+        Kind(static (_, ref reader) => new ListLanesByKey { Range = ListRange.Read(ref reader) }),
     ];
 
     private static readonly (Type Type, PartReader<object> Read)[] Bodies =

@@ -36,6 +36,9 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// <summary>A batch sends the jobs of a lane in blocks. Below this level each job takes a commit.</summary>
     public static readonly FeatureLevel JobBlocks = new(7);
 
+    /// <summary>All lanes of a database can be listed in pages. Below this level that is refused.</summary>
+    public static readonly FeatureLevel LanePages = new(7);
+
     /// <summary>A job shows that its lane waits after a refusal. Below this level that is left out.</summary>
     public static readonly FeatureLevel LaneWaitViews = new(7);
 

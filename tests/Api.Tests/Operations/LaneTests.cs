@@ -272,6 +272,33 @@ public sealed class LaneTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_pages_of_lanes_have_each_one_with_waiting_jobs_or_fixed_limits_once()
+    {
+        string[] busy = ["a", "b", "c", "d", "e"];
+        foreach (var key in busy)
+        {
+            await PutAsync($"{{{key}}}first");
+            await PutAsync($"{{{key}}}second");
+        }
+
+        await PutAsync("{alone}first");
+        await SendAsync("PUT", "/lane/shop/timeouts/fixed", """{"gap_ms":7}""");
+        await SendAsync("PUT", "/lane/bank/timeouts/other", """{"gap_ms":7}""");
+
+        var lanes = new List<(string?, string?)>();
+        for (var query = "?limit=2"; query is not null;)
+        {
+            var page = await SendAsync("GET", "/lane/shop" + query);
+            lanes.AddRange(page["lanes"]!.AsArray().Select(
+                static lane => ((string?)lane!["key"], (string?)lane["blocker"]?["id"])));
+            query = page["cursor"] is { } cursor ? $"?limit=2&cursor={cursor}" : null;
+        }
+
+        Assert.Equal([.. busy.Select(static key => (key, $"{{{key}}}first")), ("fixed", null)], lanes.Order());
+        Assert.Equal(400, (await _host.SendAsync("GET", "/lane/shop?cursor=wrong")).Status);
+    }
+
+    [Fact]
     public async Task A_backup_keeps_the_limits_of_lanes()
     {
         await using var target = await ApiHost.StartAsync();

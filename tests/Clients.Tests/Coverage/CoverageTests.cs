@@ -23,7 +23,7 @@ public sealed class CoverageTests
             "forgetNode",
         ]),
         ("People sign in with tm or the console. An application knows its issuer.", ["getSignIn"]),
-        ("Operators read these in the console or with tm.", ["listWorkers", "getLinks"]),
+        ("Operators read these in the console or with tm.", ["listWorkers", "getLinks", "listAllLanes"]),
         ("The host sends these for the declarations of its builder.", ["declareApplication", "listApplications"]),
         ("These are for probes.", ["health", "live", "ready"]),
     ];

@@ -18,7 +18,7 @@ public sealed class ConsoleReachTests
         .. OfCluster, "getDatabase", "getActivity", "getHistory", "getLinks", "listWorkers", "streamEvents",
         "countJobs", "listCollections", "countDueJobs", "getForecast", "listLanes", "countByReason", "countByRoute",
         "searchJobs", "getJob", "listOperations", "getOperation", "listAllSchedules", "getSchedule", "previewSchedule",
-        "listRoutes", "getRoute", "getLane",
+        "listRoutes", "getRoute", "listAllLanes", "getLane",
     ];
 
     private static readonly string[] Changes =

@@ -70,6 +70,7 @@ public sealed class CallCodecTests
             Key = Key,
             Jobs = [new() { Kind = JobRequestKind.Create, Key = Key, RequestId = new RequestId(2), Content = Content }],
         },
+        new ListLanesByKey { Range = Range },
     ];
 
     private static readonly JobView Job = new()
@@ -186,6 +187,10 @@ public sealed class CallCodecTests
         static IEnumerable<byte[]> Changed(byte[] whole) =>
             Enumerable.Range(0, whole.Length).Select(length => whole[..length]).Append([.. whole, 0]);
     }
+
+    [Fact]
+    public void A_page_of_lanes_needs_its_level() =>
+        Assert.Null(CallCodec.ReadCall(BytesOf(new ListLanesByKey { Range = Range }), FeatureLevel.Floor));
 
     [Fact]
     public void A_call_above_the_level_of_the_node_is_refused()

@@ -31,14 +31,14 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
     /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
-    /// Only the console has links, and only an application declares itself. A fill is completed only after a loss, as
-    /// in <see cref="FillTests"/>.</summary>
+    /// Only the console has links and pages of lanes, and only an application declares itself. A fill is completed
+    /// only after a loss, as in <see cref="FillTests"/>.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified",
         "gatherCalls is never sent", "gatherScheduleCalls is never sent",
-        "getLinks is never sent", "declareApplication is never sent",
+        "getLinks is never sent", "listAllLanes is never sent", "declareApplication is never sent",
         "fillLosses offset_verified", "fillLosses complete",
     ];
 

@@ -60,6 +60,7 @@ internal sealed record ConsoleOperation(string Method, string Template)
         new("POST", "job/{db}/{collection}/{id}/redrive"),
         new("POST", "job/{db}/{collection}/{id}/replay"),
         new("POST", "job/{db}/{collection}/{id}/run"),
+        new("GET", "lane/{db}"),
         new("GET", "lane/{db}/{collection}/{key}"),
         new("PUT", "lane/{db}/{collection}/{key}"),
         new("DELETE", "lane/{db}/{collection}/{key}"),

@@ -1162,6 +1162,14 @@ class LaneLimits(TypedDict):
     sets the concurrency to 1."""
 
 
+class LanePage(TypedDict):
+    """A page of lanes."""
+    lanes: 'list[LaneSummary]'
+    """A page that is not the last may be short or empty."""
+    cursor: 'str | None'
+    """Send it as `cursor` to get the next page. `null` on the last page."""
+
+
 class LaneSpec(TypedDict):
     """A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger
     times. A job keeps its slot until it is finished, also between attempts. A limit that a job names applies to the
@@ -2959,6 +2967,21 @@ class Api:
             {"If-Match": if_match, "If-None-Match": if_none_match, "Idempotency-Key": idempotency_key},
             None))
 
+    def list_all_lanes(
+        self,
+        db: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> LanePage:
+        """List the lanes of a database"""
+        return cast("LanePage", self._send(
+            "GET", "/lane/{db}",
+            {"db": db},
+            {"limit": limit, "cursor": cursor},
+            {},
+            None))
+
     def get_lane(
         self,
         db: str,
@@ -4098,6 +4121,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /job/{db}/{collection}/{id}/redrive": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "POST /job/{db}/{collection}/{id}/replay": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
     "POST /job/{db}/{collection}/{id}/give-up": ["created", "earlier_attempts", "offset", "state", "successor", "trigger_time", "version", "warning"],
+    "GET /lane/{db}": ["cursor", "lanes"],
     "GET /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],
     "PUT /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],
     "DELETE /lane/{db}/{collection}/{key}": ["blocker", "collection", "concurrency", "fixed_limits", "gap_ms", "holder_count", "key", "waiting_count", "waiting_since"],

@@ -14,6 +14,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /job/{db}/{collection}/{id}/redrive": ["created","earlier_attempts","offset","state","successor","trigger_time","version","warning"],
   "POST /job/{db}/{collection}/{id}/replay": ["created","earlier_attempts","offset","state","successor","trigger_time","version","warning"],
   "POST /job/{db}/{collection}/{id}/give-up": ["created","earlier_attempts","offset","state","successor","trigger_time","version","warning"],
+  "GET /lane/{db}": ["cursor","lanes"],
   "GET /lane/{db}/{collection}/{key}": ["blocker","collection","concurrency","fixed_limits","gap_ms","holder_count","key","waiting_count","waiting_since"],
   "PUT /lane/{db}/{collection}/{key}": ["blocker","collection","concurrency","fixed_limits","gap_ms","holder_count","key","waiting_count","waiting_since"],
   "DELETE /lane/{db}/{collection}/{key}": ["blocker","collection","concurrency","fixed_limits","gap_ms","holder_count","key","waiting_count","waiting_since"],

@@ -210,6 +210,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/lane/{db}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the lanes of a database
+         * @description Returns all lanes that have waiting jobs or fixed limits. Their order has no meaning, but does not change between pages.
+         */
+        get: operations["listAllLanes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/lane/{db}/{collection}/{key}": {
         parameters: {
             query?: never;
@@ -3259,6 +3279,13 @@ export interface components {
              * @description The least time from the end of an attempt to the start of the next, in milliseconds. At most 30 days. A gap sets the concurrency to 1.
              */
             gap_ms?: number | null;
+        };
+        /** @description A page of lanes. */
+        LanePage: {
+            /** @description A page that is not the last may be short or empty. */
+            lanes: components["schemas"]["LaneSummary"][];
+            /** @description Send it as `cursor` to get the next page. `null` on the last page. */
+            cursor: string | null;
         };
         /** @description A lane. The jobs of a collection that have the same key run one at a time, in the order of their trigger times. A job keeps its slot until it is finished, also between attempts. A limit that a job names applies to the whole lane, unless `PUT /lane` has fixed the limits. The lane keeps a limit that the job does not name. */
         LaneSpec: {
@@ -6839,6 +6866,56 @@ export interface operations {
                 };
             };
             /** @description Other errors: 401, 403, 413, 422, 429, 500, 503 */
+            default: {
+                headers: {
+                    "Retry-After"?: number;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    listAllLanes: {
+        parameters: {
+            query?: {
+                /** @description The number of entries per page. Default: 100. */
+                limit?: number;
+                /** @description The `cursor` of the previous page. */
+                cursor?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The database. 1 to 256 code points, no control characters, not one or two dots alone.
+                 * @example demo
+                 */
+                db: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LanePage"];
+                };
+            };
+            /** @description E001 Invalid request */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description Other errors: 401, 403, 413, 429, 500, 503 */
             default: {
                 headers: {
                     "Retry-After"?: number;

@@ -12,7 +12,7 @@ export class FieldError extends Error {
 /** Somebody else has changed the object of a form. Both arguments have that object's texts. */
 export class Conflict extends Error {
   constructor(readonly before: FormValues, readonly after: FormValues) {
-    super("Nothing was changed, because somebody else has made a change since you read this version.");
+    super("Somebody else has made a change meanwhile, so yours was not made.");
   }
 }
 

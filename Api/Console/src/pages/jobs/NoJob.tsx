@@ -19,12 +19,14 @@ export function NoJob({ db, params, inLanes: { value, error } }: Props) {
   const id = id_prefix ?? or_id;
   if (!value && !error) return <p class="empty loading">Searching…</p>;
   if (value?.items.length) return <Empty>No other job was found.</Empty>;
-  if (!value || value.lists.length > 0) return <Empty>No job was found so far. The search is incomplete.</Empty>;
+  const verdict = !value || value.lists.length > 0 ? "No job was found so far. The search is incomplete."
+    : finished_to && !state ? "No such job has finished in this time."
+    : `No job was found in the database ${db}.`;
   return (
     <div class="empty">
-      <p>{finished_to && !state ? "No such job has finished then." : `No job was found in the database ${db}.`}</p>
+      <p>{verdict}</p>
       {id_prefix && <p>The search matches the start of an id, or a whole id behind the key of a lane.</p>}
-      {value.isPartial && <p>A rare type in a shared lane may have been missed. Search for TYPE:{id}.</p>}
+      {value?.isPartial && <p>A rare type in a shared lane may have been missed. Search for TYPE:{id}.</p>}
       {(id_prefix || tags) && <Elsewhere db={db} params={params} />}
       <p>By default, finished jobs are kept for a day, and dead ones until you redrive or delete them.</p>
     </div>

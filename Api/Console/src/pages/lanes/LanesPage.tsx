@@ -1,9 +1,11 @@
-import { readLanes } from "../../api/reads";
+import { ok, rest } from "../../api/client";
+import { readLanes, readListPage } from "../../api/reads";
 import type { LaneSummary } from "../../api/types";
 import type { PageProps } from "../../App";
-import { Badge, Empty, Heading, Loaded, Name, StateBadge, Time } from "../../parts/basics";
+import { Badge, Empty, Failure, Heading, Loaded, Name, Pager, StateBadge, Time } from "../../parts/basics";
 import { open } from "../../parts/Dialog";
 import { MentionedJob } from "../../parts/JobName";
+import { ListFilter, matches } from "../../parts/ListFilter";
 import { type Column, Table } from "../../parts/Table";
 import { useLive } from "../../state/live";
 import { isMapped } from "../../state/mapping";
@@ -13,26 +15,50 @@ import { GiveUpDialog } from "./GiveUpDialog";
 import { isPaced, laneLink, limitsText } from "./lanes";
 import { LimitsDialog } from "./LimitsDialog";
 
-const rowCountMax = 100;
+const urgentCountMax = 100;
+const pageSize = 100;
 
-export function LanesPage({ db }: PageProps) {
-  const live = useLive((signal) => readLanes(db, rowCountMax, signal), [db], 5_000);
+/** The nodes cannot filter lanes, so a page of a filtered list reads this many of them at a time. */
+const filteredCount = 1_000;
+
+const keyOf = ({ collection, key }: LaneSummary) => `${collection}\n${key}`;
+
+export function LanesPage({ db, params: { q, cursor: start } }: PageProps) {
+  const isListed = ({ collection, key }: LaneSummary) => matches(q, key, collection);
+  const urgent = useLive((signal) => readLanes(db, urgentCountMax, signal), [db], 5_000);
+  const all = useLive((signal) => readListPage(pageSize, start, async (limit, cursor) => {
+    const params = { path: { db }, query: { limit: q ? filteredCount : limit, cursor } };
+    const page = await ok(rest.GET("/lane/{db}", { params, signal }));
+    return { items: page.lanes.filter(isListed), cursor: page.cursor };
+  }), [db, q, start], 5_000);
   const limits: Column<LaneSummary> = { title: "Limits", cell: (lane) => <Limits db={db} lane={lane} /> };
   const remedy: Column<LaneSummary> = { title: "To free it", cell: (lane) => <Remedy db={db} lane={lane} /> };
   return (
     <>
       <Heading title="Lanes">
+        <ListFilter label="Filter by lane or collection" text={q} />
         {may("write", db) && <button onClick={() => open(<LimitsDialog db={db} />)}>Set limits</button>}
       </Heading>
-      <Loaded live={live}>{(value) => {
-        if (value.lanes.length === 0) return <Empty>No job waits in a lane.</Empty>;
+      {all.error && !urgent.error && <Failure error={all.error}> Some lanes may be missing.</Failure>}
+      <Loaded live={urgent}>{({ lanes }) => {
+        const urgentKeys = new Set(lanes.map(keyOf));
+        const others = (all.value?.items ?? []).filter((lane) => !urgentKeys.has(keyOf(lane)))
+          .sort((a, b) => a.key.localeCompare(b.key));
+        const rows = [...(start ? [] : lanes.filter(isListed)), ...others];
+        const emptyText = start || all.value?.cursor ? "This page has no matching lane."
+          : q ? "No lane with waiting jobs or fixed limits matches." : "No job waits in a lane.";
         return (
           <>
-            <Table label="Lanes" rows={value.lanes} columns={[...columns, remedy, limits]}
-              keyOf={({ collection, key }) => `${collection}\n${key}`} />
-            <p class="muted">
-              Blocked lanes come first, and then the longest, up to {rowCountMax}. Waiting jobs may not be due yet.
-            </p>
+            {rows.length > 0 ? <Table label="Lanes" rows={rows} columns={[...columns, remedy, limits]} keyOf={keyOf} />
+              : all.value && <Empty>{emptyText}</Empty>}
+            {!all.value && !all.error && <p class="empty loading">Loading…</p>}
+            {rows.length > 0 && !start && (
+              <p class="muted">
+                The first {urgentCountMax} lanes are those whose due jobs have waited longest, and then the longest.
+                Waiting jobs may not be due yet.
+              </p>
+            )}
+            <Pager current={start} next={all.value?.cursor} />
           </>
         );
       }}</Loaded>

@@ -94,6 +94,7 @@ export function Attention({ db, activity, states }: Props) {
       ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
       ...blocked,
     ], reasons.value ?? undefined),
+    ...(blocked.length === laneCountMax ? [moreLanes()] : []),
     ...doubtConcerns(db, doubts.value ?? 0),
     ...(states.value ? stateConcerns(states.value.states, areDeadNamed, doubts.value ?? 0) : []),
     ...(overdue.value?.total ? [lateJobs(overdue.value, blocked.length > 0, Boolean(closed?.length))] : []),
@@ -153,6 +154,13 @@ const lateJobs = ({ total, exact }: Count, hasBlockedLanes: boolean, hasClosedRo
     : "They may wait for an exclusive job, or their route may be paused, held, at its limit or without a worker.")
     + (hasClosedRoutes ? " Their list also has the due jobs of closed routes, which are not counted here." : ""),
   href: link("jobs", overdueFilter),
+});
+
+const moreLanes = (): Concern => ({
+  tone: "warn",
+  title: "Further lanes may be blocked",
+  detail: `This list has only the ${laneCountMax} lanes that have waited longest.`,
+  href: link("lanes"),
 });
 
 const uncounted = (): Concern => ({
