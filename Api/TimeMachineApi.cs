@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Net.Http.Headers;
@@ -29,7 +30,7 @@ using TimeMachine.Api.Http;
 namespace TimeMachine.Api;
 
 /// <summary>The REST interface, for a web application that has an <see cref="IGrainFactory"/>.</summary>
-public static class TimeMachineApi
+public static partial class TimeMachineApi
 {
     /// <summary>Makes Kestrel refuse header lines that end with LF alone.</summary>
     private const string StrictLines = "Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators";
@@ -88,16 +89,6 @@ public static class TimeMachineApi
             services.AddDocument();
         }
 
-        return services;
-    }
-
-    /// <summary>Adds the check of Orleans clients' API keys. It needs an <see cref="IKeySource"/>.</summary>
-    public static IServiceCollection AddClientKeys(this IServiceCollection services, ApiOptions options)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        services.TryAddSingleton(options);
-        services.TryAddSingleton<KeyRing>();
-        services.TryAddSingleton<IClientKeys>(provider => provider.GetRequiredService<KeyRing>());
         return services;
     }
 
@@ -160,7 +151,8 @@ public static class TimeMachineApi
         return api;
 
         // Handlers get their services by constructor: a service parameter would create a scope for each request.
-        T Create<T>() => ActivatorUtilities.CreateInstance<T>(services);
+        T Create<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>() =>
+            ActivatorUtilities.CreateInstance<T>(services);
     }
 
     /// <summary>Builds the JSON contracts of the usual first requests, which would otherwise wait for that.</summary>

@@ -1,6 +1,5 @@
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
-using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Hosting;
 
@@ -12,7 +11,7 @@ if (args is ["--help" or "-h" or "help"])
 
 var parent = ParentProcess.Watch(ref args);
 var use = parent?.Use ?? NodeUse.Cluster;
-StartWarmUp.Begin(use);
+StartWarmUp.Begin();
 try
 {
     var settings = SettingsReader.Read(args, use);

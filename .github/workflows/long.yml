@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, mutants, chaos, routines, delivery, resources, soak, manual, decade, storage, timers,
+        part: [seeds, mutants, chaos, routines, delivery, resources, soak, manual, decade, storage, timers, native,
           upgrade, workers, reminders, console, issuers, aspire, suite, guards, installations, site]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

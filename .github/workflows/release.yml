@@ -12,7 +12,35 @@ permissions:
 concurrency: release-${{ github.ref }}
 
 jobs:
+  # The Linux runners have the oldest glibc on offer. NativePlatform.cs names the version that the program needs.
+  native:
+    strategy:
+      matrix:
+        include:
+          - { platform: linux-x64, runner: ubuntu-22.04 }
+          - { platform: linux-arm64, runner: ubuntu-22.04-arm }
+          - { platform: win-x64, runner: windows-2025 }
+          - { platform: osx-arm64, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - run: deploy/release/native-node.sh "$PLATFORM" "native/$PLATFORM" "-p:Version=${GITHUB_REF_NAME#v}"
+        shell: bash
+        env:
+          PLATFORM: ${{ matrix.platform }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: native-${{ matrix.platform }}
+          path: native
+          overwrite: true
+
   build:
+    needs: native
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -34,8 +62,14 @@ jobs:
       - name: Allow the network namespaces of the delivery tests
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: native-*
+          path: artifacts/native
+          merge-multiple: true
       - run: deploy/release/release.sh "${GITHUB_REF_NAME#v}" && mv "artifacts/release/${GITHUB_REF_NAME#v}" release
         env:
+          NATIVE_NODES: artifacts/native
           SYFT: ${{ steps.syft.outputs.cmd }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

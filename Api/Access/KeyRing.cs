@@ -7,7 +7,7 @@ using Microsoft.Extensions.Primitives;
 namespace TimeMachine.Api.Access;
 
 /// <summary>Finds keys by their hashes, in the settings and among the keys that the cluster stores.</summary>
-internal sealed class KeyRing : IClientKeys
+internal sealed partial class KeyRing
 {
     private const string Scheme = "Bearer ";
     private readonly ImmutableArray<Entry> _settings;
@@ -39,9 +39,6 @@ internal sealed class KeyRing : IClientKeys
             ? new KeyMatch(AccessOutcome.Granted, Caller.Anybody)
             : match;
     }
-
-    public async ValueTask<ClientKey> FindClientAsync(string? key) =>
-        new(await FindAsync(key is null ? StringValues.Empty : new StringValues(Scheme + key)));
 
     /// <summary>Returns the key or token of a header; null if it has none.</summary>
     public static string? BearerOf(StringValues authorization) =>

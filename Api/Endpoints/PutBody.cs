@@ -3,6 +3,7 @@ using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
+using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints;
 
@@ -54,7 +55,7 @@ public sealed class PutBody
             ? _predict(body, id, isNew)
             : refusal!;
         problem = (result as ErrorReply)?.Message;
-        return problem is null ? JsonSerializer.Serialize(result, result.GetType(), ApiJson.Strict) : null;
+        return problem is null ? JsonSerializer.Serialize(result, ApiJson.Strict.GetTypeInfo(result.GetType())) : null;
     }
 
     /// <summary>Returns the credentials of which a valid PUT of a route keeps all or a part.</summary>
@@ -92,8 +93,8 @@ public sealed class PutBody
 
         // A request accepts a response, and drops its read-only fields. So the costly forecast is skipped.
         var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec), hasForecast: false);
-        var json = JsonSerializer.SerializeToUtf8Bytes(shown, ApiJson.Strict);
-        var predicted = JsonSerializer.Deserialize<RoutePatchRequest>(json, ApiJson.Strict)!;
+        var json = JsonSerializer.SerializeToUtf8Bytes(shown, ApiJson.Strict.For<RouteResponse>());
+        var predicted = JsonSerializer.Deserialize(json, ApiJson.Strict.For<RoutePatchRequest>())!;
 
         // These two get no default: the id is in the path, and a PUT without a pause keeps the stored one.
         predicted.Id = route.Id;

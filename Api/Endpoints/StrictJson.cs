@@ -54,7 +54,7 @@ internal static class StrictJson
 
         try
         {
-            var value = JsonSerializer.Deserialize(json, type, ApiJson.Strict);
+            var value = JsonSerializer.Deserialize(json, ApiJson.Strict.GetTypeInfo(type));
             if (value is IHasMeta owner)
             {
                 owner.Meta = owner.Meta.CopyFrom(json);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Http;
 
@@ -14,7 +15,7 @@ internal static class ResponseWriting
     public static void WriteJson<T>(
         this HttpResponse response, int status, T body, JsonSerializerOptions options, string mediaType)
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(body, options);
+        var json = JsonSerializer.SerializeToUtf8Bytes(body, options.For<T>());
         response.WriteHead(status, json.Length, mediaType);
         if (!response.HttpContext.Request.IsHead())
         {

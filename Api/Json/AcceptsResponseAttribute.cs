@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 
@@ -13,15 +14,22 @@ internal sealed class AcceptsResponseAttribute(Type response) : Attribute
     [Browsable(false)]
     public static RawJson Ignored => default;
 
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The types of a node are not trimmed.")]
     public static void AddIgnoredFields(JsonTypeInfo request)
     {
         var shown = request.Type.GetCustomAttribute<AcceptsResponseAttribute>()?.Response.GetProperties() ?? [];
         var names = shown.Select(property => JsonNamingPolicy.SnakeCaseLower.ConvertName(property.Name));
         foreach (var name in names.Except(request.Properties.Select(field => field.Name)).ToList())
         {
-            var field = request.CreateJsonPropertyInfo(typeof(RawJson), name);
-            field.AttributeProvider = typeof(AcceptsResponseAttribute).GetProperty(nameof(Ignored));
-            request.Properties.Add(field);
+            request.Properties.Add(JsonMetadataServices.CreatePropertyInfo<RawJson>(request.Options, new()
+            {
+                DeclaringType = request.Type,
+                IsProperty = true,
+                IsPublic = true,
+                PropertyName = name,
+                JsonPropertyName = name,
+                AttributeProviderFactory = static () => typeof(AcceptsResponseAttribute).GetProperty(nameof(Ignored))!,
+            }));
         }
     }
 }

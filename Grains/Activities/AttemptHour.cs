@@ -13,7 +13,7 @@ internal sealed class AttemptHour
 
     private const int Slices = Minutes / SliceMinutes;
     [Id(0)]
-    private readonly (int Slice, TimeHistogram? Values)[] _lateness = new (int, TimeHistogram?)[Slices];
+    private (int Slice, TimeHistogram? Values)[] _lateness = new (int, TimeHistogram?)[Slices];
 
     /// <summary>Null until an attempt has a duration. The files of older versions have none.</summary>
     [Id(3)]
@@ -30,6 +30,22 @@ internal sealed class AttemptHour
     public int Bytes => 48 + Series.Bytes + BytesOf(_lateness) + BytesOf(_durations);
 
     public static int MinuteOf(long unixMs) => (int)(unixMs / TimeSpan.MillisecondsPerMinute);
+
+    public static AttemptHour Read(WireValue value) => new()
+    {
+        _lateness = [.. value.ListOf(0, ReadSlice)],
+        LastMinute = value.IntOf(1),
+        Series = AttemptSeries.Read(value[2]!),
+        _durations = value[3] is null ? null : [.. value.ListOf(3, ReadSlice)],
+    };
+
+    public static void Write(WireWriter writer, AttemptHour hour)
+    {
+        writer.Objects(0, hour._lateness, WriteSlice);
+        writer.Number(1, hour.LastMinute);
+        writer.Object(2, hour.Series, AttemptSeries.Write);
+        writer.Objects(3, hour._durations, WriteSlice);
+    }
 
     /// <summary>Whether the last attempt is outside the hour. It is in the future if the clock was set back.</summary>
     public bool IsIdle(int minute) => Math.Abs(minute - LastMinute) >= Minutes;
@@ -61,6 +77,15 @@ internal sealed class AttemptHour
         }
 
         return sum;
+    }
+
+    private static (int Slice, TimeHistogram? Values) ReadSlice(WireValue value) =>
+        (value.IntOf(1), value[2] is { } values ? TimeHistogram.Read(values) : null);
+
+    private static void WriteSlice(WireWriter writer, (int Slice, TimeHistogram? Values) slice)
+    {
+        writer.Number(1, slice.Slice);
+        writer.Object(2, slice.Values, TimeHistogram.Write);
     }
 
     private static int BytesOf((int Slice, TimeHistogram? Values)[]? slices)

@@ -30,6 +30,20 @@ internal sealed class AttemptSeries
         set => _steps = value.ConvertAll(PackedStep.Of);
     }
 
+    public static AttemptSeries Read(WireValue value) => new()
+    {
+        StoredSteps = value.ListOf(0, WireRecords.ReadStep),
+        _open = TimeHistogram.Read(value[1]!),
+        _openDurations = value[2] is { } durations ? TimeHistogram.Read(durations) : null,
+    };
+
+    public static void Write(WireWriter writer, AttemptSeries series)
+    {
+        writer.Objects(0, series.StoredSteps, WireRecords.Write);
+        writer.Object(1, series._open, TimeHistogram.Write);
+        writer.Object(2, series._openDurations, TimeHistogram.Write);
+    }
+
     /// <summary>Returns the higher value of each figure. For percentiles, that is an upper bound of the true value.
     /// </summary>
     public static Lateness? Highest(Lateness? one, Lateness? other) => one is null || other is null

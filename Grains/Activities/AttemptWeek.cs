@@ -22,19 +22,19 @@ internal sealed class AttemptWeek
     private const int MessageCharsMax = 256;
 
     [Id(0)]
-    private readonly AttemptSeries _hours = new();
+    private AttemptSeries _hours = new();
 
     [Id(1)]
-    private readonly List<PastAttempt> _failures = [];
+    private List<PastAttempt> _failures = [];
 
     [Id(2)]
-    private readonly List<PastAttempt> _successes = [];
+    private List<PastAttempt> _successes = [];
 
     [Id(3)]
-    private readonly List<RouteEvent> _changes = [];
+    private List<RouteEvent> _changes = [];
 
     [Id(4)]
-    private readonly List<RouteEvent> _holds = [];
+    private List<RouteEvent> _holds = [];
 
     [Id(5)]
     public required string Database { get; init; }
@@ -65,6 +65,34 @@ internal sealed class AttemptWeek
     public PastAttempt? LastFailure => _failures.LastOrDefault();
 
     public bool IsHeld => _holds is [.., { Kind: RouteEventKind.Held }];
+
+    public static AttemptWeek Read(WireValue value) => new()
+    {
+        _hours = AttemptSeries.Read(value[0]!),
+        _failures = value.ListOf(1, WireRecords.ReadAttempt),
+        _successes = value.ListOf(2, WireRecords.ReadAttempt),
+        _changes = value.ListOf(3, WireRecords.ReadEvent),
+        _holds = value.ListOf(4, WireRecords.ReadEvent),
+        Database = value.TextOf(5)!,
+        Route = value.TextOf(6),
+        Hour = AttemptHour.Read(value[7]!),
+        LastMinute = value.IntOf(8),
+        LossMinute = value.IntOf(9),
+    };
+
+    public static void Write(WireWriter writer, AttemptWeek week)
+    {
+        writer.Object(0, week._hours, AttemptSeries.Write);
+        writer.Objects(1, week._failures, WireRecords.Write);
+        writer.Objects(2, week._successes, WireRecords.Write);
+        writer.Objects(3, week._changes, WireRecords.Write);
+        writer.Objects(4, week._holds, WireRecords.Write);
+        writer.Text(5, week.Database);
+        writer.Text(6, week.Route);
+        writer.Object(7, week.Hour, AttemptHour.Write);
+        writer.Number(8, week.LastMinute);
+        writer.Number(9, week.LossMinute);
+    }
 
     public void Count(int minute, in CountedAttempt attempt)
     {

@@ -1,4 +1,3 @@
-using Orleans.Serialization;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Interfaces;
@@ -48,7 +47,7 @@ internal sealed partial class RecentAttempts
         }
     }
 
-    public StoredHistory Copy(Serializer serializer)
+    public StoredHistory Copy()
     {
         StoredHistory copy;
         AttemptWeek[] weeks;
@@ -64,7 +63,7 @@ internal sealed partial class RecentAttempts
             // The lock is released after each history, so that attempts do not wait for thousands of them.
             lock (_gate)
             {
-                copy.Weeks.Add(serializer.SerializeToArray(week));
+                copy.Weeks.Add(WireWriter.Encode(week, AttemptWeek.Write));
             }
         }
 
@@ -72,13 +71,13 @@ internal sealed partial class RecentAttempts
     }
 
     /// <summary>Continues the histories of an earlier process. Call it before the first attempt.</summary>
-    public void Restore(StoredHistory stored, Serializer serializer)
+    public void Restore(StoredHistory stored)
     {
         lock (_gate)
         {
             _departedMinute = stored.DepartedMinute;
             _weeks.RefusedMinute = stored.RefusedMinute;
-            foreach (var week in stored.Weeks.Select(bytes => serializer.Deserialize<AttemptWeek>(bytes)!))
+            foreach (var week in stored.Weeks.Select(static bytes => AttemptWeek.Read(WireReader.Read(bytes))))
             {
                 // A hold ends with its process.
                 if (week.IsHeld)

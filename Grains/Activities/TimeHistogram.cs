@@ -20,6 +20,15 @@ internal sealed class TimeHistogram
 
     public int Bytes => 56 + (sizeof(long) * _counts.Length);
 
+    public static TimeHistogram Read(WireValue value) =>
+        new() { _counts = [.. value.ListOf(0, static count => count.Number)], _maxMs = value.LongOf(1) };
+
+    public static void Write(WireWriter writer, TimeHistogram histogram)
+    {
+        writer.List(0, histogram._counts, (id, count) => writer.Number(id, count));
+        writer.Number(1, histogram._maxMs);
+    }
+
     /// <summary>Counts a value. A lateness is negative if this node's clock lags the cluster's, and then counts as 0.
     /// </summary>
     public void Add(long ms)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
@@ -16,7 +17,7 @@ internal sealed class BackupWriter(Stream output)
     /// pages.</summary>
     public const string EndChecksum = "end_sha256";
 
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonWriterOptions Json = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
@@ -44,5 +45,14 @@ internal sealed class BackupWriter(Stream output)
         _hash.Dispose();
     }
 
-    private static byte[] LineOf(JsonObject line) => [.. JsonSerializer.SerializeToUtf8Bytes(line, Json), (byte)'\n'];
+    private static byte[] LineOf(JsonObject line)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(bytes, Json))
+        {
+            line.WriteTo(writer);
+        }
+
+        return [.. bytes.WrittenSpan, (byte)'\n'];
+    }
 }

@@ -1,7 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Orleans.Storage;
-using TimeMachine.Storage.Legacy;
 
 namespace TimeMachine.Grains.Cluster;
 
@@ -10,8 +7,7 @@ namespace TimeMachine.Grains.Cluster;
 /// <remarks>Format: docs/formats/plan.md.</remarks>
 public sealed class PlanSerializer : IGrainStorageSerializer
 {
-    public BinaryData Serialize<T>(T? input) => new(JsonSerializer.SerializeToUtf8Bytes(input));
+    public BinaryData Serialize<T>(T? input) => new(PlanRow.Encode(input));
 
-    public T? Deserialize<T>(BinaryData input) =>
-        OldPlan.WithoutTypes(JsonNode.Parse(input.ToMemory().Span)).Deserialize<T>();
+    public T? Deserialize<T>(BinaryData input) => PlanRow.Decode<T>(input.ToMemory().Span);
 }

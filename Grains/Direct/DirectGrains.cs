@@ -20,7 +20,7 @@ namespace TimeMachine.Grains.Direct;
 /// <summary>Returns the grains as plain objects, for a node without a silo. Thread-safe.</summary>
 /// <remarks>A call runs on its caller's thread, beside any other call, and has no response timeout. So a grain keeps no
 /// state between calls, and limits each of its waits. Source: docs/adr/0099-a-local-node-has-no-silo.md.</remarks>
-internal sealed class DirectGrains(IServiceProvider services) : IGrainFactory
+internal sealed partial class DirectGrains(IServiceProvider services) : IGrainFactory
 {
     private IVNodes VNodes => Get<IVNodes>();
 
@@ -74,32 +74,6 @@ internal sealed class DirectGrains(IServiceProvider services) : IGrainFactory
         nameof(IPlanGrain) => Get<IPlanGrain>(),
         _ => throw Unsupported(),
     };
-
-    T IGrainFactory.GetGrain<T>(Guid primaryKey, string? grainClassNamePrefix) => throw Unsupported();
-
-    T IGrainFactory.GetGrain<T>(Guid primaryKey, string keyExtension, string? prefix) => throw Unsupported();
-
-    T IGrainFactory.GetGrain<T>(long primaryKey, string keyExtension, string? prefix) => throw Unsupported();
-
-    T IGrainFactory.GetGrain<T>(GrainId grainId) => throw Unsupported();
-
-    IGrain IGrainFactory.GetGrain(Type type, Guid key) => throw Unsupported();
-
-    IGrain IGrainFactory.GetGrain(Type type, Guid key, string keyExtension) => throw Unsupported();
-
-    IGrain IGrainFactory.GetGrain(Type type, long key, string keyExtension) => throw Unsupported();
-
-    IAddressable IGrainFactory.GetGrain(GrainId grainId) => throw Unsupported();
-
-    IAddressable IGrainFactory.GetGrain(GrainId grainId, GrainInterfaceType interfaceType) => throw Unsupported();
-
-    IAddressable IGrainFactory.GetGrain(Type type, IdSpan key) => throw Unsupported();
-
-    IAddressable IGrainFactory.GetGrain(Type type, IdSpan key, string grainClassNamePrefix) => throw Unsupported();
-
-    T IGrainFactory.CreateObjectReference<T>(IGrainObserver obj) => throw Unsupported();
-
-    void IGrainFactory.DeleteObjectReference<T>(IGrainObserver obj) => throw Unsupported();
 
     private static NotSupportedException Unsupported() => new("A node without a silo has only its own grains.");
 

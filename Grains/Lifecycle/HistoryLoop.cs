@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orleans.Serialization;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Node;
 using TimeMachine.Grains.Activities;
@@ -14,7 +13,6 @@ namespace TimeMachine.Grains.Lifecycle;
 internal sealed partial class HistoryLoop(
     RecentAttempts recent,
     NodeServiceOptions options,
-    Serializer serializer,
     TimeProvider time,
     ILogger<HistoryLoop> log) : IBackgroundLoop
 {
@@ -49,8 +47,8 @@ internal sealed partial class HistoryLoop(
         {
             if (HistoryFile.Read(Files, Directory) is { } bytes)
             {
-                var stored = serializer.Deserialize<StoredHistory>(bytes)!;
-                recent.Restore(stored, serializer);
+                var stored = StoredHistory.Decode(bytes);
+                recent.Restore(stored);
                 isWhole = stored.FinalBatch >= known.Batch;
             }
         }
@@ -106,7 +104,7 @@ internal sealed partial class HistoryLoop(
             _isWritten = false;
             try
             {
-                var bytes = serializer.SerializeToArray(recent.Copy(serializer) with { FinalBatch = finalBatch });
+                var bytes = (recent.Copy() with { FinalBatch = finalBatch }).Encode();
                 _fileBytes = bytes.Length;
                 HistoryFile.Write(Files, Directory, bytes);
                 _isWritten = true;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using TimeMachine.Storage.Files;
@@ -8,6 +9,8 @@ namespace TimeMachine.Grains.Lifecycle;
 /// code, and skips generic methods and types.</summary>
 public static class NodeCode
 {
+    private const string OnlyWhatExists = "Code that was trimmed needs no compilation.";
+
     private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static;
 
@@ -39,10 +42,12 @@ public static class NodeCode
     public static void CompileForLeader(CancellationToken cancellation) =>
         Compile(ListTypes().Where(IsOfLeader), cancellation);
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = OnlyWhatExists)]
     private static IEnumerable<Type> ListTypes() => new[] { typeof(GroupId), typeof(IFileSystem), typeof(NodeCode) }
         .SelectMany(static type => type.Assembly.GetTypes())
         .Where(static type => !type.ContainsGenericParameters && !type.IsSubclassOf(typeof(Delegate)));
 
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = OnlyWhatExists)]
     private static void Compile(IEnumerable<Type> types, CancellationToken cancellation)
     {
         foreach (var type in types)

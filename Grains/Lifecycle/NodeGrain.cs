@@ -1,6 +1,4 @@
 using Orleans.Concurrency;
-using Orleans.GrainDirectory;
-using Orleans.Placement;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Grains.Activities;
@@ -14,12 +12,7 @@ using TimeMachine.Grains.Vnodes;
 namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>Answers questions about the node as a whole.</summary>
-[NodePinned]
-[GrainDirectory(EmptyDirectory.Name)]
-[KeepAlive]
-[Immovable]
-[Reentrant]
-internal sealed class NodeGrain(
+internal sealed partial class NodeGrain(
     LocalNode local,
     Readiness readiness,
     LocalAttempts attempts,
@@ -30,9 +23,6 @@ internal sealed class NodeGrain(
     IEnumerable<CertificateCheck> certificates,
     IEnumerable<StartCheck> startChecks) : Grain, INodeGrain
 {
-    public override Task OnActivateAsync(CancellationToken cancellationToken) =>
-        local.CheckHomeAsync(this.GetPrimaryKeyString());
-
     public Task AnnouncePlanAsync(int revision)
     {
         local.PlanNews.OnAnnounced(revision);

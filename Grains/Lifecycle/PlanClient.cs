@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orleans.Core.Internal;
 using TimeMachine.Core.Loop;
 using TimeMachine.Core.Replication;
 using TimeMachine.Grains.Cluster;
@@ -157,7 +156,7 @@ internal sealed partial class PlanClient(
         }
 
         // A repair writes to the database directly, and the grain reads it only when it is activated.
-        await Plan.Cast<IGrainManagementExtension>().DeactivateOnIdle();
+        await PlanReload.RequestAsync(Plan);
         throw new IOException(SqlState.StalePlan);
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
@@ -76,6 +77,7 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
     };
 
     /// <summary>Sets the patched properties in a copy that was just made. A flag has its property's name.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2090", Justification = "The types of a node are not trimmed.")]
     private T Fill<T>(T copy, T given)
         where T : class
     {

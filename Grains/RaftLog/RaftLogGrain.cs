@@ -1,6 +1,4 @@
 using Orleans.Concurrency;
-using Orleans.GrainDirectory;
-using Orleans.Placement;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Links;
 using TimeMachine.Grains.Placement;
@@ -9,16 +7,8 @@ namespace TimeMachine.Grains.RaftLog;
 
 /// <summary>Passes the messages of peers to the node's thread, and their requests for a link to its links.
 /// </summary>
-[NodePinned]
-[GrainDirectory(EmptyDirectory.Name)]
-[KeepAlive]
-[Immovable]
-[Reentrant]
-internal sealed class RaftLogGrain(LocalNode local, PeerLinks peers) : Grain, IRaftLogGrain
+internal sealed partial class RaftLogGrain(LocalNode local, PeerLinks peers) : Grain, IRaftLogGrain
 {
-    public override Task OnActivateAsync(CancellationToken cancellationToken) =>
-        local.CheckHomeAsync(this.GetPrimaryKeyString());
-
     public Task TakeBatchAsync(Immutable<byte[]> batch)
     {
         local.Host?.TakeBatch(batch.Value);

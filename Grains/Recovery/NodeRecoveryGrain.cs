@@ -1,6 +1,3 @@
-using Orleans.Concurrency;
-using Orleans.GrainDirectory;
-using Orleans.Placement;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Loop;
 using TimeMachine.Grains.Cluster;
@@ -10,18 +7,11 @@ using TimeMachine.Grains.Placement;
 namespace TimeMachine.Grains.Recovery;
 
 /// <summary>Passes the steps of a recovery to the node's thread.</summary>
-[NodePinned]
-[GrainDirectory(EmptyDirectory.Name)]
-[Immovable]
-[Reentrant]
-internal sealed class NodeRecoveryGrain(LocalNode local) : Grain, INodeRecoveryGrain
+internal sealed partial class NodeRecoveryGrain(LocalNode local) : Grain, INodeRecoveryGrain
 {
     private static readonly TimeSpan RestartWait = TimeSpan.FromMilliseconds(NodeRecovery.RestartWaitMsMax);
 
     private NodeHost Host => local.Host ?? throw new NodeDownException($"'{local.Name}' has not opened its disk.");
-
-    public override Task OnActivateAsync(CancellationToken cancellationToken) =>
-        local.CheckHomeAsync(this.GetPrimaryKeyString());
 
     public async Task<byte[]> DescribeAsync() => (await Host.DescribeSurvivorsAsync()).Encode();
 

@@ -1,49 +1,25 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
-using Orleans.GrainDirectory;
-using Orleans.Placement;
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Cluster;
 using TimeMachine.Core.Encoding;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Interfaces;
-using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.Vnodes;
 
 /// <summary>Holds the handle of one replica and of its ZoneTree partition, and serves the replica's calls, membership
-/// steps and status. <see cref="VnodeActivations"/> keeps it active while the replica is open.</summary>
+/// steps and status. <c>VnodeActivations</c> keeps it active while the replica is open.</summary>
 /// <remarks>The node's thread does the work. Calls from this node, and small calls that arrive by a peer link, go to
 /// that thread directly.</remarks>
-[NodePinned]
-[GrainDirectory(EmptyDirectory.Name)]
-[KeepAlive]
-[Immovable]
-[Reentrant]
 internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> log) : Grain, IVnodeGrain
 {
-    /// <summary>Without a replica, the grain deactivates once it has had no call for this long. Orleans rejects a call
-    /// that meets several deactivations in a row, and its caller could not know that it had no effect.</summary>
-    private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(1);
-
     private GroupId _group;
     private ReplicaHandle? _replica;
-    private IGrainTimer? _idle;
-    private bool _isActivated;
 
     /// <summary>The group that the grain's key names. A node without a silo sets it.</summary>
     public GroupId Group { init => _group = value; }
-
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        var key = this.GetPrimaryKeyString();
-        var number = int.Parse(PinnedKey.NameOf(key), NumberStyles.None, CultureInfo.InvariantCulture);
-        _group = new GroupId(number);
-        _isActivated = true;
-        return local.CheckHomeAsync(key);
-    }
 
     public Task AttachAsync()
     {
@@ -92,22 +68,11 @@ internal sealed partial class VnodeGrain(LocalNode local, ILogger<VnodeGrain> lo
             _replica = local.Host?.Replicas.Find(_group);
         }
 
-        _idle?.Dispose();
-        _idle = _replica is null && _isActivated
-            ? this.RegisterGrainTimer(DeactivateAsync, IdleMax, Timeout.InfiniteTimeSpan)
-            : null;
+        ScheduleDeactivation();
         return _replica;
     }
 
-    private Task DeactivateAsync()
-    {
-        if (_replica is null)
-        {
-            DeactivateOnIdle();
-        }
-
-        return Task.CompletedTask;
-    }
+    partial void ScheduleDeactivation();
 
     [LoggerMessage(LogLevel.Debug, "Removing replica {Replica:x}: it is no longer a member of group {Group}.")]
     private partial void LogEnded(ulong replica, int group);

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 
@@ -24,6 +25,7 @@ internal sealed class SettingsBinder(List<string> problems)
         }
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "The types of a node are not trimmed.")]
     public static IEnumerable<PropertyInfo> PropertiesOf(Type type) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property => property.CanRead);
 
@@ -81,6 +83,7 @@ internal sealed class SettingsBinder(List<string> problems)
         Bind(child, section);
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "The types of a node are not trimmed.")]
     private void BindList(IConfigurationSection child, IList list, Type itemType)
     {
         if (!string.IsNullOrEmpty(child.Value))

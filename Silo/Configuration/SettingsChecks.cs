@@ -23,7 +23,7 @@ internal static class SettingsChecks
 
         if (section is IValidatableObject rules)
         {
-            foreach (var result in rules.Validate(new ValidationContext(section)))
+            foreach (var result in rules.Validate(new ValidationContext(section, path, null, null)))
             {
                 yield return $"{path}: {result.ErrorMessage}";
             }
@@ -69,8 +69,6 @@ internal static class SettingsChecks
             CultureInfo.InvariantCulture, $"{range.Minimum:N0} to {range.Maximum:N0}"),
         AllowedValuesAttribute values => string.Join(" or ", values.Values),
         RegularExpressionAttribute pattern => $"text like {pattern.Pattern}",
-        MinLengthAttribute least => string.Create(CultureInfo.InvariantCulture, $"at least {least.Length:N0} items"),
-        MaxLengthAttribute most => string.Create(CultureInfo.InvariantCulture, $"at most {most.Length:N0} items"),
         RequiredAttribute => "not empty",
         _ => rule.ErrorMessage,
     };

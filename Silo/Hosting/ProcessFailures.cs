@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 
 namespace TimeMachine.Silo.Hosting;
 
@@ -31,6 +32,7 @@ internal sealed class ProcessFailures
         }
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Only a silo has this event.")]
     public void OnNext(KeyValuePair<string, object?> value)
     {
         if (value is { Key: AcceptFailed, Value: { } failure })

@@ -83,7 +83,7 @@ internal abstract partial class ProcessSteps(
         }
         else
         {
-            await FailedHost.StopAsync(app, logger);
+            await StopFailedAsync(app);
         }
     }
 
@@ -123,6 +123,9 @@ internal abstract partial class ProcessSteps(
     /// <summary>Builds the host. It calls <paramref name="cannotStart"/> if the node cannot open its disk.</summary>
     /// <exception cref="BadSettingsException">A file that the settings name is invalid.</exception>
     protected abstract WebApplication Build(Action<NodeStartProblem, string> cannotStart);
+
+    /// <summary>Stops the parts of a host that started before its start failed.</summary>
+    protected virtual Task StopFailedAsync(WebApplication app) => app.StopAsync(CancellationToken.None);
 
     /// <summary>Starts a service whose failure stops the node.</summary>
     protected async Task StartAsync(BackgroundService service)

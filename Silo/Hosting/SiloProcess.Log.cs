@@ -5,13 +5,6 @@ internal sealed partial class SiloProcess
     [LoggerMessage(2, LogLevel.Information, "Node {Node} has stopped with status {Status}")]
     private partial void LogStopped(string node, int status);
 
-    [LoggerMessage(3, LogLevel.Warning,
-        "The SQL database is unreachable (try {Attempt}), trying again in {PauseSeconds} s: {Reason}")]
-    private partial void LogSqlAway(int attempt, double pauseSeconds, string reason);
-
-    [LoggerMessage(4, LogLevel.Error, "{Key} is refused by the database: {Reason}")]
-    private partial void LogMisconfigured(string key, string reason);
-
     [LoggerMessage(5, LogLevel.Critical, "Node {Node} failed")]
     public static partial void LogFailed(ILogger logger, Exception error, string node);
 
@@ -20,13 +13,6 @@ internal sealed partial class SiloProcess
 
     [LoggerMessage(7, LogLevel.Error, "{Problems}")]
     private partial void LogBadSettings(string problems);
-
-    [LoggerMessage(8, LogLevel.Error,
-        "One of the ports {SiloPort} (nodes), {GatewayPort} (clients), {RestPort} (HTTP) is in use: {Reason}")]
-    private partial void LogPortInUse(int siloPort, int gatewayPort, int restPort, string reason);
-
-    [LoggerMessage(15, LogLevel.Error, "The port {RestPort} (HTTP) is in use: {Reason}")]
-    private partial void LogRestPortInUse(int restPort, string reason);
 
     [LoggerMessage(10, LogLevel.Information,
         "The settings have no API key, so the node has its own. 'tm node first-key' prints it, in a container "

@@ -2,21 +2,18 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 using TimeMachine.Api.Connections;
-using TimeMachine.Api.Hosting;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Failures;
 using TimeMachine.Grains.Lifecycle;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Messages;
-using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
-using TimeMachine.Silo.Membership;
 using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Runs the <see cref="NodeSteps"/> in a node's own process. The start is retried while the SQL database is
-/// unavailable. Any other failure ends the process, with an exit status that tells a supervisor whether to restart it.
+/// <summary>Runs the <see cref="NodeSteps"/> in a node's own process. A failure ends the process, with an exit status
+/// that tells a supervisor whether to restart it. A silo and a local node each have their own part of this class.
 /// </summary>
 internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger, TimeProvider time)
 {
@@ -37,9 +34,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     /// <summary>The disk is too full to start; a restart helps once there is room.</summary>
     public const int StorageFull = 5;
-
-    private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(5);
 
     /// <summary>After this time, a stop no longer waits for handovers and open requests.</summary>
     private static readonly TimeSpan HurryAfter = TimeSpan.FromSeconds(40);
@@ -118,10 +112,9 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     {
         try
         {
-            // A parent has chosen the directories, and knows whether they are meant to last.
             var refusal = WritableDirectories.FindProblem(settings.Node)
                 ?? UnsafeDisks.FindUnsyncable(settings)
-                ?? (parent is null ? UnsafeDisks.FindRisk(settings) : null)
+                ?? FindHostProblem(parent)
                 ?? settings.Memory.Refuse(hasData: settings.StoredReplicaCount > 0)
                 ?? (ProcessDescriptors.Limit is { } limit ? DescriptorNeed.Of(settings).Refuse(limit) : null);
             if (refusal is not null)
@@ -174,31 +167,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
     }
 
-    /// <summary>Retries <paramref name="start"/> with backoff while the SQL database is unavailable. After each
-    /// failure, <paramref name="onAway"/> receives the number of the try, the next pause, and the error.</summary>
-    public static async Task<T> StartAsync<T>(
-        Func<CancellationToken, Task<T>> start,
-        TimeProvider time,
-        Action<int, TimeSpan, Exception> onAway,
-        CancellationToken cancellation)
-    {
-        var pause = BackoffMin;
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await start(cancellation);
-            }
-            catch (Exception error) when (SqlDatabase.IsAway(error) && !SqlDatabase.IsMisconfigured(error))
-            {
-                onAway(attempt, pause, error);
-            }
-
-            await Task.Delay(pause, time, cancellation);
-            pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, BackoffMax.Ticks));
-        }
-    }
-
     public static int StatusOf(NodeStartProblem problem) => problem switch
     {
         NodeStartProblem.Failed => Failed,
@@ -218,9 +186,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     private (ProcessSteps Process, StepRunner Runner) CreateSteps(CancellationTokenSource stop)
     {
-        ProcessSteps process = settings.Use == NodeUse.Cluster
-            ? new SiloSteps(settings, stop, EndWith, logger, time)
-            : new LocalSteps(settings, stop, EndWith, logger, time);
+        var process = CreateProcess(stop, EndWith);
         return (process, new StepRunner(Steps, new NodeParts(process), time, logger));
 
         void EndWith(NodeStartProblem problem)
@@ -249,11 +215,10 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
     {
         try
         {
-            await StartAsync(_ => SteppedJoin.RunAsync(OpenOnceAsync, time, logger), time, OnAway, stop);
+            await OpenAsync(process, runner, stop);
             await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        catch (Exception error) when (stop.IsCancellationRequested
-            && error is OperationCanceledException or OrleansLifecycleCanceledException)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             if (_status == Stopped)
             {
@@ -266,30 +231,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         }
 
         return null;
-
-        async Task<StepRunner> OpenOnceAsync()
-        {
-            // The previous try may have failed after its join.
-            await runner.CloseBackToAsync(NodeSteps.FirstRepeated, CancellationToken.None);
-            try
-            {
-                await runner.OpenAsync(stop);
-                return runner;
-            }
-            catch when (!stop.IsCancellationRequested && !process.HasJoined)
-            {
-                // A failed join leaves open ports and timers, which must not stay during the pause before the next try.
-                await runner.CloseBackToAsync(NodeSteps.FirstRepeated, CancellationToken.None);
-                throw;
-            }
-        }
-
-        // Log only the message: the exception's data may hold the connection string.
-        void OnAway(int attempt, TimeSpan pause, Exception error)
-        {
-            process.NoteSqlWait();
-            LogSqlAway(attempt, pause.TotalSeconds, error.GetBaseException().Message);
-        }
     }
 
     /// <returns>The exit status.</returns>
@@ -306,22 +247,23 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
             case var _ when process.FindFullDisk(error) is { } shortage:
                 LogNotStarted(shortage);
                 return StorageFull;
-            case var _ when SqlDatabase.IsMisconfigured(error):
-                LogMisconfigured(SqlSettings.Section + ":ConnectionString", PostgresTls.Explain(error));
-                return BadConfiguration;
-            case var _ when IsPortInUse(error) && process is LocalSteps:
-                LogRestPortInUse(settings.Listen.RestPort, error.Message);
-                return Failed;
-            case var _ when IsPortInUse(error):
-                var listen = settings.Listen;
-                LogPortInUse(listen.SiloPort, listen.GatewayPort, listen.RestPort, error.Message);
-                return Failed;
+            case var _ when ReportHostFailure(error) is { } status:
+                return status;
             default:
                 // If the node has already reported a problem, keep that status: it is more specific.
                 LogFailed(logger, error, settings.Node.Name);
                 return _status == Stopped ? Failed : _status;
         }
     }
+
+    private partial string? FindHostProblem(ParentProcess? parent);
+
+    private partial ProcessSteps CreateProcess(CancellationTokenSource stop, Action<NodeStartProblem> endWith);
+
+    private partial Task OpenAsync(ProcessSteps process, StepRunner runner, CancellationToken stop);
+
+    /// <returns>The exit status; null if the error is not one that only this host has.</returns>
+    private partial int? ReportHostFailure(Exception error);
 
     private int ReportStop(bool hasCloseFailed)
     {
@@ -330,6 +272,6 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
         return status;
     }
 
-    private static bool IsPortInUse(Exception error) => SqlDatabase.Causes(error).Any(cause =>
+    private static bool IsPortInUse(Exception error) => SqlErrors.Causes(error).Any(cause =>
         cause is AddressInUseException or SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse });
 }

@@ -57,7 +57,7 @@ internal sealed class SiloSteps(
     /// <summary>An error of SQLite does not always say that the disk is full.</summary>
     public override string? FindFullDisk(Exception error)
     {
-        if (_sql is null || !SqlDatabase.Causes(error).Any(SqlDatabase.IsOfDisk)
+        if (_sql is null || !SqlErrors.Causes(error).Any(SqlErrors.IsOfDisk)
             || _sql.CreateReserve(Log) is not { } reserve)
         {
             return null;
@@ -102,6 +102,8 @@ internal sealed class SiloSteps(
         app.Services.GetRequiredService<PortHandover>().From = _starting;
         return app;
     }
+
+    protected override Task StopFailedAsync(WebApplication app) => FailedHost.StopAsync(app, Log);
 
     protected override void NoteWait(string reason)
     {

@@ -11,6 +11,9 @@ internal sealed class ClusterSecret(byte[] secret)
     /// <summary>The name in the SQL database of the key that encrypts the credentials of routes.</summary>
     public const string RouteKeyName = "routes";
 
+    /// <summary>The size of each secret in the SQL database.</summary>
+    public const int SecretBytes = 32;
+
     private const int KeyBytes = 32;
 
     /// <summary>The keys for the credentials of routes. The first one encrypts; each can decrypt.</summary>

@@ -20,7 +20,7 @@ internal static partial class SteppedJoin
                 return await join();
             }
             catch (Exception error) when (clock.Step > StepMin
-                && SqlDatabase.Causes(error).Any(static cause => cause is OrleansException or TimeoutException))
+                && SqlErrors.Causes(error).Any(static cause => cause is OrleansException or TimeoutException))
             {
                 LogRepeated(log, clock.Step);
             }

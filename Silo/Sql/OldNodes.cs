@@ -78,7 +78,7 @@ internal sealed class OldNodes(SqlDatabase database, string cluster, Func<Task<i
     {
         await using var connection = database.CreateConnection();
         await SqlDatabase.OpenAsync(connection, cancellation);
-        await using var command = SqlSecrets.Command(connection, transaction: null, ReadActive, ("cluster", cluster));
+        await using var command = SqlCommands.Create(connection, transaction: null, ReadActive, ("cluster", cluster));
         await using var rows = await command.ExecuteReaderAsync(cancellation);
         var active = new List<(string, string)>();
         while (await rows.ReadAsync(cancellation))

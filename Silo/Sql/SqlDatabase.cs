@@ -17,8 +17,6 @@ internal sealed class SqlDatabase
     private const int SqliteBusy = 5;
     private const int SqliteLocked = 6;
     private const int SqliteReadOnly = 8;
-    private const int SqliteInputOutput = 10;
-    private const int SqliteFull = 13;
     private const int SqliteCannotOpen = 14;
     private const int SqliteNoDatabase = 26;
 
@@ -92,7 +90,7 @@ internal sealed class SqlDatabase
         }
         catch (NpgsqlException error) when (IsOfAllHosts(error) && IsMisconfigured(error))
         {
-            ExceptionDispatchInfo.Throw(Causes(error).First(IsRefusal));
+            ExceptionDispatchInfo.Throw(SqlErrors.Causes(error).First(IsRefusal));
         }
     }
 
@@ -114,7 +112,7 @@ internal sealed class SqlDatabase
 
     /// <summary>Returns whether an error is transient: the database is unreachable, busy, or read-only during a
     /// failover. <see cref="IsMisconfigured"/> takes precedence.</summary>
-    public static bool IsAway(Exception error) => Causes(error).Any(cause => cause switch
+    public static bool IsAway(Exception error) => SqlErrors.Causes(error).Any(cause => cause switch
     {
         PostgresException postgres => postgres.IsTransient || postgres.SqlState[..2] is "08" or "53" or "57"
             || postgres.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction,
@@ -125,21 +123,12 @@ internal sealed class SqlDatabase
 
     /// <summary>Returns whether the connection string causes an error: a wrong user, password, database, schema or
     /// file, missing permissions, or a missing option that the server requires, such as a password or TLS.</summary>
-    public static bool IsMisconfigured(Exception error) => Causes(error).Any(IsRefusal);
-
-    /// <summary>Returns whether an error of SQLite would also occur with a new file, as on a full disk.</summary>
-    public static bool IsOfDisk(Exception error) =>
-        error is SqliteException { SqliteErrorCode: SqliteInputOutput or SqliteFull or SqliteCannotOpen };
+    public static bool IsMisconfigured(Exception error) => SqlErrors.Causes(error).Any(IsRefusal);
 
     /// <summary>Returns whether a statement failed because a table or column does not exist.</summary>
     public static bool IsSchemaMissing(DbException error) => error
         is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn }
         or SqliteException { SqliteErrorCode: SqliteBadStatement };
-
-    /// <summary>Returns an exception and all its inner exceptions.</summary>
-    public static IEnumerable<Exception> Causes(Exception error) => error is AggregateException many
-        ? many.Flatten().InnerExceptions.SelectMany(Causes)
-        : error.InnerException is { } inner ? Causes(inner).Prepend(error) : [error];
 
     private static bool IsRefusal(Exception cause) => cause switch
     {
@@ -156,7 +145,7 @@ internal sealed class SqlDatabase
         new NpgsqlConnectionStringBuilder(connectionString) is { Passfile: not null, Password: null };
 
     /// <summary>PgBouncer, PAM and Npgsql itself have no separate code for a wrong or missing password.</summary>
-    private static Exception? PasswordErrorOf(Exception error) => Causes(error).FirstOrDefault(static cause =>
+    private static Exception? PasswordErrorOf(Exception error) => SqlErrors.Causes(error).FirstOrDefault(cause =>
         cause is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword }
         || cause.Message.Contains("authentication failed", StringComparison.Ordinal)
         || cause.Message.StartsWith("No password has been provided", StringComparison.Ordinal));

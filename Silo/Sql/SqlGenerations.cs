@@ -34,12 +34,12 @@ internal sealed class SqlGenerations(SqlDatabase database, string cluster)
         await using var connection = database.CreateConnection();
         await SqlDatabase.OpenAsync(connection, cancellation);
         await using var transaction = await SqlDatabase.BeginExclusiveAsync(connection, cancellation);
-        await using var read = SqlSecrets.Command(
+        await using var read = SqlCommands.Create(
             connection, transaction, ReadHighest, ("cluster", cluster), ("name", Name));
         var highest = Convert.ToInt32(await read.ExecuteScalarAsync(cancellation), CultureInfo.InvariantCulture);
         var next = Math.Max(highest + 1, Math.Min(ofClock, OfClockMax));
         var value = next.ToString(CultureInfo.InvariantCulture);
-        await using var write = SqlSecrets.Command(
+        await using var write = SqlCommands.Create(
             connection, transaction, Write, ("cluster", cluster), ("name", Name), ("value", value));
         await write.ExecuteNonQueryAsync(cancellation);
         await transaction.CommitAsync(cancellation);

@@ -76,7 +76,7 @@ internal static class SqlOwnership
             return true;
         }
 
-        await using var command = SqlSchema.Command(connection, transaction, PostgreSqlTablesWithoutKey);
+        await using var command = SqlCommands.Create(connection, transaction, PostgreSqlTablesWithoutKey);
         return await command.ExecuteScalarAsync(cancellation) is null;
     }
 
@@ -88,7 +88,7 @@ internal static class SqlOwnership
     private static async Task<ILookup<string, string>> ReadColumnsAsync(
         DbConnection connection, DbTransaction? transaction, string query, CancellationToken cancellation)
     {
-        await using var command = SqlSchema.Command(connection, transaction, query);
+        await using var command = SqlCommands.Create(connection, transaction, query);
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         var columns = new List<(string Table, string Name)>();
         while (await reader.ReadAsync(cancellation))

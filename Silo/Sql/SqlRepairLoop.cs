@@ -107,7 +107,7 @@ internal sealed partial class SqlRepairLoop : BackgroundService
 
     private void NoteError(Exception error)
     {
-        if (_reserve is not null && SqlDatabase.IsOfDisk(error))
+        if (_reserve is not null && SqlErrors.IsOfDisk(error))
         {
             _reserve.Refill();
             if (_reserve.IsDiskFull)

@@ -57,7 +57,7 @@ internal sealed class SqlSchema(SqlDatabase database)
     public static async Task ExecuteAsync(
         DbConnection connection, DbTransaction? transaction, string text, CancellationToken cancellation)
     {
-        await using var command = Command(connection, transaction, text);
+        await using var command = SqlCommands.Create(connection, transaction, text);
         await command.ExecuteNonQueryAsync(cancellation);
     }
 
@@ -72,16 +72,7 @@ internal sealed class SqlSchema(SqlDatabase database)
     private static async Task<int> ReadNumberAsync(
         DbConnection connection, DbTransaction? transaction, string query, CancellationToken cancellation)
     {
-        await using var command = Command(connection, transaction, query);
+        await using var command = SqlCommands.Create(connection, transaction, query);
         return Convert.ToInt32(await command.ExecuteScalarAsync(cancellation), CultureInfo.InvariantCulture);
-    }
-
-    /// <summary>Creates a command from trusted SQL.</summary>
-    public static DbCommand Command(DbConnection connection, DbTransaction? transaction, string text)
-    {
-        var command = connection.CreateCommand();
-        command.Transaction = transaction;
-        command.CommandText = text;
-        return command;
     }
 }

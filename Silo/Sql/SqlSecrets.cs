@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Security.Cryptography;
+using TimeMachine.Silo.Links;
 
 namespace TimeMachine.Silo.Sql;
 
@@ -7,8 +8,6 @@ namespace TimeMachine.Silo.Sql;
 /// exist.</summary>
 internal sealed class SqlSecrets(SqlDatabase database)
 {
-    public const int SecretBytes = 32;
-
     public const string Create = """
         CREATE TABLE IF NOT EXISTS TimeMachineSecrets
             (Cluster varchar(64) NOT NULL, Name varchar(64) NOT NULL, Value varchar(64) NOT NULL,
@@ -25,7 +24,8 @@ internal sealed class SqlSecrets(SqlDatabase database)
     {
         await using var connection = database.CreateConnection();
         await SqlDatabase.OpenAsync(connection, cancellation);
-        await using var read = Command(connection, transaction: null, Read, ("cluster", cluster), ("name", name));
+        await using var read = SqlCommands.Create(
+            connection, transaction: null, Read, ("cluster", cluster), ("name", name));
         return await read.ExecuteScalarAsync(cancellation) is string found ? Convert.FromBase64String(found) : null;
     }
 
@@ -47,35 +47,18 @@ internal sealed class SqlSecrets(SqlDatabase database)
         await SqlDatabase.OpenAsync(connection, cancellation);
         await using var transaction = await SqlDatabase.BeginExclusiveAsync(connection, cancellation);
         await SqlSchema.ExecuteAsync(connection, transaction, Create, cancellation);
-        await using var read = Command(connection, transaction, Read, ("cluster", cluster), ("name", name));
+        await using var read = SqlCommands.Create(connection, transaction, Read, ("cluster", cluster), ("name", name));
         if (await read.ExecuteScalarAsync(cancellation) is string found)
         {
             return Convert.FromBase64String(found);
         }
 
-        var made = RandomNumberGenerator.GetBytes(SecretBytes);
-        await using var insert = Command(
+        var made = RandomNumberGenerator.GetBytes(ClusterSecret.SecretBytes);
+        await using var insert = SqlCommands.Create(
             connection, transaction, Insert,
             ("cluster", cluster), ("name", name), ("value", Convert.ToBase64String(made)));
         await insert.ExecuteNonQueryAsync(cancellation);
         await transaction.CommitAsync(cancellation);
         return made;
-    }
-
-    public static DbCommand Command(
-        DbConnection connection, DbTransaction? transaction, string text, params (string Name, object Value)[] values)
-    {
-        var command = connection.CreateCommand();
-        command.Transaction = transaction;
-        command.CommandText = text;
-        foreach (var (name, value) in values)
-        {
-            var parameter = command.CreateParameter();
-            parameter.ParameterName = name;
-            parameter.Value = value;
-            command.Parameters.Add(parameter);
-        }
-
-        return command;
     }
 }

@@ -122,7 +122,7 @@ internal sealed partial class SqlStart(SiloSettings settings, SqlDatabase sql, I
             throw new SqlMismatchException(newer.Message);
         }
 
-        static string Draw() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(SqlSecrets.SecretBytes));
+        static string Draw() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(ClusterSecret.SecretBytes));
     }
 
     [LoggerMessage(31, LogLevel.Warning,

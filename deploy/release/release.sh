@@ -13,6 +13,9 @@
 # GITHUB_REPOSITORY, such as owner/name, is the project's address. With it, the readmes of the packages link to the tag
 # vVERSION there, and the chart names the image that the workflow publishes.
 #
+# NATIVE_NODES is a directory with the native local node of each platform, which only that system can compile. Without
+# it, only Linux x64 gets one, compiled here.
+#
 # It runs on Debian or Ubuntu, and needs the .NET 11 SDK, npm, zip, Helm, Syft, and Python with build, setuptools and
 # wheel. PYTHON and SYFT name other programs than python3 and syft.
 
@@ -49,13 +52,18 @@ pack() {
     dotnet pack "$@" --no-restore -c Release "-p:Version=$version" -o "$out/nuget" "${build[@]}"
 }
 
+native=() native_here=(-p:NativeNode=true)
+if [[ -n ${NATIVE_NODES:-} ]]; then
+    native=("-p:NativeNodes=$(realpath "$NATIVE_NODES")") native_here=("${native[@]}")
+fi
+
 echo 'NuGet packages'
 for project in Grains/Core Grains/Storage Grains.Interfaces Grains Api Api/Clients/*/*.csproj deploy/Cli; do
-    pack "$project" -p:NodePlatform=linux-x64
+    pack "$project" -p:NodePlatform=linux-x64 "${native_here[@]}"
 done
 for platform in win-x64 osx-arm64 linux-arm64; do
     echo "local node for $platform"
-    pack Api/Clients/Local "-p:PlatformPackage=$platform"
+    pack Api/Clients/Local "-p:PlatformPackage=$platform" "${native[@]}"
 done
 tests/Platforms/node-copies.sh "$out/nuget"
 

@@ -28,6 +28,13 @@ internal static class ProjectArrows
                 [
                     "Microsoft.Orleans.", "Microsoft.Extensions.", "Npgsql", "Microsoft.Data.Sqlite", "OpenTelemetry.",
                 ]),
+            ["TimeMachine.LocalGrains"] = (["TimeMachine.Core", "TimeMachine.Storage"], ["NodaTime"]),
+            ["TimeMachine.LocalNode"] = (
+                ["TimeMachine.LocalGrains"],
+                [
+                    "Microsoft.Data.Sqlite", "Microsoft.IdentityModel.", "OpenTelemetry.",
+                    "Swashbuckle.AspNetCore.SwaggerUI",
+                ]),
             ["TimeMachine.Client"] = ([], ["Microsoft.Extensions.", "System.IO.Hashing"]),
             ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
             ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
@@ -45,13 +52,15 @@ internal static class ProjectArrows
             ["TimeMachine.Supervisor"] = ([], []),
             // It packs the files of the node, and uses none of its code. It brings the console along.
             ["TimeMachine.Local"] = (
-                ["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Supervisor", "TimeMachine.Silo"], []),
+                ["TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Supervisor", "TimeMachine.LocalNode"],
+                []),
             // It packs the files of tm, and uses none of its code.
             ["TimeMachine.Aspire.Hosting"] = (["TimeMachine.Supervisor", "TimeMachine.Cli"], ["Aspire.Hosting"]),
             ["TimeMachine.Cli"] = (
                 [
                     "TimeMachine.Client", "TimeMachine.AspNetCore", "TimeMachine.Silo", "TimeMachine.Grains",
                     "TimeMachine.Api", "TimeMachine.Grains.Interfaces", "TimeMachine.Supervisor",
+                    "TimeMachine.LocalNode", "TimeMachine.LocalGrains",
                 ],
                 [
                     "System.CommandLine", "Spectre.Console", "CsvHelper", "YamlDotNet",

@@ -57,7 +57,7 @@ public sealed class RealNode : IAsyncLifetime
         var link = Path.Combine(output.CreateSubdirectory("time-machine-node").FullName, "portable");
         if (!Path.Exists(link))
         {
-            Directory.CreateSymbolicLink(link, Path.Combine("..", "..", "..", "TimeMachine.Silo", output.Name));
+            Directory.CreateSymbolicLink(link, Path.Combine("..", "..", "..", "TimeMachine.LocalNode", output.Name));
         }
     }
 

@@ -44,7 +44,7 @@ install() {
     echo '{}' > data/jobs/node1/data/store/1/0.json
     dotnet publish -o published -warnaserror --nologo -v quiet -p:NuGetAudit=false
     [ ! -e published/data ] || fail 'the job store was published'
-    grep -q '^Microsoft.Orleans.Core' published/time-machine-node/portable/THIRD-PARTY-NOTICES.txt ||
+    grep -q '^ZoneTree' published/time-machine-node/portable/THIRD-PARTY-NOTICES.txt ||
         fail 'the node lacks its notices'
 }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Publishes an application for each platform, and checks which copies of the local node it gets. It runs none of them.
 # Usage: node-copies.sh PACKAGES
-#   PACKAGES  a directory with one version of TimeMachine.Local for linux-x64, of its packages for other platforms,
-#             and of ours that it needs
+#   PACKAGES  a directory with one version of TimeMachine.Local with the native node for linux-x64, of its packages
+#             for other platforms, and of ours that it needs
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 source "$root/tests/Platforms/dev.sh"
@@ -24,7 +24,7 @@ declare -A sqlite=(
     [osx-arm64]=osx-arm64)
 
 names_in() (cd "$1" && echo *)
-files_in() (cd "$1" && find . -type f ! -path './runtimes/*' | sort)
+files_in() (cd "$1" && find . -type f ! -path './runtimes/*' ! -path './native/*' | sort)
 machine_of() { od -An -tx2 -N2 -j $(($(od -An -tu4 -N4 -j60 "$1") + 4)) "$1" | tr -d ' '; }
 
 # use_packages NAME/VERSION...
@@ -61,7 +61,10 @@ echo "<configuration><packageSources><add key='ours' value='$packages' /><add ke
 
 use_packages "TimeMachine.Local/$version"
 expect '' 'linux-x64 portable'
+diff -r "cache/timemachine.local/$version/tools/linux-x64/native" out/time-machine-node/linux-x64/native ||
+    fail 'the native node is missing'
 expect linux-musl-x64 linux-x64
+[[ ! -e out/time-machine-node/linux-x64/native ]] || fail 'musl gets the native node'
 expect win-x64 portable
 
 use_packages TimeMachine.Local.{win-x64,osx-arm64,linux-arm64}"/$version"

@@ -64,7 +64,7 @@ start_application() {
     wait_for "$pid" "$log" 'Its console is at'
     wait_for "$pid" "$log" 'Application started'
     url=$(grep -oP 'Now listening on: \Khttp://[0-9.:]+' "$log")
-    node_pid=$(pgrep -f "${work##*/}.app.time-machine-node.*TimeMachine.Silo") || fail 'the node has no process'
+    node_pid=$(pgrep -f "${work##*/}.app.time-machine-node.*TimeMachine.LocalNode") || fail 'the node has no process'
 }
 
 # end_application SIGNAL: the node must end with it. Under Wine, each signal is a kill.

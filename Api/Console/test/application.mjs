@@ -17,7 +17,7 @@ export function startApplication(port, settings = {}) {
 
   // The package would have copied the node to this place.
   mkdirSync(join(directory, "time-machine-node"));
-  symlinkSync(built("Silo"), join(directory, "time-machine-node/portable"));
+  symlinkSync(built("LocalNode"), join(directory, "time-machine-node/portable"));
   const url = `http://127.0.0.1:${port}`;
   const Logging = { LogLevel: { Default: "Error" } };
   writeFileSync(join(directory, "appsettings.json"), JSON.stringify({ Urls: url, Logging, TimeMachine: settings }));

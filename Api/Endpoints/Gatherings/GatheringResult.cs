@@ -114,7 +114,7 @@ internal sealed class GatheringResult(
 
         json.WritePropertyName("body"u8);
         var body = reply.Error is null ? reply.Body! : new ProblemResponse(reply.Error);
-        JsonSerializer.Serialize(json, body, body.GetType(), ApiJson.Strict);
+        JsonSerializer.Serialize(json, body, ApiJson.Strict.GetTypeInfo(body.GetType()));
         json.WriteEndObject();
         json.Flush();
         json.Reset();

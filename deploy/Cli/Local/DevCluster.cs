@@ -155,7 +155,7 @@ internal sealed class DevCluster(Session session, int nodeCount, int firstPort) 
     private async Task<int> RunNodeAsync(Dictionary<string, string> settings, string logPath)
     {
         await using var log = TextWriter.Synchronized(new StreamWriter(logPath, append: true) { AutoFlush = true });
-        var start = NodeProgram.CreateStart();
+        var start = NodeProgram.CreateStart(NodePurpose.Cluster);
         await using var process = NodeProcess.Start(start, NodePurpose.Cluster, settings, log.WriteLine);
         return await process.Ended.WaitAsync(_stop.Token);
     }

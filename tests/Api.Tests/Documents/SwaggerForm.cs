@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using TimeMachine.Api.Tests.Hosting;
 
 namespace TimeMachine.Api.Tests.Documents;
 
@@ -18,7 +17,7 @@ internal sealed record SwaggerForm(string Id, string Method, string Path, string
     ];
 
     /// <summary>The body's media type.</summary>
-    public static JsonNode? JsonOf(JsonNode operation) => operation["requestBody"]?["content"]![ApiHost.Json];
+    public static JsonNode? JsonOf(JsonNode operation) => operation["requestBody"]?["content"]!["application/json"];
 
     private static SwaggerForm Of(string path, string method, JsonNode operation)
     {

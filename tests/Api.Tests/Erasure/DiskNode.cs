@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orleans.Serialization;
 using TimeMachine.Core.Engine;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Log;
@@ -25,9 +23,6 @@ internal sealed class DiskNode : ILoopOutlets, IBackground, IScrubDisk, IDisposa
 {
     private const int Kib = 1024;
 
-    private static readonly Serializer Serializer =
-        new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
-
     private readonly Queue<Action<NodeLoop>> _inputs = new();
     private readonly DiskCluster _cluster;
     private readonly MemoryDisk _disk;
@@ -46,7 +41,7 @@ internal sealed class DiskNode : ILoopOutlets, IBackground, IScrubDisk, IDisposa
         _disk = new MemoryDisk(Files, options, _inputs.Enqueue);
         Recent = new RecentAttempts(cluster.Time);
         _routes = new RouteWatch(Recent);
-        _history = new HistoryLoop(Recent, settings, Serializer, cluster.Time, NullLogger<HistoryLoop>.Instance)
+        _history = new HistoryLoop(Recent, settings, cluster.Time, NullLogger<HistoryLoop>.Instance)
         {
             Files = Files,
         };

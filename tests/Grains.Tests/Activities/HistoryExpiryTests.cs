@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orleans.Serialization;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
@@ -61,9 +59,7 @@ public sealed class HistoryExpiryTests
     {
         var missing = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
         var options = new NodeServiceOptions { Node = new NodeSettings { DataDirectory = missing } };
-        using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
-        var history = new HistoryLoop(
-            _node, options, services.GetRequiredService<Serializer>(), _time, NullLogger<HistoryLoop>.Instance);
+        var history = new HistoryLoop(_node, options, _time, NullLogger<HistoryLoop>.Instance);
         _time.Advance(TimeSpan.FromDays(30));
 
         history.Step(_routes);

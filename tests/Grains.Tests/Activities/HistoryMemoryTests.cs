@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orleans.Serialization;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
@@ -18,9 +16,6 @@ public sealed class HistoryMemoryTests
 {
     private const long BytesMax = 1 << 20;
 
-    private static readonly Serializer Serializer =
-        new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
-
     private readonly ManualTime _time = new();
     private readonly RecentAttempts _node;
 
@@ -36,7 +31,7 @@ public sealed class HistoryMemoryTests
         var histories = Enumerable.Range(0, 200).Select(database => Read(_node, database)).ToList();
         var totals = Enumerable.Range(0, 200).Select(database => Read(_node, database, route: null));
         Assert.InRange(_node.Bytes, BytesMax / 2, BytesMax);
-        Assert.InRange(_node.Copy(Serializer).Weeks.Sum(static week => week.Length), 1, BytesMax / 4);
+        Assert.InRange(_node.Copy().Weeks.Sum(static week => week.Length), 1, BytesMax / 4);
         Assert.All(histories, history => Assert.True(history.HasLosses || history.Steps.Count == AttemptWeek.Hours));
         Assert.Contains(AttemptWeek.Hours, totals.Select(static history => history.Steps.Count));
     }
@@ -48,7 +43,7 @@ public sealed class HistoryMemoryTests
         var smaller = new RecentAttempts(_time);
         smaller.Limit(BytesMax);
 
-        smaller.Restore(_node.Copy(Serializer), Serializer);
+        smaller.Restore(_node.Copy());
 
         var histories = Enumerable.Range(0, 200).Select(database => Read(smaller, database)).ToList();
         Assert.InRange(smaller.Bytes, BytesMax / 2, BytesMax);
@@ -72,7 +67,7 @@ public sealed class HistoryMemoryTests
     public void A_lack_of_memory_for_the_file_does_not_end_the_node()
     {
         var options = new NodeServiceOptions { Node = new NodeSettings { DataDirectory = "unused" } };
-        var history = new HistoryLoop(_node, options, Serializer, _time, NullLogger<HistoryLoop>.Instance)
+        var history = new HistoryLoop(_node, options, _time, NullLogger<HistoryLoop>.Instance)
         {
             Files = System.Reflection.DispatchProxy.Create<IFileSystem, FilesWithoutMemory>(),
         };

@@ -1,8 +1,6 @@
-using Orleans.Serialization;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Triggering;
 using TimeMachine.Grains.Activities;
-using TimeMachine.Grains.Direct;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Tests.Delivery;
 
@@ -33,9 +31,6 @@ public sealed class StoredHistoryTests
 
     private static readonly RouteKey Hook = RouteKey.Of("shop", "hook");
 
-    /// <summary>A local node's serializer knows fewer types than a silo's.</summary>
-    private static readonly Serializer Serializer = HistorySerializer.Create();
-
     private readonly ManualTime _time = new();
     private readonly RecentAttempts _node;
     private readonly RecentAttempts _other;
@@ -51,10 +46,10 @@ public sealed class StoredHistoryTests
         Fail(_node, Hook, latenessMs: 7, durationMs: 5);
         _node.Note(Hook, RouteEventKind.Held);
         var bytes = golden is null
-            ? Serializer.SerializeToArray(_node.Copy(Serializer))
+            ? _node.Copy().Encode()
             : Convert.FromBase64String(golden == nameof(WithDurations) ? WithDurations : WithoutDurations);
 
-        _other.Restore(Serializer.Deserialize<StoredHistory>(bytes)!, Serializer);
+        _other.Restore(StoredHistory.Decode(bytes));
         Fail(_other, Hook, latenessMs: 1);
 
         var history = Read(Hook, _other);
@@ -76,7 +71,7 @@ public sealed class StoredHistoryTests
             Fail(_node, Hook);
             Fail(_node, RouteKey.Of("other", $"{hour:000}"));
             _node.Note(Hook, RouteEventKind.Changed, new CommandNumber(1));
-            return _node.Copy(Serializer).Weeks.Sum(week => week.Length);
+            return _node.Copy().Weeks.Sum(week => week.Length);
         }).ToList();
 
         Assert.Equal(sizes[AttemptWeek.Hours], sizes[^1]);
@@ -106,8 +101,8 @@ public sealed class StoredHistoryTests
     [Fact]
     public void A_node_of_an_older_version_adds_its_attempts_without_their_durations()
     {
-        var old = Serializer.Deserialize<StoredHistory>(Convert.FromBase64String(WithoutDurations))!;
-        _other.Restore(old, Serializer);
+        var old = StoredHistory.Decode(Convert.FromBase64String(WithoutDurations));
+        _other.Restore(old);
         Fail(_node, Hook, durationMs: 5);
         var sum = new AttemptSum();
 

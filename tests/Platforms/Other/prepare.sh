@@ -42,7 +42,7 @@ prepare_arm64() {
 
     # A script replaces the node's launcher, so the kernel need not know QEMU.
     local qemu=(qemu-aarch64-static -L /usr/aarch64-linux-gnu -E "LD_LIBRARY_PATH=$PWD/ssl/usr/lib/aarch64-linux-gnu")
-    local launcher=$PWD/app/time-machine-node/linux-arm64/TimeMachine.Silo
+    local launcher=$PWD/app/time-machine-node/linux-arm64/TimeMachine.LocalNode
     mv "$launcher" "$launcher.arm64"
     printf '#!/bin/sh\nexec %s %s "$@"\n' "${qemu[*]}" "$launcher.arm64" > "$launcher"
     chmod +x "$launcher"

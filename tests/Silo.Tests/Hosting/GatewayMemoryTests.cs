@@ -16,7 +16,7 @@ public sealed class GatewayMemoryTests
     {
         using var place = new NodePlace();
         var settings = SettingsReader.Read(place.Args("--Api:BodiesMibMax=64"), new Dictionary<string, string>());
-        var secret = new ClusterSecret(new byte[SqlSecrets.SecretBytes]) { RouteKeys = [new byte[32]] };
+        var secret = new ClusterSecret(new byte[ClusterSecret.SecretBytes]) { RouteKeys = [new byte[32]] };
         var entry = new SqlEntry(new SqlDatabase(settings.Sql), secret, Generation: 1);
         await using var node = SiloHost.Build(settings, entry, (_, reason) => Assert.Fail(reason), TimeProvider.System);
         var gate = node.Services.GetRequiredKeyedService<ConnectionGate>(ConnectionGate.Gateway);

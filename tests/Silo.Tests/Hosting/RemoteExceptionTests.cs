@@ -42,7 +42,7 @@ public sealed class RemoteExceptionTests
     private static WebApplication Build(NodePlace place)
     {
         var settings = SettingsReader.Read(place.Args(), new Dictionary<string, string>());
-        var secret = new ClusterSecret(new byte[SqlSecrets.SecretBytes]) { RouteKeys = [new byte[32]] };
+        var secret = new ClusterSecret(new byte[ClusterSecret.SecretBytes]) { RouteKeys = [new byte[32]] };
         var entry = new SqlEntry(new SqlDatabase(settings.Sql), secret, Generation: 1);
         return SiloHost.Build(settings, entry, (_, reason) => Assert.Fail(reason), TimeProvider.System);
     }

@@ -101,8 +101,8 @@ public sealed class LocalFileTests : IDisposable
             mkdir -p "$0/time-machine-node" && cd "$0"
             cp -rs "$1/." . && cp -rs "$1" time-machine-node/portable && ln -s "$2" time-machine-node/runtime
             cp --remove-destination "$1/TimeMachine.Cli.dll" .
-            cp --remove-destination "$1/TimeMachine.Silo" time-machine-node/portable
-            chmod 644 time-machine-node/portable/TimeMachine.Silo
+            cp --remove-destination "$1/TimeMachine.LocalNode" time-machine-node/portable
+            chmod 644 time-machine-node/portable/TimeMachine.LocalNode
             dotnet TimeMachine.Cli.dll job get default greeting ada --local "$3" --retry-for 5m
             """;
         var programs = Path.GetDirectoryName(Programs.Built("TimeMachine.Cli"))!;

@@ -16,6 +16,7 @@ public sealed class NextRuntimeTests : IDisposable
 
     [Theory]
     [InlineData("TimeMachine.Silo.dll")]
+    [InlineData("TimeMachine.LocalNode.dll")]
     [InlineData("TimeMachine.Cli.dll")]
     public async Task The_node_and_tm_start(string program)
     {

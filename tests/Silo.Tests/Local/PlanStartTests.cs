@@ -3,8 +3,8 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Offline;
-using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
+using TimeMachine.Silo.Plans;
 using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Tests.Local;

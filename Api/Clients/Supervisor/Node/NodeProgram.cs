@@ -6,7 +6,8 @@ namespace TimeMachine.Local;
 /// <summary>Finds the node among the files of this program, and a runtime for it.</summary>
 internal static class NodeProgram
 {
-    private const string Name = "TimeMachine.Silo";
+    private const string Local = "TimeMachine.LocalNode";
+    private const string Silo = "TimeMachine.Silo";
 
     private static string Suffix => OperatingSystem.IsWindows() ? ".exe" : "";
 
@@ -28,32 +29,38 @@ internal static class NodeProgram
     }
 
     /// <exception cref="IOException">The node is missing, or cannot run on this machine.</exception>
-    public static ProcessStartInfo CreateStart()
+    public static ProcessStartInfo CreateStart(NodePurpose purpose)
     {
         SupportedPlatform.Require();
-        var folder = FindFolder();
+        var name = purpose == NodePurpose.Cluster ? Silo : Local;
+        var folder = FindFolder(name);
         var start = new ProcessStartInfo();
 
         // A developer's variables may name the SQL database of a real cluster.
         Remove(start, ["TIMEMACHINE_"], except: []);
 
         var ownRuntime = Path.Combine(PackageFolder, "runtime");
-        if (Directory.Exists(ownRuntime))
+        var native = Path.Combine(folder, "native", name + Suffix);
+        if (File.Exists(native) && NativePlatform.IsSupported())
+        {
+            start.FileName = MakeExecutable(native);
+        }
+        else if (Directory.Exists(ownRuntime))
         {
             // The application is self-contained.
             Remove(start, ["DOTNET_ROOT"], except: []);
             start.Environment["DOTNET_ROOT"] = ownRuntime;
-            start.FileName = MakeExecutable(Path.Combine(folder, Name + Suffix));
+            start.FileName = MakeExecutable(Path.Combine(folder, name + Suffix));
         }
         else if (File.Exists(Path.Combine(folder, "System.Private.CoreLib.dll")))
         {
             // This is tm in the archive of a release.
-            start.FileName = MakeExecutable(Path.Combine(folder, Name + Suffix));
+            start.FileName = MakeExecutable(Path.Combine(folder, name + Suffix));
         }
         else
         {
             start.FileName = FindDotnet();
-            start.ArgumentList.Add(Path.Combine(folder, Name + ".dll"));
+            start.ArgumentList.Add(Path.Combine(folder, name + ".dll"));
         }
 
         return start;
@@ -99,13 +106,13 @@ internal static class NodeProgram
     private static bool StartsWithAny(string name, string[] prefixes) =>
         Array.Exists(prefixes, prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
-    private static string FindFolder()
+    private static string FindFolder(string name)
     {
         string[] folders =
         [
             Path.Combine(PackageFolder, Platform), Path.Combine(PackageFolder, "portable"), AppContext.BaseDirectory,
         ];
-        return Array.Find(folders, static folder => File.Exists(Path.Combine(folder, Name + ".dll")))
+        return Array.Find(folders, folder => File.Exists(Path.Combine(folder, name + ".dll")))
             ?? throw new FileNotFoundException(
                 $"The node's program is not in '{PackageFolder}'. Deploy all files that 'dotnet publish' writes, and "
                 + "do not exclude the build assets of the package TimeMachine.Local.");

@@ -45,7 +45,7 @@ internal sealed class NodeRun : IAsyncDisposable
         var key = directory.Prepare(Warnings.Add);
         var settings = LocalSettings.Create(directory, key, chosen);
 
-        var start = NodeProgram.CreateStart();
+        var start = NodeProgram.CreateStart(purpose);
         NodeProgram.Remove(start, ApplicationVariables, except: MachineVariables);
         Process = NodeProcess.Start(start, purpose, settings, Take);
 

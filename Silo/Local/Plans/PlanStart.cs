@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
+using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Sql;
 
-namespace TimeMachine.Silo.Children;
+namespace TimeMachine.Silo.Plans;
 
 /// <summary>Prepares the plan's file of a local node. It combines that file, its copy on the node's disk, and an
 /// <see cref="OldSqlFile"/>. One of them is enough, so a start can be interrupted at any point.</summary>
@@ -24,7 +26,7 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
 
     /// <summary>Returns whether a full disk has ended <see cref="PrepareAsync"/>.</summary>
     public static bool IsOfFullDisk(Exception error) => PlanRecord.IsDiskFull(error)
-        || (error is IOException { InnerException: { } cause } && SqlDatabase.IsOfDisk(cause));
+        || (error is IOException { InnerException: { } cause } && SqlErrors.IsOfDisk(cause));
 
     /// <summary>No other process may have the node's disk.</summary>
     /// <exception cref="SqlMismatchException">The plan is lost, or a file has a newer format.</exception>
@@ -118,11 +120,11 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         return merged;
     }
 
-    private static string Draw() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(SqlSecrets.SecretBytes));
+    private static string Draw() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(ClusterSecret.SecretBytes));
 
     private Exception Refusal(OldSqlFile sqlFile)
     {
-        if (sqlFile.Error is { } error && SqlDatabase.IsOfDisk(error) && IsDiskFull())
+        if (sqlFile.Error is { } error && SqlErrors.IsOfDisk(error) && IsDiskFull())
         {
             return new IOException(Shortage, error);
         }

@@ -1,4 +1,4 @@
-namespace TimeMachine.Silo.Children;
+namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Replaces the host's default lifetime, which would stop the node at a signal. The
 /// <see cref="ParentProcess"/> decides that.</summary>

@@ -9,7 +9,7 @@ internal sealed class OnlyMember : IClusterMembershipService, ILocalSiloDetails
     public OnlyMember(string name, IPEndPoint address)
     {
         Name = name;
-        SiloAddress = SiloAddress.New(address, gen: 1);
+        SiloAddress = new SiloAddress(address, Generation: 1);
         var self = new ClusterMember(SiloAddress, SiloStatus.Active, name);
         CurrentSnapshot = new ClusterMembershipSnapshot(
             ImmutableDictionary<SiloAddress, ClusterMember>.Empty.Add(SiloAddress, self), new MembershipVersion(1));
@@ -21,18 +21,5 @@ internal sealed class OnlyMember : IClusterMembershipService, ILocalSiloDetails
 
     public ClusterMembershipSnapshot CurrentSnapshot { get; }
 
-    IAsyncEnumerable<ClusterMembershipSnapshot> IClusterMembershipService.MembershipUpdates => throw Unsupported();
-
-    string ILocalSiloDetails.ClusterId => throw Unsupported();
-
-    string ILocalSiloDetails.DnsHostName => throw Unsupported();
-
-    SiloAddress ILocalSiloDetails.GatewayAddress => throw Unsupported();
-
-    public ValueTask Refresh(MembershipVersion minimumVersion, CancellationToken cancellationToken) =>
-        ValueTask.CompletedTask;
-
-    Task<bool> IClusterMembershipService.TryKill(SiloAddress siloAddress) => throw Unsupported();
-
-    private static NotSupportedException Unsupported() => new("The node has no silo.");
+    public ValueTask Refresh() => ValueTask.CompletedTask;
 }

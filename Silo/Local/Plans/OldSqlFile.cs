@@ -1,10 +1,11 @@
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging;
 using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Links;
 using TimeMachine.Silo.Sql;
 using TimeMachine.Storage.Files;
 
-namespace TimeMachine.Silo.Children;
+namespace TimeMachine.Silo.Plans;
 
 /// <summary>The SQLite file that a silo has left in the directory of a local node: one of version 0.5 or older, or that
 /// of <c>tm dev</c> or Aspire.</summary>
@@ -86,12 +87,12 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
         : error is not (IOException or UnauthorizedAccessException or DllNotFoundException);
 
     private static bool IsSecret(string value) =>
-        Convert.TryFromBase64String(value, new byte[SqlSecrets.SecretBytes], out var byteCount)
-        && byteCount == SqlSecrets.SecretBytes;
+        Convert.TryFromBase64String(value, new byte[ClusterSecret.SecretBytes], out var byteCount)
+        && byteCount == ClusterSecret.SecretBytes;
 
     private static async Task<bool> HasRowAsync(SqliteConnection file, string query, CancellationToken cancellation)
     {
-        await using var command = SqlSchema.Command(file, transaction: null, query);
+        await using var command = SqlCommands.Create(file, transaction: null, query);
         return await command.ExecuteScalarAsync(cancellation) is not null;
     }
 

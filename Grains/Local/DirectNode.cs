@@ -19,12 +19,11 @@ public static class DirectNode
     {
         ArgumentNullException.ThrowIfNull(options);
         var member = new OnlyMember(options.Node.Name, address);
-        TimeMachineSiloExtensions.AddServices(services, options);
+        NodeServices.AddTo(services, options);
         DirectGrains.AddTo(services)
             .AddSingleton<IClusterMembershipService>(member)
             .AddSingleton<ILocalSiloDetails>(member)
-            .AddSingleton(CreatePlan)
-            .AddSingleton(static _ => HistorySerializer.Create());
+            .AddSingleton(CreatePlan);
 
         IPlanGrain CreatePlan(IServiceProvider provider)
         {

@@ -2,8 +2,8 @@ using System.Net;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Direct;
 using TimeMachine.Grains.Offline;
-using TimeMachine.Silo.Children;
 using TimeMachine.Silo.Configuration;
+using TimeMachine.Silo.Plans;
 
 namespace TimeMachine.Silo.Hosting;
 

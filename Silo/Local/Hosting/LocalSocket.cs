@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using TimeMachine.Silo.Configuration;
 
-namespace TimeMachine.Silo.Children;
+namespace TimeMachine.Silo.Hosting;
 
 /// <summary>Lets a local node on Linux serve its REST interface on a Unix socket beside its data directory. Another
 /// container on the same volume has its own loopback, and cannot reach the port.</summary>

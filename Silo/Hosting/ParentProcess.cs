@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using TimeMachine.Grains.Cluster;
 
-namespace TimeMachine.Silo.Children;
+namespace TimeMachine.Silo.Hosting;
 
 /// <summary>The application or <c>tm</c> that has started this node, and holds the pipe of its standard input. The
 /// byte <c>s</c> in that pipe lets the schedules run, and any other one stops the node gracefully. The pipe closes

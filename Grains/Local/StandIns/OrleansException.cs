@@ -1,0 +1,4 @@
+namespace Orleans.Runtime;
+
+/// <summary>Nothing throws it without a silo.</summary>
+public sealed class OrleansException : Exception;
