@@ -14,6 +14,10 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
 {
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
+    /// <summary>A worker renews its leases at least every 5 s. A process that has run for twice as long without a
+    /// request holds none, and advances its time in steps of this length.</summary>
+    private static readonly TimeSpan IdleStep = TimeSpan.FromSeconds(10);
+
     /// <summary>Keeps the files that could not be deleted locked until the process ends.</summary>
     private static readonly ConcurrentBag<FileStream> Undeleted = [];
 
@@ -24,11 +28,13 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
     private FileStream? _file;
     private ITimer? _timer;
     private DateTime _runTime;
+    private DateTime _namedAt;
+    private TimeSpan _step = Step;
     private bool _isOver;
 
     private string FullPath => Path.Combine(directory.FullPath, NodeFolder.FirstNode, "workers", _name);
 
-    /// <summary>Returns the file's name, and creates the file at the first call.</summary>
+    /// <summary>Returns the file's name for a request, and creates the file at the first call.</summary>
     /// <returns>Null if the file proves nothing. Leases then work as with a cluster.</returns>
     public string? Open()
     {
@@ -39,6 +45,8 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
                 Try(Create);
             }
 
+            _namedAt = _runTime;
+            UseStep(Step);
             return _isOver ? null : _name;
         }
     }
@@ -84,9 +92,19 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
         {
             if (_file is { } file)
             {
-                _runTime += Step;
+                _runTime += _step;
+                UseStep(_runTime - _namedAt >= IdleStep ? IdleStep : Step);
                 Try(() => File.SetLastWriteTimeUtc(file.SafeFileHandle, _runTime));
             }
+        }
+    }
+
+    private void UseStep(TimeSpan step)
+    {
+        if (step != _step && !_isOver)
+        {
+            _step = step;
+            _timer?.Change(step, step);
         }
     }
 
