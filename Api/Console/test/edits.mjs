@@ -276,6 +276,7 @@ scenario("An edit or a delete is refused if somebody else has made a change mean
     await show(page, name, { db: "vied", collection: "orders", id });
     await button(page, action).click();
     if (name === "job") await field(page, "Data (meta)").fill("7");
+    if (name === "route" && action === "Edit") await field(page, "Timeout").fill("7s");
     await cluster.send(...change);
     await assertRefused(page, action === "Edit" ? "Save" : action, /Somebody else has made a change/);
   }

@@ -266,6 +266,15 @@ visit("Forms accept ordinary spellings, and what the console prints", "spelled",
     { trigger_time: at, tags: { a: "1", b: "2" }, lane: { gap_ms: hour } });
 });
 
+visit("The refusal of a wrong key names no header", "unknown", async (page) => {
+  await button(page, "Sign out").click();
+
+  await page.getByLabel("API key").fill("a-key-that-does-not-exist");
+  await page.keyboard.press("Enter");
+
+  assert.doesNotMatch(await page.getByRole("alert").textContent(), /header|Bearer/);
+});
+
 visit("A key can have several databases", "keyed", async (page, db) => {
   await show(page, "keys", { db });
   await button(page, "New key").click();
