@@ -26,7 +26,7 @@ internal sealed class WithoutReadAttribute(string schema, string fields) : Attri
         using (var writer = new Utf8JsonWriter(reduced))
         {
             writer.WriteStartObject();
-            foreach (var field in JsonSerializer.SerializeToElement(body, options.For<T>()).EnumerateObject())
+            foreach (var field in JsonSerializer.SerializeToElement(body, options.GetTypeInfo<T>()).EnumerateObject())
             {
                 if (Fields.Contains(field.Name))
                 {

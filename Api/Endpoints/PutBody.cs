@@ -3,7 +3,6 @@ using TimeMachine.Api.Endpoints.Databases;
 using TimeMachine.Api.Endpoints.Jobs;
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Endpoints;
 
@@ -93,8 +92,8 @@ public sealed class PutBody
 
         // A request accepts a response, and drops its read-only fields. So the costly forecast is skipped.
         var shown = new RouteResponse(RouteDefaults.Apply(database: "", spec), hasForecast: false);
-        var json = JsonSerializer.SerializeToUtf8Bytes(shown, ApiJson.Strict.For<RouteResponse>());
-        var predicted = JsonSerializer.Deserialize(json, ApiJson.Strict.For<RoutePatchRequest>())!;
+        var json = JsonSerializer.SerializeToUtf8Bytes(shown, ApiJson.Strict.GetTypeInfo<RouteResponse>());
+        var predicted = JsonSerializer.Deserialize(json, ApiJson.Strict.GetTypeInfo<RoutePatchRequest>())!;
 
         // These two get no default: the id is in the path, and a PUT without a pause keeps the stored one.
         predicted.Id = route.Id;

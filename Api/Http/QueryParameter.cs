@@ -11,7 +11,7 @@ namespace TimeMachine.Api.Http;
 internal sealed record QueryParameter(string Name, Type Type, Attribute[] Attributes)
 {
     /// <summary>Returns the query parameters that one parameter of a handler stands for. There may be none.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The types of a node are not trimmed.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Reflected.xml keeps these types.")]
     public static IEnumerable<QueryParameter> AllOf(ParameterInfo parameter) =>
         parameter.IsDefined(typeof(AsParametersAttribute))
             ? parameter.ParameterType.GetProperties()

@@ -1,5 +1,4 @@
 using TimeMachine.Api.Connections;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Http;
 
@@ -43,7 +42,7 @@ internal sealed class ResponseBody(ResponseBudget budget, ResponseOwner owner) :
         var format = new JsonWriterOptions { Encoder = options.Encoder, SkipValidation = true };
         using (var writer = new Utf8JsonWriter(_json, format))
         {
-            JsonSerializer.Serialize(writer, body, options.For<T>());
+            JsonSerializer.Serialize(writer, body, options.GetTypeInfo<T>());
         }
 
         var request = response.HttpContext.Request;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Http;
 
@@ -15,7 +14,7 @@ internal static class ResponseWriting
     public static void WriteJson<T>(
         this HttpResponse response, int status, T body, JsonSerializerOptions options, string mediaType)
     {
-        var json = JsonSerializer.SerializeToUtf8Bytes(body, options.For<T>());
+        var json = JsonSerializer.SerializeToUtf8Bytes(body, options.GetTypeInfo<T>());
         response.WriteHead(status, json.Length, mediaType);
         if (!response.HttpContext.Request.IsHead())
         {

@@ -6,15 +6,16 @@ namespace TimeMachine.Api.Json;
 
 /// <summary>The request ignores the fields that only a response has, so that the response can be sent back.</summary>
 [AttributeUsage(AttributeTargets.Class)]
-internal sealed class AcceptsResponseAttribute(Type response) : Attribute
+internal sealed class AcceptsResponseAttribute(
+    [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] Type response) : Attribute
 {
-    public Type Response => response;
+    [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)]
+    public Type Response { get; } = response;
 
     /// <summary>Supplies the attributes of each ignored field, which hide it from errors and from OpenAPI.</summary>
     [Browsable(false)]
     public static RawJson Ignored => default;
 
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The types of a node are not trimmed.")]
     public static void AddIgnoredFields(JsonTypeInfo request)
     {
         var shown = request.Type.GetCustomAttribute<AcceptsResponseAttribute>()?.Response.GetProperties() ?? [];

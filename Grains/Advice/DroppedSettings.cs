@@ -125,8 +125,9 @@ internal static class DroppedSettings
             ? OfList("These networks are no longer allowed", "allow_networks", allowed.Except(kept))
             : null;
 
-    [UnconditionalSuppressMessage("Trimming", "IL2090", Justification = "The types of a node are not trimmed.")]
-    private static IEnumerable<PropertyInfo> FindReset<T>(T old, T next, T blank) => typeof(T).GetProperties()
+    private static IEnumerable<PropertyInfo> FindReset<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] T>(
+        T old, T next, T blank) => typeof(T).GetProperties()
         .Where(property => !IsSame(property.GetValue(old), property.GetValue(blank)))
         .Where(property => IsSame(property.GetValue(next), property.GetValue(blank)));
 

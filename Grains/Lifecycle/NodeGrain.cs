@@ -6,7 +6,6 @@ using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Metrics;
-using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.Vnodes;
 
 namespace TimeMachine.Grains.Lifecycle;

@@ -77,8 +77,7 @@ internal sealed class SchedulePatch(ScheduleSpec values, ScheduleFields fields)
     };
 
     /// <summary>Sets the patched properties in a copy that was just made. A flag has its property's name.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2090", Justification = "The types of a node are not trimmed.")]
-    private T Fill<T>(T copy, T given)
+    private T Fill<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] T>(T copy, T given)
         where T : class
     {
         foreach (var property in typeof(T).GetProperties())

@@ -1,7 +1,6 @@
 using Orleans.Concurrency;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Links;
-using TimeMachine.Grains.Placement;
 
 namespace TimeMachine.Grains.RaftLog;
 

@@ -25,7 +25,7 @@ internal sealed class SettingsBinder(List<string> problems)
         }
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "The types of a node are not trimmed.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Reflected.xml keeps these types.")]
     public static IEnumerable<PropertyInfo> PropertiesOf(Type type) =>
         type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property => property.CanRead);
 
@@ -83,7 +83,7 @@ internal sealed class SettingsBinder(List<string> problems)
         Bind(child, section);
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "The types of a node are not trimmed.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "Reflected.xml keeps these types.")]
     private void BindList(IConfigurationSection child, IList list, Type itemType)
     {
         if (!string.IsNullOrEmpty(child.Value))

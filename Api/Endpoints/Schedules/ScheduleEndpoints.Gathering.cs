@@ -79,7 +79,8 @@ internal sealed partial class ScheduleEndpoints
         }
 
         var json = mayRead
-            ? new RawJson(JsonSerializer.SerializeToUtf8Bytes(result.Body, ApiJson.Strict.For<ScheduleResponse>()))
+            ? new RawJson(JsonSerializer.SerializeToUtf8Bytes(
+                result.Body, ApiJson.Strict.GetTypeInfo<ScheduleResponse>()))
             : Written.Reduce(result.Body, ApiJson.Strict);
 
         // A meta is returned byte for byte, and a result must be one line.

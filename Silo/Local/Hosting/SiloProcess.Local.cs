@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Lifecycle;
 
@@ -13,6 +14,7 @@ internal sealed partial class SiloProcess
     private partial ProcessSteps CreateProcess(CancellationTokenSource stop, Action<NodeStartProblem> endWith) =>
         new LocalSteps(settings, stop, endWith, logger, time);
 
+    [SuppressMessage("Performance", "CA1822", Justification = "The method of a silo uses the instance.")]
     private partial Task OpenAsync(ProcessSteps process, StepRunner runner, CancellationToken stop) =>
         runner.OpenAsync(stop);
 

@@ -1,5 +1,3 @@
-using TimeMachine.Api.Json;
-
 namespace TimeMachine.Api.Endpoints.Declarations;
 
 /// <summary>The fields of a JSON object, each as its exact text. So a meta stays the same byte for byte.</summary>
@@ -27,7 +25,7 @@ internal sealed class JsonFields : Dictionary<string, string>
             .Select(static field => KeyValuePair.Create(field.Name, field.Value.GetRawText())));
     }
 
-    public static string JsonOf(string text) => JsonSerializer.Serialize(text, ApiJson.Strict.For<string>());
+    public static string JsonOf(string text) => JsonSerializer.Serialize(text, ApiJson.Strict.GetTypeInfo<string>());
 
     /// <summary>Returns a hash that is the same for equal values of a request and of a response.</summary>
     public string HashOfField(string name) => this.GetValueOrDefault(name, Null) switch

@@ -1,6 +1,5 @@
 using TimeMachine.Api.Endpoints.Routes;
 using TimeMachine.Api.Endpoints.Schedules;
-using TimeMachine.Api.Json;
 using Route = TimeMachine.Grains.Interfaces.Route;
 
 namespace TimeMachine.Api.Endpoints.Declarations;
@@ -37,5 +36,5 @@ internal sealed record StoredState(long Version, JsonFields Fields)
         new(schedule.Version, FieldsOf(new ScheduleResponse(new("", ""), schedule))) { Schedule = schedule };
 
     private static JsonFields FieldsOf<T>(T response) =>
-        JsonFields.Parse(JsonSerializer.SerializeToUtf8Bytes(response, ApiJson.Strict.For<T>()));
+        JsonFields.Parse(JsonSerializer.SerializeToUtf8Bytes(response, ApiJson.Strict.GetTypeInfo<T>()));
 }
