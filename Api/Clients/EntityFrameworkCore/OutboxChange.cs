@@ -4,20 +4,51 @@ namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Makes the change of one entry in the cluster, by the rules 2 and 3 of <see cref="OutboxSender"/>.</summary>
 /// <param name="entry">The entry, as it was before this try.</param>
-/// <param name="row">Selects the entry, as long as no other relay has deleted it.</param>
+/// <param name="database">Has the entry, as long as no other relay has deleted it.</param>
 /// <param name="tenants">Gives the entry's job its id.</param>
 /// <param name="cluster">Finds that job.</param>
 /// <param name="log">Gets the cancels that have no effect.</param>
 internal sealed class OutboxChange(
-    OutboxEntry entry, IQueryable<OutboxEntry> row, TenantRules tenants, OutboxJobs cluster, ILogger log)
+    OutboxEntry entry, OutboxDatabase database, TenantRules tenants, OutboxJobs cluster, ILogger log)
 {
     private const string JobExists = "E003";
 
     private ChangeOptions Traced => new() { TraceParent = entry.TraceParent };
 
+    /// <param name="turns">Limits the entries that need more than a create, which is gathered.</param>
+    /// <param name="token">Ends the flush.</param>
     /// <returns>Null if the change was made; otherwise why it cannot be made now.</returns>
     /// <exception cref="TimeMachineException">A request has failed.</exception>
-    public async Task<string?> TryMakeAsync(CancellationToken token)
+    public async Task<string?> TryMakeAsync(SemaphoreSlim turns, CancellationToken token)
+    {
+        if (entry.Meta is null || !tenants.IsFinal(entry.JobId)
+            || cluster.FormerCollectionsOf(entry.Collection).Count > 0)
+        {
+            return await InTurnAsync(turns, () => TryFindAndChangeAsync(token), token).ConfigureAwait(false);
+        }
+
+        var jobs = cluster.Of(entry.Collection);
+        return await TryCreateAsync(jobs, entry.JobId, token).ConfigureAwait(false) is { } other
+            ? await InTurnAsync(turns, () => TryReplaceAsync(jobs, entry.JobId, other, token), token)
+                .ConfigureAwait(false)
+            : null;
+    }
+
+    private static async Task<string?> InTurnAsync(
+        SemaphoreSlim turns, Func<Task<string?>> work, CancellationToken token)
+    {
+        await turns.WaitAsync(token).ConfigureAwait(false);
+        try
+        {
+            return await work().ConfigureAwait(false);
+        }
+        finally
+        {
+            turns.Release();
+        }
+    }
+
+    private async Task<string?> TryFindAndChangeAsync(CancellationToken token)
     {
         var id = await tenants.FindIdAsync(entry, token).ConfigureAwait(false);
         var older = await tenants.FindOlderJobAsync(entry, token).ConfigureAwait(false);
@@ -46,22 +77,29 @@ internal sealed class OutboxChange(
         }
 
         var jobs = await cluster.LocateAsync(entry.Collection, id, token).ConfigureAwait(false);
-        if (await TryCreateAsync(jobs, id, token).ConfigureAwait(false) is { } other
-            && await row.AnyAsync(token).ConfigureAwait(false))
-        {
-            if (cluster.TypeOf(entry) is { } type
-                && await type.Accept(new RecipientCheck(jobs, JobOf(id), token)).ConfigureAwait(false) is { } conflict)
-            {
-                return conflict;
-            }
+        return await TryCreateAsync(jobs, id, token).ConfigureAwait(false) is { } other
+            ? await TryReplaceAsync(jobs, id, other, token).ConfigureAwait(false)
+            : null;
+    }
 
-            // A debounce stores the job as the successor of one that is running.
-            var unchanged = Traced with { IfVersion = other.Version!.Value };
-            await (other.State == JobState.Running
-                ? jobs.DebounceAsync(JobOf(id), waitMax: null, unchanged, token)
-                : jobs.PutAsync(JobOf(id), unchanged, token)).ConfigureAwait(false);
+    private async Task<string?> TryReplaceAsync(JobsClient jobs, string id, ErrorDetails other, CancellationToken token)
+    {
+        if (!await database.HasEntryAsync(entry.Id, token).ConfigureAwait(false))
+        {
+            return null;
         }
 
+        if (cluster.TypeOf(entry) is { } type
+            && await type.Accept(new RecipientCheck(jobs, JobOf(id), token)).ConfigureAwait(false) is { } conflict)
+        {
+            return conflict;
+        }
+
+        // A debounce stores the job as the successor of one that is running.
+        var unchanged = Traced with { IfVersion = other.Version!.Value };
+        await (other.State == JobState.Running
+            ? jobs.DebounceAsync(JobOf(id), waitMax: null, unchanged, token)
+            : jobs.PutAsync(JobOf(id), unchanged, token)).ConfigureAwait(false);
         return null;
     }
 
@@ -115,7 +153,7 @@ internal sealed class OutboxChange(
         }
 
         var job = id is null ? null : await cluster.FindAsync(entry.Collection, id, token).ConfigureAwait(false);
-        if (!await row.AnyAsync(token).ConfigureAwait(false))
+        if (!await database.HasEntryAsync(entry.Id, token).ConfigureAwait(false))
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace TimeMachine.EntityFrameworkCore;
@@ -5,6 +6,8 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <summary>The outbox of one tenant, or the one that a context has without a tenant.</summary>
 internal sealed class OutboxDatabase(IServiceScopeFactory scopes, ContextSource source)
 {
+    private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(1);
+
     /// <summary>The sentence with which a failure is reported.</summary>
     public required string FailureText { get; init; }
 
@@ -19,6 +22,19 @@ internal sealed class OutboxDatabase(IServiceScopeFactory scopes, ContextSource 
 
     /// <summary>Whether the application no longer lists the tenant.</summary>
     public bool IsRemoved { get; set; }
+
+    /// <summary>Ends the current or the next <see cref="PauseAsync"/>.</summary>
+    public void Wake() => _wakes.Writer.TryWrite(true);
+
+    /// <summary>Waits for a time, or until this process has committed an entry.</summary>
+    public async Task PauseAsync(TimeSpan length, CancellationToken token)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
+        end.CancelAfter(length > TimeSpan.Zero ? length : TimeSpan.Zero);
+        Task woken = _wakes.Reader.ReadAsync(end.Token).AsTask();
+        await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+    }
 
     /// <summary>Runs one step with a new scope and context.</summary>
     public async Task<T> UseAsync<T>(Func<OutboxTable, Task<T>> step)

@@ -42,6 +42,16 @@ internal sealed class OutboxDatabases<TContext> : IOutboxDatabases
 
     public bool IsListed(string tenant) => _byTenant.ContainsKey(tenant);
 
+    public void Wake(OutboxAddress address)
+    {
+        // If tenants share a table, each commit would make all of them read it.
+        var readers = All.Where(database => database.Address == address || (!HasTenants && database.Address is null));
+        if (readers.Take(2).ToList() is [var only])
+        {
+            only.Wake();
+        }
+    }
+
     public async Task ListAsync(CancellationToken token)
     {
         if (_tenants is null)
@@ -128,6 +138,9 @@ internal interface IOutboxDatabases
     public bool HasList { get; }
 
     public bool IsListed(string tenant);
+
+    /// <summary>Ends the pause of the relay that reads a table.</summary>
+    public void Wake(OutboxAddress address);
 
     /// <summary>Asks the application for its tenants.</summary>
     public Task ListAsync(CancellationToken token);

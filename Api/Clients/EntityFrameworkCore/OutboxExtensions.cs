@@ -12,8 +12,8 @@ public static class OutboxExtensions
     /// <summary>Registers <see cref="JobOutbox{TContext}"/>, <see cref="JobOutboxFactory"/>, and a background service
     /// that sends the entries to the cluster. Any number of the application's processes may run it.</summary>
     /// <param name="builder">The result of <c>AddTimeMachine</c>.</param>
-    /// <param name="pollEvery">The pause when the outbox is empty: 1 s by default. With
-    /// <see cref="Timeout.InfiniteTimeSpan"/>, entries are sent only by <see cref="OutboxRelay{TContext}.FlushAsync"/>.
+    /// <param name="pollEvery">The pause when the outbox is empty: 1 s by default. A commit in this process ends it.
+    /// With <see cref="Timeout.InfiniteTimeSpan"/>, only <see cref="OutboxRelay{TContext}.FlushAsync"/> sends entries.
     /// Otherwise a test server sends them while it advances its clock.</param>
     public static TimeMachineBuilder AddOutbox<TContext>(this TimeMachineBuilder builder, TimeSpan? pollEvery = null)
         where TContext : DbContext

@@ -7,6 +7,14 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <param name="types">Null in a program that only relays.</param>
 internal sealed class OutboxJobs(TimeMachineClient client, JobTypes? types)
 {
+    public bool Gathers => client.Connection.Gatherer is not null;
+
+    /// <summary>Begins the work of each entry. The creates with which it begins share their requests.</summary>
+    public List<T> BeginTogether<T>(List<OutboxEntry> entries, Converter<OutboxEntry, T> begin) =>
+        entries.Count > 1 && client.Connection.Gatherer is { } gatherer
+            ? gatherer.BeginTogether(() => entries.ConvertAll(begin))
+            : entries.ConvertAll(begin);
+
     public JobsClient Of(string collection) => client.Jobs(collection).ByFullId;
 
     public JobType? TypeOf(OutboxEntry entry) => types?.Find(entry.Collection, entry.JobId);
@@ -56,6 +64,6 @@ internal sealed class OutboxJobs(TimeMachineClient client, JobTypes? types)
         }
     }
 
-    private IReadOnlyList<string> FormerCollectionsOf(string collection) =>
+    public IReadOnlyList<string> FormerCollectionsOf(string collection) =>
         types?.All.FirstOrDefault(type => type.Collection == collection)?.FormerCollections ?? [];
 }

@@ -32,9 +32,6 @@ internal sealed class OutboxOrder(OutboxTable table, TenantIds ids)
     public Task<List<EntryPlace>> FindFirstAsync(IEnumerable<EntryPlace> places, CancellationToken token) =>
         FindEndsAsync(places, fromLast: false, token);
 
-    public async Task<bool> IsFirstAsync(OutboxEntry entry, CancellationToken token) =>
-        await FindFirstAsync([PlaceOf(entry)], token).ConfigureAwait(false) is [var first] && first.Id == entry.Id;
-
     /// <summary>Returns those of some entries that a later change of their job follows.</summary>
     public async Task<List<EntryPlace>> FindReplacedAsync(List<EntryPlace> places, CancellationToken token)
     {

@@ -36,9 +36,9 @@ public sealed class OutboxRelay<TContext>(
         var cluster = new OutboxJobs(client, FindSingleton<JobTypes>());
         var isShared = await new SharedTables(database, log).IsSharedAsync(token).ConfigureAwait(false);
         var tenants = new TenantRules(database, isShared, cluster);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = entriesAtOnce, CancellationToken = token };
-        return await new OutboxSender(database, tenants, cluster, time, log).SendReadyAsync(lastId, options)
-            .ConfigureAwait(false);
+        var pageEntriesMax = cluster.Gathers ? entriesAtOnce : Math.Min(entriesAtOnce, OutboxPage.SinglesMax);
+        return await new OutboxSender(database, tenants, cluster, time, log)
+            .SendReadyAsync(lastId, pageEntriesMax, token).ConfigureAwait(false);
     }
 
     /// <summary>Returns the time until the next waiting entry is ready; null if no entry waits.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
@@ -18,28 +17,29 @@ namespace TimeMachine.EntityFrameworkCore;
 internal sealed class OutboxSender(
     OutboxDatabase database, TenantRules tenants, OutboxJobs cluster, TimeProvider time, ILogger log)
 {
-    public const int EntriesAtOnce = 16;
-    private const string RouteNotFound = "E010";
+    public const int EntriesAtOnce = 256;
     private const int DropsAtOnce = 256;
-    private const long LeaseMs = 60_000;
-    private const long BackoffMaxMs = 60_000;
+
+    /// <summary>Larger jobs may not fit into a gathering, so few of them are sent at once.</summary>
+    private const int SmallCharsMax = 4 * 1024;
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <param name="lastId">Newer entries are ignored. Otherwise a flush would never end under load, and failed entries
     /// would never be read again.</param>
-    /// <param name="options">How many entries are sent at once, and the token that ends the flush.</param>
+    /// <param name="pageEntriesMax">How many entries are sent at once.</param>
+    /// <param name="token">Ends the flush.</param>
     /// <returns>The number of entries that were sent.</returns>
-    public async Task<int> SendReadyAsync(long lastId, ParallelOptions options)
+    public async Task<int> SendReadyAsync(long lastId, int pageEntriesMax, CancellationToken token)
     {
         var totalCount = 0;
         while (true)
         {
             // An entry may wait for a later one of its lane that is due earlier. It is then sent in the next pass.
-            var pass = await PassAsync(lastId, options).ConfigureAwait(false);
+            var pass = await PassAsync(lastId, pageEntriesMax, token).ConfigureAwait(false);
             totalCount += pass.SentCount;
             var hasMore = pass is { SentCount: > 0, HasSkipped: true };
-            if (!hasMore && !await TryDropAsync(pass.ReplacedIds, options.CancellationToken).ConfigureAwait(false))
+            if (!hasMore && !await TryDropAsync(pass.ReplacedIds, token).ConfigureAwait(false))
             {
                 return totalCount;
             }
@@ -47,14 +47,14 @@ internal sealed class OutboxSender(
     }
 
     /// <summary>Reads the table once from its start, and sends the entries that may be sent.</summary>
-    private async Task<Pass> PassAsync(long lastId, ParallelOptions options)
+    private async Task<Pass> PassAsync(long lastId, int pageEntriesMax, CancellationToken token)
     {
         var pass = new Pass();
         var afterId = 0L;
-        while (await database.UseAsync(table => PlanAsync(table, afterId, lastId, options.CancellationToken))
-            .ConfigureAwait(false) is { } plan)
+        while (await database.UseAsync(table => PlanAsync(table, afterId, lastId, token)).ConfigureAwait(false)
+            is { } plan)
         {
-            var sentIds = await SendAsync(plan, options).ConfigureAwait(false);
+            var sentIds = await SendAsync(plan, pageEntriesMax, token).ConfigureAwait(false);
             pass.SentCount += sentIds.Count;
             pass.HasSkipped |= plan.Ready.Any(place => place.HasLane && !sentIds.Contains(place.Id));
             pass.ReplacedIds.ExceptWith(sentIds);
@@ -93,24 +93,42 @@ internal sealed class OutboxSender(
     }
 
     /// <summary>Sends each sequence up to its first entry that fails, or that is not ready.</summary>
-    private async Task<HashSet<long>> SendAsync(Plan plan, ParallelOptions options)
+    /// <remarks>A round has only one entry of each lane. The cluster accepts or refuses each job of a request by
+    /// itself, so a second one could pass the first.</remarks>
+    private async Task<HashSet<long>> SendAsync(Plan plan, int pageEntriesMax, CancellationToken token)
     {
+        var page = new OutboxPage(database, tenants, cluster, time, log);
         var firstIds = plan.Ready.Select(static place => place.Id).ToHashSet();
-        var sentIds = new ConcurrentBag<long>();
-        await Parallel.ForEachAsync(plan.Sequences, options, async (sequence, token) =>
+        var sentIds = new HashSet<long>();
+        var open = plan.Sequences.FindAll(static sequence => sequence.Count > 0);
+        for (var round = 0; open.Count > 0; round++)
         {
-            foreach (var id in sequence)
+            foreach (var chunk in open.ConvertAll(sequence => sequence[round]).Chunk(pageEntriesMax))
             {
-                if (!await database.UseAsync(table => TrySendAsync(table, id, firstIds.Contains(id), token))
-                    .ConfigureAwait(false))
+                foreach (var ids in await SplitBySizeAsync([.. chunk], token).ConfigureAwait(false))
                 {
-                    return;
+                    sentIds.UnionWith(await page.SendAsync(ids, firstIds, token).ConfigureAwait(false));
                 }
-
-                sentIds.Add(id);
             }
-        }).ConfigureAwait(false);
-        return [.. sentIds];
+
+            open.RemoveAll(sequence => sequence.Count == round + 1 || !sentIds.Contains(sequence[round]));
+        }
+
+        return sentIds;
+    }
+
+    /// <summary>A page is held in memory, and an entry may have 256 KiB.</summary>
+    private async Task<List<List<long>>> SplitBySizeAsync(List<long> ids, CancellationToken token)
+    {
+        if (ids.Count <= OutboxPage.SinglesMax)
+        {
+            return [ids];
+        }
+
+        var largeIds = await database.UseAsync(table => table.Entries
+            .Where(entry => ids.Contains(entry.Id) && entry.Meta!.Length > SmallCharsMax)
+            .Select(static entry => entry.Id).ToListAsync(token)).ConfigureAwait(false);
+        return [[.. ids.Except(largeIds)], .. largeIds.Chunk(OutboxPage.SinglesMax).Select(Enumerable.ToList)];
     }
 
     /// <summary>Deletes replaced entries that wait for their lane, unless a relay has taken them meanwhile.</summary>
@@ -119,108 +137,12 @@ internal sealed class OutboxSender(
             .Where(entry => entry.TryCount == 0 && ids.Contains(entry.Id))
             .ExecuteDeleteAsync(token)).ConfigureAwait(false) > 0;
 
-    private async Task<bool> TrySendAsync(OutboxTable table, long id, bool isFirstOfJob, CancellationToken token)
-    {
-        var order = new OutboxOrder(table, tenants.Ids);
-        var row = table.Entries.Where(other => other.Id == id);
-        var nowMs = NowMs;
-        var stored = await row.SingleOrDefaultAsync(other => other.NextTryAtMs <= nowMs, token).ConfigureAwait(false);
-        if (stored is null || !(isFirstOfJob || await order.IsFirstAsync(stored, token).ConfigureAwait(false))
-            || await TryLeaseAsync(table, stored, token).ConfigureAwait(false) is not { } entry)
-        {
-            return false;
-        }
-
-        if (await TryChangeAsync(entry, row, token).ConfigureAwait(false) is { } failure)
-        {
-            // A schedule that is refused must not block the cancel or the correction that follows it.
-            var place = order.PlaceOf(entry);
-            if (!failure.IsRefusal || entry.Meta is null
-                || await order.FindReplacedAsync([place], token).ConfigureAwait(false) is [])
-            {
-                await KeepAsync(table, entry, failure, token).ConfigureAwait(false);
-                return false;
-            }
-
-            OutboxLog.Dropped(log, entry.Collection, place.Job.Id, failure.Reason);
-        }
-
-        await row.ExecuteDeleteAsync(token).ConfigureAwait(false);
-        return true;
-    }
-
-    /// <summary>The lease only saves work. The rules above hold without it.</summary>
-    /// <returns>The entry with the tags that it has from now on; null if another relay has taken it.</returns>
-    private async Task<OutboxEntry?> TryLeaseAsync(OutboxTable table, OutboxEntry entry, CancellationToken token)
-    {
-        var tagged = entry.WithTags(tenants.TagsOf(entry));
-        var leased = OutboxColumns.Fits(table.Model, nameof(OutboxEntry.Tags), tagged.Tags) ? tagged : entry;
-        var leasedUntilMs = NowMs + LeaseMs;
-        var leasedCount = await table.Entries.Where(other => other.Id == entry.Id && other.TryCount == entry.TryCount)
-            .ExecuteUpdateAsync(
-                set => set.SetProperty(static other => other.TryCount, entry.TryCount + 1)
-                    .SetProperty(static other => other.NextTryAtMs, leasedUntilMs)
-                    .SetProperty(static other => other.Tags, leased.Tags),
-                token).ConfigureAwait(false);
-        return leasedCount == 0 ? null : leased;
-    }
-
-    private async Task<Failure?> TryChangeAsync(OutboxEntry entry, IQueryable<OutboxEntry> row, CancellationToken token)
-    {
-        try
-        {
-            var change = new OutboxChange(entry, row, tenants, cluster, log);
-            return await change.TryMakeAsync(token).ConfigureAwait(false) is { } reason
-                ? new Failure(reason, LogLevel.Error, IsRefusal: tenants.KnowsTenantOf(entry.JobId))
-                : null;
-        }
-        catch (TimeMachineException failure)
-        {
-            var error = failure.Error;
-            return new Failure(
-                failure.Message,
-                error.IsTransient || error.Status is 409 or 412 ? LogLevel.Warning : LogLevel.Error,
-                error is { MayHaveTakenEffect: false } and ({ Status: 400 or 507 } or { Code: RouteNotFound }));
-        }
-    }
-
-    private async Task KeepAsync(OutboxTable table, OutboxEntry entry, Failure failure, CancellationToken token)
-    {
-        var order = new OutboxOrder(table, tenants.Ids);
-        var place = order.PlaceOf(entry);
-        OutboxLog.Kept(log, failure.Level, entry.Collection, place.Job.Id, failure.Reason);
-        var nextMs = NowMs + Math.Min(1_000L << Math.Min(entry.TryCount, 10), BackoffMaxMs);
-        var error = OutboxColumns.FitError(table.Model, failure.Reason);
-        await table.Entries.Where(other => other.Id == entry.Id).ExecuteUpdateAsync(
-            set => set.SetProperty(static other => other.NextTryAtMs, nextMs)
-                .SetProperty(static other => other.LastError, error),
-            token).ConfigureAwait(false);
-        if (place.Lane is not { } lane)
-        {
-            return;
-        }
-
-        // This only saves work: during an outage, each flush would read all entries that wait in the lane.
-        var behind = table.Entries.Where(
-            other => other.TriggerTimeMs >= entry.TriggerTimeMs && other.NextTryAtMs < nextMs);
-        await foreach (var page in order.ReadLanesAsync(behind, [lane], token).ConfigureAwait(false))
-        {
-            var ids = page.ConvertAll(static other => other.Id);
-            await behind.Where(other => ids.Contains(other.Id))
-                .ExecuteUpdateAsync(set => set.SetProperty(static other => other.NextTryAtMs, nextMs), token)
-                .ConfigureAwait(false);
-        }
-    }
-
     /// <summary>What can be done with one read of the table.</summary>
     /// <param name="Ready">The entries that are the first of their jobs.</param>
     /// <param name="Sequences">Lists of ids that are independent of each other.</param>
     /// <param name="ReplacedIds">Entries of lanes that no relay has taken, and that a later change replaces.</param>
     /// <param name="EndId">The last id of the read.</param>
     private sealed record Plan(List<EntryPlace> Ready, List<List<long>> Sequences, List<long> ReplacedIds, long EndId);
-
-    /// <summary>A refusal has had no effect, and another try would be refused too.</summary>
-    private sealed record Failure(string Reason, LogLevel Level, bool IsRefusal);
 
     private sealed class Pass
     {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Flushes the outbox periodically, in real time. With a test server, that server decides when.</summary>
+/// <summary>Flushes the outbox after commits, and periodically in real time. A test server decides by itself.</summary>
 /// <remarks>Each database has its own loop, so one that is slow or down delays no other.</remarks>
 internal sealed class OutboxService<TContext>(
     OutboxRelay<TContext> relay,
@@ -119,17 +119,17 @@ internal sealed class OutboxService<TContext>(
 
     private async Task PollAsync(OutboxDatabase database, TimeSpan delay, CancellationToken token)
     {
-        await Task.Delay(delay, token).ConfigureAwait(false);
-        using var timer = new PeriodicTimer(Pause);
+        await database.PauseAsync(delay, token).ConfigureAwait(false);
         while (!database.IsRemoved)
         {
+            var begun = Stopwatch.GetTimestamp();
             var isFlushed = await TryFlushAsync(database, OutboxSender.EntriesAtOnce, token).ConfigureAwait(false);
             if (!isFlushed && Databases.HasTenants)
             {
                 await Task.Delay(PauseAfterFailure, token).ConfigureAwait(false);
             }
 
-            await timer.WaitForNextTickAsync(token).ConfigureAwait(false);
+            await database.PauseAsync(Pause - Stopwatch.GetElapsedTime(begun), token).ConfigureAwait(false);
         }
 
         await FlushLastAsync(database, token).ConfigureAwait(false);

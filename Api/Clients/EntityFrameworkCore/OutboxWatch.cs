@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Reports the tables in which this process saves entries that no relay reads. Each is logged once.</summary>
+/// <summary>Reports the tables in which this process saves entries that no relay reads. Each is logged once. It also
+/// wakes the relay of a table after a commit.</summary>
 /// <remarks>It refuses nothing, because the relay may run in another process. A save only notes its table: during a
 /// request, a new context may belong to that request's tenant, and so would not show what the relay reads.</remarks>
 internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogger log)
@@ -17,6 +18,7 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
     private static readonly ConditionalWeakTable<JobTypes, OutboxWatch> OfApplications = [];
 
     private readonly ConcurrentDictionary<OutboxAddress, Table> _tables = new();
+    private readonly List<IOutboxDatabases> _polled = [.. relays.Where(static relay => relay.IsPolled)];
 
     /// <summary>An application can create an outbox without <c>AddOutbox</c>, so this need not be a service.</summary>
     public static OutboxWatch Of(JobTypes types, IServiceProvider services) => OfApplications.GetValue(types, _ => new(
@@ -26,6 +28,11 @@ internal sealed class OutboxWatch(IReadOnlyList<IOutboxDatabases> relays, ILogge
     public void OnSaved(DbContext context)
     {
         var address = OutboxAddress.Of(context);
+        if (_polled.Count > 0)
+        {
+            Commits.After(context, () => _polled.ForEach(relay => relay.Wake(address)));
+        }
+
         if (!_tables.TryGetValue(address, out var table))
         {
             if (_tables.Count >= TablesMax)

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -20,7 +19,7 @@ internal sealed class UnnamedEntries(DbContext context)
     /// </summary>
     public void Add(OutboxEntry entry, NewJobOptions options, ILogger log)
     {
-        var transaction = FindTransaction();
+        var transaction = Commits.FindTransaction(context);
         var strategy = ExecutionStrategy.Current;
         var failureCount = strategy is null ? 0 : FailuresOf(strategy).Count;
         var isRepeated = strategy == _try.Strategy && failureCount != _try.FailureCount;
@@ -74,19 +73,6 @@ internal sealed class UnnamedEntries(DbContext context)
     /// <summary>Reads a protected property. Nothing else shows a try that has failed outside a transaction.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_ExceptionsEncountered")]
     private static extern List<Exception> FailuresOf(ExecutionStrategy strategy);
-
-    private object? FindTransaction()
-    {
-        try
-        {
-            return context.Database.CurrentTransaction ?? (object?)Transaction.Current;
-        }
-        catch (InvalidOperationException)
-        {
-            // The ambient scope is complete, but not disposed of yet.
-            return null;
-        }
-    }
 
     private bool IsUnsaved(OutboxEntry entry) => context.Entry(entry).State == EntityState.Added;
 

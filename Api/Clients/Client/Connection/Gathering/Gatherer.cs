@@ -11,6 +11,10 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
     /// <summary>An address that has refused a gathering gets single calls for this time.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
+    /// <summary>The gatherings that this thread fills in <see cref="BeginTogether"/>.</summary>
+    [ThreadStatic]
+    private static (Gatherer Owner, Dictionary<Lane, Gathering?> Lanes) _together;
+
     private readonly Lock _gate = new();
 
     /// <summary>A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs.</summary>
@@ -54,19 +58,40 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
         return (response, error is not null && call.HasTakenEffect ? error with { MayHaveTakenEffect = true } : error);
     }
 
+    /// <summary>Sends the calls that a function begins on this thread in as few requests as possible.</summary>
+    public T BeginTogether<T>(Func<T> begin)
+    {
+        var outer = _together;
+        _together = (this, []);
+        try
+        {
+            return begin();
+        }
+        finally
+        {
+            foreach (var (lane, gathering) in _together.Lanes)
+            {
+                Start(lane, gathering!, holdsLane: false);
+            }
+
+            _together = outer;
+        }
+    }
+
     private bool TryJoin(Lane lane, GatheredCall call, out bool isFirst)
     {
         lock (_gate)
         {
             var isPaused = _pausedAt.TryGetValue((lane.Node, lane.IsOfSchedules), out var since)
                 && clock.GetElapsedTime(since) < Pause;
-            isFirst = !isPaused && _lanes.TryAdd(lane, null);
+            var lanes = _together.Owner == this ? _together.Lanes : _lanes;
+            isFirst = !isPaused && lanes == _lanes && _lanes.TryAdd(lane, null);
             if (isPaused || isFirst)
             {
                 return false;
             }
 
-            var waiting = _lanes[lane];
+            var waiting = lanes.GetValueOrDefault(lane);
             if (waiting?.TryAdd(call) == true)
             {
                 return true;
@@ -78,7 +103,7 @@ internal sealed class Gatherer(RestConnection connection, TimeProvider clock)
                 Start(lane, waiting, holdsLane: false);
             }
 
-            return (_lanes[lane] = new Gathering(connection.Nodes[lane.Node])).TryAdd(call);
+            return (lanes[lane] = new Gathering(connection.Nodes[lane.Node])).TryAdd(call);
         }
     }
 
