@@ -9,12 +9,12 @@ export const lateMs = 5 * second;
 
 const units = Object.entries({ d: day, h: hour, min: minute, s: second, ms: 1 });
 
-/** Returns a measured duration with its two largest units, such as "3 min" or "2 h 5 min". */
+/** Returns a measured duration with at most two units, such as "20 min" or "23 h 5 min". */
 export function duration(ms: number): string {
   if (ms < 0) return `−${duration(-ms)}`;
   if (ms < second) return `${Math.round(ms)} ms`;
   if (ms < minute) return `${Number((ms / second).toFixed(ms < 10 * second ? 1 : 0))} s`;
-  return exactDuration(ms - (ms % (ms < hour ? second : ms < day ? minute : hour)));
+  return exactDuration(ms - (ms % (ms < 10 * minute ? second : ms < day ? minute : hour)));
 }
 
 /** Returns a duration without rounding, such as "1 d 10 h 30 min". Use it for each duration that a user has set. */
