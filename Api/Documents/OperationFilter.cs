@@ -5,6 +5,7 @@ using Microsoft.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Access;
 using TimeMachine.Api.Endpoints;
+using TimeMachine.Api.Endpoints.Bulk;
 using TimeMachine.Api.Endpoints.Workers;
 using TimeMachine.Api.Http;
 
@@ -43,6 +44,11 @@ internal static class OperationFilter
         {
             operation.Parameters.Add(Header(WorkerHeaders.Busy, WorkerHeaders.BusyDescription));
             operation.Parameters.Add(Header(WorkerHeaders.Version, WorkerHeaders.VersionDescription));
+        }
+
+        if (rules.Id == "startOperation")
+        {
+            operation.Parameters.Add(Header(BulkEndpoints.DirectHeader, BulkEndpoints.DirectDescription));
         }
 
         operation.RequestBody = rules.Body is null ? null : BodyOf(rules, rules.Body, context);

@@ -38,4 +38,9 @@ public sealed record BulkSpec
     /// it is the name of the client's key.</summary>
     [Id(6)]
     public string? StartedBy { get; init; }
+
+    /// <summary>True lets a cancel by tags end a few waiting jobs at once. Such an operation is done, has no id, and is
+    /// not stored. Repeat a request without it.</summary>
+    [Id(7)]
+    public bool MayBeDirect { get; init; }
 }

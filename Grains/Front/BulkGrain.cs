@@ -58,19 +58,9 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
                 return new BulkReply { Operation = counted with { Warning = await warnings.OfStartAsync(spec) } };
             }
 
-            // Another operation may start during the count, so the operations are read before and after it.
-            var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
-            if (await RepeatOrRefuseAsync(search, spec, await ReadAllAsync(search)) is { } reply)
-            {
-                return reply;
-            }
-
-            spec = await CountAsync(search, spec, countTime);
-            var warning = await warnings.OfStartAsync(spec);
-            var results = await search.AskAllAsync(ListQuery);
-            var seen = results[0].Operations.Select(static row => row.Start).DefaultIfEmpty().Max();
-            return await RepeatOrRefuseAsync(search, spec, KnownOf(results))
-                ?? WithWarning(await StartAsync(search, spec, seen), warning);
+            return spec is { Action: BulkAction.Cancel, Filter.Tags.IsEmpty: false }
+                ? await CancelTaggedAsync(search, spec, warnings, isDirect: operation.MayBeDirect && spec.Limit == 0)
+                : await StoreAsync(search, spec, warnings);
         });
 
     public Task<BulkReply> GetAsync(string id) => searches.RunAsync(Database, NameRules.Check("id", id), async search =>
@@ -88,6 +78,53 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
 
     public Task<BulkList> ListAsync() => searches.RunAsync(Database, invalid: null, async search =>
         new BulkList { Operations = [.. (await ReadAllAsync(search)).Select(static known => known.Operation)] });
+
+    private async Task<BulkReply> CancelTaggedAsync(
+        VNodeSearch search, OperationSpec spec, BulkWarnings warnings, bool isDirect)
+    {
+        var jobs = new TaggedJobs(search, vnodes, spec);
+        try
+        {
+            if (!await jobs.TryCancelAsync(isDirect))
+            {
+                var reply = WithWarning(await StoreAsync(search, spec, warnings), jobs.Warning);
+                return reply.Error is not null && jobs.HasBegun ? Refusal(ErrorCode.OutcomeUnknown) : reply;
+            }
+        }
+        catch (QueryRefusedException) when (jobs.HasBegun)
+        {
+            return Refusal(ErrorCode.OutcomeUnknown);
+        }
+
+        var done = OperationOf(spec, []) with
+        {
+            Id = null,
+            State = BulkStatus.Done,
+            ExpectedCount = jobs.ChangedCount + jobs.SkippedCount,
+            ChangedCount = jobs.ChangedCount,
+            SkippedCount = jobs.SkippedCount,
+            Warning = jobs.Warning,
+            FinishedAtMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
+        };
+        return new BulkReply { Operation = done };
+    }
+
+    private async Task<BulkReply> StoreAsync(VNodeSearch search, OperationSpec spec, BulkWarnings warnings)
+    {
+        // Another operation may start during the count, so the operations are read before and after it.
+        var countTime = spec.Limit == 0 ? ProgressCountTime : FullCountTime;
+        if (await RepeatOrRefuseAsync(search, spec, await ReadAllAsync(search)) is { } reply)
+        {
+            return reply;
+        }
+
+        spec = await CountAsync(search, spec, countTime);
+        var warning = await warnings.OfStartAsync(spec);
+        var results = await search.AskAllAsync(ListQuery);
+        var seen = results[0].Operations.Select(static row => row.Start).DefaultIfEmpty().Max();
+        return await RepeatOrRefuseAsync(search, spec, KnownOf(results))
+            ?? WithWarning(await StartAsync(search, spec, seen), warning);
+    }
 
     /// <returns>Null if the operation is new, and may start.</returns>
     private async Task<BulkReply?> RepeatOrRefuseAsync(VNodeSearch search, OperationSpec spec, List<Known> all)

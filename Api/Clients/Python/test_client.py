@@ -210,7 +210,7 @@ class ClientTests(unittest.TestCase):
     def test_a_search_continues_after_an_empty_page(self):
         client = self.connect((200, {"jobs": [], "cursor": "next"}), (200, {"jobs": [1], "cursor": None}))
         self.assertEqual(list(client.search({"route": "r"})), [1])
-        self.assertTrue(self.seen[1]["path"].endswith("?route=r&limit=1000&cursor=next"))
+        self.assertTrue(self.seen[1]["path"].endswith("?route=r&limit=250&cursor=next"))
 
     def test_events_report_a_gap_and_no_cursor_skips_an_event(self):
         client = self.connect(
@@ -235,6 +235,11 @@ class ClientTests(unittest.TestCase):
         start = self.connect(CREATED).operations().start
         for search in [{"collection": "c", "route": None}, {"tags": {"customer": None}}]:
             self.assertRaisesRegex(TypeError, "has no value", start, {"action": "delete", "filter": search})
+
+    def test_a_cancel_by_tag_is_direct_until_a_try_may_have_taken_effect(self):
+        client = self.connect(refuses(503, "E017"), (200, {"action": "cancel", "state": "done", "changed": 5}))
+        self.assertEqual(client.cancel_all("customer", "7")["changed"], 5)
+        self.assertEqual([request["headers"]["Time-Machine-Direct"] for request in self.seen], ["true", None])
 
     def test_a_cancel_by_tag_fails_if_its_operation_is_stopped(self):
         client = self.connect((200, {"id": "a", "action": "cancel", "state": "stopped"}))

@@ -111,4 +111,4 @@ class FlowTests(unittest.TestCase):
             "POST /job/default/c/a/give-up",
             "GET /count/default/lanes?limit=3",
             "GET /count/default/forecast?window_ms=2000&step_ms=1000&route=hook",
-            "GET /schedule/default?limit=1000&overdue=true"])
+            "GET /schedule/default?limit=50&overdue=true"])

@@ -5,6 +5,11 @@ namespace TimeMachine.Api.Endpoints.Bulk;
 /// <summary>Starts, shows and stops bulk operations.</summary>
 internal sealed class BulkEndpoints(IGrainFactory grains)
 {
+    public const string DirectHeader = "Time-Machine-Direct";
+
+    public const string DirectDescription = "`true`: a `cancel` by `tags` may end up to 64 waiting jobs at once. Such "
+        + "an operation is `done`, has no `id`, and is not stored. Repeat a request without this header.";
+
     private const string All = "/operation/{db}";
 
     /// <summary>A count with a chosen filter would reveal the ids, tags and times of jobs, one question at a time.
@@ -29,11 +34,13 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     /// overlap with another operation, unless their filters name different collections.
     /// </remarks>
     /// <response code="201">It was started.</response>
-    /// <response code="200">This was a dry run, or a repeat with the same <c>Idempotency-Key</c>.</response>
+    /// <response code="200">This was a dry run, a direct cancel, or a repeat with the same <c>Idempotency-Key</c>.
+    /// </response>
     [Body("""{"action":"redrive","filter":{"route":"swagger-1"},"dry_run":true}""")]
     [Errors(ErrorCodes.TooManyOperations, ErrorCodes.IndexBuilding)]
     [WithoutRead("OperationChange", NoCounts)]
-    private async Task<ApiResult<OperationResponse>> StartAsync(string db, OperationSpecRequest body, ApiCall call)
+    private async Task<ApiResult<OperationResponse>> StartAsync(
+        string db, OperationSpecRequest body, ApiCall call, HttpContext http)
     {
         if (body is { DryRun: true } && !call.MayRead(db))
         {
@@ -46,7 +53,8 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
         }
 
         call.IsAudited = !operation.IsDryRun;
-        operation = operation with { StartedBy = call.Caller.StarterName };
+        var mayBeDirect = http.Request.Headers[DirectHeader] == "true";
+        operation = operation with { StartedBy = call.Caller.StarterName, MayBeDirect = mayBeDirect };
         var reply = await grains.Bulk(db).StartAsync(operation, call.Options);
         call.AuditedId = reply.Operation?.Id;
         return ResultOf(reply);

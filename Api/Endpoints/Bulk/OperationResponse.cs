@@ -3,7 +3,7 @@ namespace TimeMachine.Api.Endpoints.Bulk;
 /// <summary>A bulk operation and its progress.</summary>
 internal readonly struct OperationResponse(BulkOperation operation)
 {
-    /// <summary>The id of the operation. Absent in a dry run.</summary>
+    /// <summary>The id of the operation. Absent in a dry run, and after a direct cancel.</summary>
     /// <example>5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f</example>
     public string? Id => operation.Id;
 
@@ -39,7 +39,7 @@ internal readonly struct OperationResponse(BulkOperation operation)
     /// delivered or replaced meanwhile, or their route no longer exists.</summary>
     public long Skipped => operation.SkippedCount;
 
-    /// <summary>Why it has skipped jobs that you probably meant. Usually absent.</summary>
+    /// <summary>Why it may not have the effect that you meant. Usually absent.</summary>
     public string? Warning => operation.Warning;
 
     /// <summary>The name of the key or token that has started it, as <c>GET /whoami</c> shows it. Absent if

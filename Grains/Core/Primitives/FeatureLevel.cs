@@ -50,6 +50,10 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel SchedulePrefixes = new(7);
 
+    /// <summary>One query finds the few jobs and the schedules of a tag. Below this level each cancel is stored.
+    /// </summary>
+    public static readonly FeatureLevel TaggedQueries = new(7);
+
     /// <summary>The highest level that this version reads.</summary>
     public static readonly FeatureLevel Newest = new(7);
 

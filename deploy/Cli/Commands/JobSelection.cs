@@ -160,6 +160,9 @@ internal sealed class JobSelection(Session session, Symbols shared)
         {
             Options = shared.Change,
             ExtraTime = CountTime,
+
+            // A caller who has chosen the key, or who does not wait, relies on a stored operation.
+            MayBeDirect = shared.Change.IdempotencyKey is null && !session.Get(_noWait),
         };
         var operation = await session.SendAsync(request, client);
         if (session.Get(_noWait))

@@ -29,13 +29,24 @@ internal sealed class OperationCommands(Session session)
                 : ExitStatus.Refused;
         }
 
+        if (IsRunning(operation))
+        {
+            operation = await FollowAsync(session, client, operation);
+        }
+
+        warnings.Show(operation);
+        var problem = ProblemOf(operation);
+        session.Note(problem);
+        return problem is null ? ExitStatus.Done : ExitStatus.Refused;
+    }
+
+    private static async Task<JsonElement> FollowAsync(Session session, TimeMachineClient client, JsonElement operation)
+    {
         var (database, id) = (operation.GetProperty("db").GetString()!, operation.GetProperty("id").GetString()!);
         var total = operation.TryGetProperty("expected", out var expected) ? expected.GetInt64() : (long?)null;
         var read = new RestRequest(HttpMethod.Get, RestPath.Of("operation", database, id));
-        session.Note(IsRunning(operation)
-            ? "The operation continues if you interrupt tm. To stop it: "
-                + ShellCommand.Of($"tm operation stop {database} {id}")
-            : null);
+        session.Note("The operation continues if you interrupt tm. To stop it: "
+            + ShellCommand.Of($"tm operation stop {database} {id}"));
         await Progress.ShowAsync(session, "jobs", total, async report =>
         {
             var reported = 0L;
@@ -48,10 +59,7 @@ internal sealed class OperationCommands(Session session)
                 reported = handled;
             }
         });
-        warnings.Show(operation);
-        var problem = ProblemOf(operation);
-        session.Note(problem);
-        return problem is null ? ExitStatus.Done : ExitStatus.Refused;
+        return operation;
     }
 
     private static bool IsRunning(JsonElement operation) => operation.GetProperty("state").ValueEquals("running");

@@ -22,10 +22,11 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>
         real.MayBegin(database, count, bytes, out retryAfterMs);
 
-    public Task<JobAnswer[]> AskAllAsync(IReadOnlyList<KeyedCall> requests)
+    public async Task<JobAnswer[]> AskAllAsync(IReadOnlyList<KeyedCall> requests)
     {
         switches.BatchedCount += requests.Count;
-        return real.AskAllAsync(requests);
+        await (switches.BeforeBatch?.Invoke(requests) ?? Task.CompletedTask);
+        return await real.AskAllAsync(requests);
     }
 
     public async Task<JobAnswer> AskAsync(VNodeId vnode, GroupCall call)
@@ -58,6 +59,8 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
     {
         /// <summary>The number of requests that were sent in batches.</summary>
         public int BatchedCount { get; set; }
+
+        public Func<IReadOnlyList<KeyedCall>, Task>? BeforeBatch { get; set; }
 
         /// <summary>Queries of this kind do not reach the last vnode.</summary>
         public QueryKind? LostByLastVNode { get; set; }

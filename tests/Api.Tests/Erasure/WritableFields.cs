@@ -20,7 +20,7 @@ internal sealed class WritableFields
     /// <summary>Fields whose syntax has no room for a marker.</summary>
     private static readonly string[] Closed =
     [
-        "If-Match", "If-None-Match", "Time-Machine-Receipts", "Time-Machine-Worker-Busy",
+        "If-Match", "If-None-Match", "Time-Machine-Direct", "Time-Machine-Receipts", "Time-Machine-Worker-Busy",
         "cron", "anchor_local", "dates", "exclude_dates", "time_zone", "closed_dates", "days",
         "OpeningRangeSpec.from", "OpeningRangeSpec.to", "FilterSpec.states", "DatabaseSpec.allow_networks",
         "RestorePage.expire_before", "FillPage.begun_at", "relative",

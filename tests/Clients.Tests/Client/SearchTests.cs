@@ -161,6 +161,44 @@ public sealed class SearchTests
     }
 
     [Fact]
+    public async Task A_direct_cancel_by_tag_takes_one_request()
+    {
+        using var nodes = new ScriptedNodes(Responds(200, """{"action":"cancel","state":"done","changed":5}"""));
+        using var client = nodes.Connect();
+
+        Assert.Equal(5, (await client.CancelAllAsync("customer", "7")).Changed);
+
+        Assert.Equal("true", Assert.Single(nodes.Seen).Headers.GetValueOrDefault("Time-Machine-Direct"));
+    }
+
+    [Fact]
+    public async Task The_repeat_of_a_cancel_by_tag_with_an_unknown_outcome_is_not_direct()
+    {
+        using var nodes = new ScriptedNodes(
+            Refuses(503, "E017"),
+            Responds(201, """{"id":"a","action":"cancel","state":"done"}"""));
+        using var client = nodes.Connect();
+
+        await client.CancelAllAsync("customer", "7");
+
+        Assert.Equal([true, false], nodes.Seen.Select(request => request.Headers.ContainsKey("Time-Machine-Direct")));
+    }
+
+    [Fact]
+    public async Task The_pages_of_a_list_begin_short_and_grow()
+    {
+        var more = Responds(200, """{"jobs":[],"cursor":"c"}""");
+        using var nodes = new ScriptedNodes(more, more, more, Responds(200, """{"jobs":[],"cursor":null}"""));
+        using var client = nodes.Connect();
+
+        Assert.Empty(await client.SearchAsync().ToListAsync());
+
+        Assert.Equal(
+            ["?limit=50", "?limit=250&cursor=c", "?limit=1000&cursor=c", "?limit=1000&cursor=c"],
+            nodes.Seen.Select(request => request.Url.Query));
+    }
+
+    [Fact]
     public async Task A_cancel_by_tag_fails_if_its_operation_is_stopped()
     {
         using var nodes = new ScriptedNodes(Responds(200, """{"id":"a","action":"cancel","state":"stopped"}"""));

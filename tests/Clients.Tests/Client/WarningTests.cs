@@ -112,6 +112,21 @@ public sealed class WarningTests : IDisposable
         Assert.Matches("'notes' continues to create jobs.*Delete the schedule", Assert.Single(_log));
     }
 
+    [Fact]
+    public async Task A_cancel_by_tag_follows_the_changes_of_more_than_a_page_of_schedules()
+    {
+        await using var app = await StartWithTagsAsync();
+        await Task.WhenAll(
+            Enumerable.Range(0, 1_100).Select(i => app.Jobs.RepeatAsync($"{i}", new() { Every = Day }, $"{i}")));
+        Assert.Null((await app.Jobs.CancelAllAsync("customer", "bob")).Warning);
+        Assert.NotNull((await app.Jobs.CancelAllAsync("customer", "999")).Warning);
+
+        await app.Jobs.RepeatAsync("bob", new() { Every = Day }, "999");
+
+        Assert.NotNull((await app.Jobs.CancelAllAsync("customer", "bob")).Warning);
+        Assert.Null((await app.Jobs.CancelAllAsync("customer", "999")).Warning);
+    }
+
     [Theory]
     [InlineData("ada", 8)]
     [InlineData("", 1)]

@@ -90,6 +90,9 @@ internal static class ClientCalls
         await CallSchedulesAsync(client.Schedules("c"));
         await CallRoutesAsync(client.Routes());
         await CallOperationsAsync(client.Operations());
+
+        // CancelAllAsync sends this request, but would wait until the sample is done.
+        await client.SendAsync(new(HttpMethod.Post, "/operation/db", "{}") { MayBeDirect = true });
         await CallDatabaseAsync(client);
         await CallWorkersAsync(new WorkerCalls(connection, "/route/db/r", version: "1.0", connection.Nodes));
         await new WorkerCalls(connection, "/watch/db", version: "1.0", connection.Nodes)

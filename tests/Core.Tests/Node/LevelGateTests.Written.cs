@@ -99,7 +99,7 @@ public sealed partial class LevelGateTests
           BarrierCount HasSkippedLane ReplayTime
         BulkAction: Cancel Run Redrive Move Delete Replay
         JobFilter: Database Collection IdPrefix Route States Tags Due Finished IsReplayableOnly Reason LaneId
-        QueryKind: Jobs Count Histogram Collections Routes Operations Reasons Undecided=7
+        QueryKind: Jobs Count Histogram Collections Routes Operations Reasons Undecided=7 Tagged=7
         VNodeQuery: Kind Filter After AfterName Limit StepMs
         QueryResult: Jobs Reached Counts Groups GroupsReached Operations
         JobContent: Route Mode Meta Trace TraceState ExpireAfterMs Nominal Tags OriginVNode Progress

@@ -18,6 +18,7 @@ public sealed partial class LevelGateTests
         ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
         ["ListSchedules.IdPrefix"] = new ListSchedules { Range = new("d", "c"), IdPrefix = "a" }.LevelNeeded,
         ["NodeMessageKind.LongOperations"] = LongOperations.LevelNeeded,
+        ["QueryKind.Tagged"] = new SearchVNode(new(QueryKind.Tagged, new() { Database = "d" })).LevelNeeded,
         ["QueryKind.Undecided"] = new SearchVNode(new(QueryKind.Undecided, new() { Database = "d" })).LevelNeeded,
         ["Route.IsPausedByRestore"] =
             new RestoreRoute { Route = NodeWorld.ARoute() with { IsPausedByRestore = true } }.LevelNeeded,

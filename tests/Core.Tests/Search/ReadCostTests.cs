@@ -69,6 +69,34 @@ public sealed class ReadCostTests
         return rowCount;
     });
 
+    [Fact]
+    public void A_query_for_the_jobs_of_a_tag_reads_the_schedules_only_once() => ShouldNotGrow(count =>
+    {
+        var vnode = new AVnode();
+        JobTags TagsOf(string customer) => JobTags.Of([new("customer", customer)]);
+        Add(vnode, count, job => Tagged(vnode.CreateOf($"{job}", job), TagsOf(job < 5 ? "ada" : $"{job}")));
+        Add(vnode, count, number => new PutSchedule
+        {
+            Key = AVnode.Key($"{number}"),
+            Time = vnode.Now,
+            RouteRevision = new(1),
+            Definition = new()
+            {
+                Timetable = new() { Cron = "0 0 1 1 *" },
+                Content = new() { Route = AVnode.Route, Tags = TagsOf($"{number}") },
+            },
+        });
+        QueryResult Ask(string customer) => vnode.Machine
+            .Query(new(QueryKind.Tagged, new() { Database = "shop", Tags = TagsOf(customer) }) { Limit = 64 }).Last()!;
+        Assert.Equal("invoices", Assert.Single(Ask("99").Groups).Name);
+        var before = vnode.Store.ReadCount;
+
+        var result = Ask("ada");
+
+        Assert.Equal((5, 0, JobPosition.End), (result.Jobs.Count, result.Groups.Count, result.Reached));
+        return vnode.Store.ReadCount - before;
+    });
+
     private static void ShouldNotGrow(Func<int, long> countRowsBeside)
     {
         var (few, many) = (countRowsBeside(600), countRowsBeside(6_000));

@@ -47,6 +47,30 @@ internal sealed class BulkSteps(Tenant tenant)
         cancelled.ForEach(id => tenant.Waiting.Remove(id));
     }
 
+    /// <summary>As in a client, only the first try may be direct.</summary>
+    public async Task CancelDirectlyAsync()
+    {
+        var (selector, ids) = tenant.DrawSelection();
+        var spec = new BulkSpec { Action = BulkKind.Cancel, Selector = selector, StartedBy = "operator" };
+        var options = tenant.NewOptions();
+        var first = await tenant.AnyNode.Bulk(tenant.Database).StartAsync(spec with { MayBeDirect = true }, options);
+        if (first.Operation is { Id: null } done)
+        {
+            Require(done.ChangedCount == ids.Count, $"{done.ChangedCount} of {ids.Count} jobs are cancelled");
+        }
+        else if (Tenant.IsPassing(first) && !Tenant.IsUnknown(first))
+        {
+            return;
+        }
+        else
+        {
+            await FinishAsync(node => node.Bulk(tenant.Database).StartAsync(spec, options));
+        }
+
+        ids.ForEach(id => tenant.Waiting.Remove(id));
+        await new SearchSteps(tenant).ListAsync();
+    }
+
     /// <returns>The finished operation; null if both starts were refused.</returns>
     public Task<BulkOperation?> RunAsync(BulkSpec spec) => RunAsync(spec, tenant.Cluster.Doors);
 
@@ -62,7 +86,14 @@ internal sealed class BulkSteps(Tenant tenant)
             return null;
         }
 
-        var reply = tenant.Expect(await tenant.InsistAsync(StartAsync));
+        return await FinishAsync(StartAsync);
+
+        Task<BulkReply> StartAsync(FrontGrains node) => node.Bulk(tenant.Database).StartAsync(spec, options);
+    }
+
+    private async Task<BulkOperation?> FinishAsync(Func<FrontGrains, Task<BulkReply>> start)
+    {
+        var reply = tenant.Expect(await tenant.InsistAsync(start));
         while (reply.Operation is { State: not BulkStatus.Done, Id: { } id })
         {
             await tenant.Cluster.PauseAsync(1, 200);
@@ -71,8 +102,6 @@ internal sealed class BulkSteps(Tenant tenant)
 
         tenant.Cluster.World.Count(Judged);
         return reply.Operation;
-
-        Task<BulkReply> StartAsync(FrontGrains node) => node.Bulk(tenant.Database).StartAsync(spec, options);
     }
 
     private void Require(bool holds, string otherwise) => tenant.Require(holds, "front-operation", otherwise);

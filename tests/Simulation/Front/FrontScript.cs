@@ -40,7 +40,7 @@ internal sealed class FrontScript : IChecker
             jobs.CreateBatchAsync, jobs.GatherAsync, jobs.ChangeAsync, searches.ListAsync, searches.FindAsync,
             searches.CountAsync, bulk.MoveAsync, bulk.CancelAsync, records.FillQuotaAsync, records.UseKeyAsync,
             records.PatchRouteAsync, new ScheduleSteps(tenant).BackfillAsync, new BackupSteps(tenant).RestoreAsync,
-            records.RemoveRecordsAsync,
+            records.RemoveRecordsAsync, bulk.CancelDirectlyAsync,
         ];
     }
 

@@ -134,6 +134,7 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     {
         if (error.MayHaveTakenEffect && request.IsChange)
         {
+            request = request with { MayBeDirect = false };
             _uncertain ??= error;
             _safeUntil ??= request.IsRepeatable ? sentAt + KeyLifetime : TimeSpan.Zero;
         }

@@ -228,6 +228,7 @@ internal sealed class RestConnection : IDisposable
         Add("traceparent", trace.Parent);
         Add("tracestate", trace.State);
         Add(Leaders.Header, request.OnLeads is null ? null : "?");
+        Add("Time-Machine-Direct", request.MayBeDirect ? "true" : null);
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
         Add("Time-Machine-Worker-Busy", request.IsOfBusyWorker ? "true" : null);

@@ -18,6 +18,10 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// is then repeated only if it certainly had no effect.</summary>
     public bool IsRepeatable { get; init; } = true;
 
+    /// <summary>Whether a node may cancel a few jobs without storing the bulk operation. After a try that may have
+    /// taken effect, the operation is stored, so that its idempotency key makes that try harmless.</summary>
+    public bool MayBeDirect { get; init; }
+
     /// <summary>Finds an error inside a successful response, such as a refused job of a batch. Its second
     /// argument is whether an earlier try may have taken effect.</summary>
     internal Func<RestResponse, bool, RequestError?>? FindError { get; init; }

@@ -7,6 +7,12 @@ namespace TimeMachine.Client;
 /// <summary>Sends requests and deserializes their responses.</summary>
 internal static class RestReads
 {
+    /// <summary>Many callers stop after a few items, so pages begin short.</summary>
+    private const int FirstPageItems = 50;
+
+    private const int PageGrowth = 5;
+    private const int PageItemsMax = 1_000;
+
     public static async Task<T> ReadAsync<T>(
         this TimeMachineClient client, RestRequest request, JsonTypeInfo<T> type, CancellationToken token) =>
         (await client.SendAsync(request, token).ConfigureAwait(false)).Read(type);
@@ -47,17 +53,19 @@ internal static class RestReads
         Func<TPage, (IReadOnlyList<TItem> Items, string? Cursor)> partsOf,
         [EnumeratorCancellation] CancellationToken token)
     {
-        var first = target + (target.Contains('?') ? '&' : '?') + "limit=1000";
-        for (var next = first; next is not null;)
+        var start = target + (target.Contains('?') ? '&' : '?');
+        var after = "";
+        for (var limit = FirstPageItems; after is not null; limit = Math.Min(PageGrowth * limit, PageItemsMax))
         {
-            var page = await client.ReadAsync(new(HttpMethod.Get, next), type, token).ConfigureAwait(false);
+            var request = new RestRequest(HttpMethod.Get, $"{start}limit={limit}{after}");
+            var page = await client.ReadAsync(request, type, token).ConfigureAwait(false);
             var (items, cursor) = partsOf(page);
             foreach (var item in items)
             {
                 yield return item;
             }
 
-            next = cursor is null ? null : $"{first}&cursor={Uri.EscapeDataString(cursor)}";
+            after = cursor is null ? null : $"&cursor={Uri.EscapeDataString(cursor)}";
         }
     }
 }

@@ -10,7 +10,8 @@ public sealed partial class TimeMachineClient
     /// <summary>Cancels the unfinished jobs that have a tag, by default in all collections, and waits until that is
     /// done. A running attempt may still reach its recipient. Schedules continue to create jobs: if one has the
     /// tag, the result has a <see cref="BulkProgress.Warning"/>.</summary>
-    /// <returns>The operation. <see cref="BulkProgress.Skipped"/> counts the jobs that finished first.</returns>
+    /// <returns>The operation. <see cref="BulkProgress.Skipped"/> counts the jobs that finished first. A few
+    /// waiting jobs are cancelled directly: the operation is then not stored, and has no id.</returns>
     /// <exception cref="TimeMachineException">A request failed, or the operation ended before it was done.</exception>
     public Task<BulkProgress> CancelAllAsync(
         string tag,
@@ -18,7 +19,8 @@ public sealed partial class TimeMachineClient
         string? collection = null,
         string? database = null,
         CancellationToken cancellationToken = default) =>
-        new TagCancel(this, tag, value, database).RunAsync(collection, cancellationToken);
+        Operations(database).RunAsync(
+            new(BulkAction.Cancel, JobSearch.ByTag(tag, value) with { Collection = collection }), cancellationToken);
 
     /// <summary>Finds jobs. Unfinished jobs come first, in the order in which they are due. Finished jobs follow,
     /// newest first. Pages are read as the caller proceeds.</summary>

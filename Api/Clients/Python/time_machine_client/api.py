@@ -1369,7 +1369,7 @@ OpeningRangeSpec = TypedDict('OpeningRangeSpec', {
 class Operation(TypedDict):
     """A bulk operation and its progress."""
     id: NotRequired['str | None']
-    """The id of the operation. Absent in a dry run."""
+    """The id of the operation. Absent in a dry run, and after a direct cancel."""
     db: 'str'
     """The database of its jobs."""
     action: 'Literal["cancel", "run", "redrive", "move", "delete", "replay"]'
@@ -1391,7 +1391,7 @@ class Operation(TypedDict):
     """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
     or replaced meanwhile, or their route no longer exists."""
     warning: NotRequired['str | None']
-    """Why it has skipped jobs that you probably meant. Usually absent."""
+    """Why it may not have the effect that you meant. Usually absent."""
     started_by: NotRequired['str | None']
     """The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known."""
     created_at: 'int'
@@ -1403,7 +1403,7 @@ class Operation(TypedDict):
 class OperationChange(TypedDict):
     """A bulk operation and its progress. A key without the scope `read` gets only `id`, `db`, `action`, `state`."""
     id: NotRequired['str | None']
-    """The id of the operation. Absent in a dry run."""
+    """The id of the operation. Absent in a dry run, and after a direct cancel."""
     db: 'str'
     """The database of its jobs."""
     action: 'Literal["cancel", "run", "redrive", "move", "delete", "replay"]'
@@ -1425,7 +1425,7 @@ class OperationChange(TypedDict):
     """The number of jobs that matched at the start, but that it could not change. For example, they were delivered
     or replaced meanwhile, or their route no longer exists."""
     warning: NotRequired['str | None']
-    """Why it has skipped jobs that you probably meant. Usually absent."""
+    """Why it may not have the effect that you meant. Usually absent."""
     started_by: NotRequired['str | None']
     """The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known."""
     created_at: NotRequired['int']
@@ -3190,13 +3190,14 @@ class Api:
         body: OperationSpec,
         *,
         idempotency_key: str | None = None,
+        time_machine_direct: str | None = None,
     ) -> OperationChange:
         """Cancel, run, redrive, replay, move or delete all matching jobs"""
         return cast("OperationChange", self._send(
             "POST", "/operation/{db}",
             {"db": db},
             {},
-            {"Idempotency-Key": idempotency_key},
+            {"Idempotency-Key": idempotency_key, "Time-Machine-Direct": time_machine_direct},
             body))
 
     def list_operations(

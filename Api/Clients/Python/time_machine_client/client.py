@@ -18,7 +18,7 @@ from .errors import TimeMachineError
 from .events import ChangeEvent, follow
 from .lane_check import LaneCheck
 from .lanes import KEY_IN_BRACES, LaneArgument, full_id_of, spec_of
-from .operations import Operations
+from .operations import Operations, operation_of
 from .responses import items_of, unless
 from .retries import Retries
 from .routes import Routes
@@ -213,7 +213,11 @@ class TimeMachine:
         It raises an error if the operation ends earlier. A running attempt may still reach its recipient. Schedules
         continue to create jobs."""
         within = {} if collection is None else {"collection": collection}
-        id = self.operations().start({"action": "cancel", "filter": {"tags": {tag: value}, **within}})["id"]
+        body = operation_of({"action": "cancel", "filter": {"tags": {tag: value}, **within}})
+        started = self.api.start_operation(self.database, body, time_machine_direct="true")
+        if started["state"] == "done":
+            return cast("Operation", started)
+        id = started["id"]
         try:
             return self.operations().wait(str(id), timeout)
         except TimeMachineError as error:

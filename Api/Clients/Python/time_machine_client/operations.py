@@ -2,11 +2,22 @@ import math
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import cast
 
 from .api import Api, Operation, OperationChange, OperationSpec
 from .errors import TimeMachineError
 from .responses import unless
 from .values import Fields, to_rest
+
+
+def operation_of(change: OperationSpec | Fields) -> OperationSpec:
+    """Converts a change to the body of its request."""
+    body = to_rest(change)
+    body["filter"] = to_rest(change.get("filter") or {})
+    for name, value in [*body["filter"].items(), *(body["filter"].get("tags") or {}).items()]:
+        if value is None:
+            raise TypeError(f"The filter's '{name}' has no value. Leave it out to select more jobs.")
+    return cast("OperationSpec", body)
 
 
 @dataclass(frozen=True)
@@ -18,12 +29,7 @@ class Operations:
 
     def start(self, change: OperationSpec | Fields) -> OperationChange:
         """Starts an operation, which the nodes run in the background. It cannot be undone."""
-        body = to_rest(change)
-        body["filter"] = to_rest(change.get("filter") or {})
-        for name, value in [*body["filter"].items(), *(body["filter"].get("tags") or {}).items()]:
-            if value is None:
-                raise TypeError(f"The filter's '{name}' has no value. Leave it out to select more jobs.")
-        return self._api.start_operation(self._database, body)
+        return self._api.start_operation(self._database, operation_of(change))
 
     def get(self, id: str) -> Operation | None:
         """Reads an operation; None if none has this id."""

@@ -18,9 +18,10 @@ def unless(code: str, call: Callable[[], T]) -> T | None:
 
 def items_of(field: str, read: Callable[..., Mapping[str, Any]], *names: str, **query: Any) -> Iterator[Any]:
     """Reads the pages of a list as the caller proceeds. An empty page need not be the last one."""
-    cursor = None
+    cursor, limit = None, 50  # Many callers stop after a few items, so pages begin short.
     while True:
-        page = read(*names, **query, limit=1000, cursor=cursor)
+        page = read(*names, **query, limit=limit, cursor=cursor)
+        limit = min(5 * limit, 1000)
         yield from page[field]
         if not (cursor := page["cursor"]):
             return

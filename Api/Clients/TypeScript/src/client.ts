@@ -7,7 +7,7 @@ import { Workers, type Health } from './health.js';
 import { stringifyExact, withExactJson } from './json.js';
 import { LaneCheck } from './lane-check.js';
 import { fullIdOf, keylessIdOf, specOf, type JobId, type LaneLimits, type NewJob } from './lanes.js';
-import { Operations } from './operations.js';
+import { operationOf, Operations } from './operations.js';
 import { dataOf, dataUnless, itemsOf } from './responses.js';
 import { Retries, type Options } from './retries.js';
 import { Routes } from './routes.js';
@@ -178,7 +178,10 @@ export class TimeMachine {
    */
   async cancelAll(tag: string, value: string, collection?: string, signal?: AbortSignal): Promise<Schemas['Operation']> {
     const filter = { tags: { [tag]: value }, ...(collection === undefined ? {} : { collection }) };
-    const { id } = await this.operations().start({ action: 'cancel', filter });
+    const params = { path: { db: this.#db }, header: { 'Time-Machine-Direct': 'true' } };
+    const started = await dataOf(this.api.POST('/operation/{db}', { params, body: operationOf({ action: 'cancel', filter }) }));
+    if (started.state === 'done') return started as Schemas['Operation'];
+    const { id } = started;
     return this.operations().wait(id!, signal).catch((error: unknown) => {
       if (error instanceof TimeMachineError && !error.details.operation) {
         error.message = `The operation ${id} has started, but its progress cannot be read. ${error.message}`;

@@ -8,18 +8,22 @@ import { filterOf, requireFinite, type JobSearch, type Schemas } from './values.
 /** A bulk operation to start. If its filter has no condition, `all` must be true. */
 export type BulkChange = Omit<Schemas['OperationSpec'], 'filter'> & { filter?: JobSearch };
 
+/** Converts a change to the body of its request. */
+export function operationOf(change: BulkChange): Schemas['OperationSpec'] {
+  for (const [name, value] of Object.entries(change.filter ?? {})) {
+    if (value == null) throw new TypeError(`The filter's '${name}' has no value. Leave it out to select more jobs.`);
+  }
+  requireFinite('by_ms', change.by_ms);
+  return { ...change, filter: change.filter && filterOf(change.filter) };
+}
+
 /** The bulk operations of one database. */
 export class Operations {
   constructor(private readonly api: Client<paths>, private readonly db: string) {}
 
   /** Starts an operation, which the nodes run in the background. It cannot be undone. */
   async start(change: BulkChange): Promise<Schemas['OperationChange']> {
-    for (const [name, value] of Object.entries(change.filter ?? {})) {
-      if (value == null) throw new TypeError(`The filter's '${name}' has no value. Leave it out to select more jobs.`);
-    }
-    requireFinite('by_ms', change.by_ms);
-    const body = { ...change, filter: change.filter && filterOf(change.filter) };
-    return dataOf(this.api.POST('/operation/{db}', { params: { path: { db: this.db } }, body }));
+    return dataOf(this.api.POST('/operation/{db}', { params: { path: { db: this.db } }, body: operationOf(change) }));
   }
 
   /** Reads an operation; undefined if none has this id. */

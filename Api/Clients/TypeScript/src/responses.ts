@@ -23,8 +23,10 @@ export async function* itemsOf<Page extends { cursor?: string | null }, Item>(
   items: (page: Page) => Item[],
 ): AsyncGenerator<Item> {
   let cursor: string | undefined;
+  let limit = 50; // Many callers stop after a few items, so pages begin short.
   do {
-    const page = await dataOf(read({ limit: 1_000, cursor }));
+    const page = await dataOf(read({ limit, cursor }));
+    limit = Math.min(5 * limit, 1_000);
     yield* items(page);
     cursor = page.cursor ?? undefined;
   } while (cursor);

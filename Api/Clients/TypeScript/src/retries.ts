@@ -134,6 +134,8 @@ export class Retries {
       }
 
       if (isChange && error.mayHaveTakenEffect) {
+        // The repeat of a direct cancel is stored, so that its key makes this try harmless.
+        if (init.headers instanceof Headers) init.headers.delete('time-machine-direct');
         safeUntil = Math.min(safeUntil, rules.isRepeatable ? sentAt + keyLifetimeMs : 0);
         if (!new Headers(init.headers).has('idempotency-key')) lost ??= error;
       }

@@ -3610,7 +3610,7 @@ export interface components {
         /** @description A bulk operation and its progress. */
         Operation: {
             /**
-             * @description The id of the operation. Absent in a dry run.
+             * @description The id of the operation. Absent in a dry run, and after a direct cancel.
              * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
              */
             id?: string | null;
@@ -3656,7 +3656,7 @@ export interface components {
              * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
              */
             skipped: number;
-            /** @description Why it has skipped jobs that you probably meant. Usually absent. */
+            /** @description Why it may not have the effect that you meant. Usually absent. */
             warning?: string | null;
             /**
              * @description The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known.
@@ -3677,7 +3677,7 @@ export interface components {
         /** @description A bulk operation and its progress. A key without the scope `read` gets only `id`, `db`, `action`, `state`. */
         OperationChange: {
             /**
-             * @description The id of the operation. Absent in a dry run.
+             * @description The id of the operation. Absent in a dry run, and after a direct cancel.
              * @example 5f0c1c1e8f6a4b7f9d3e2a1b0c9d8e7f
              */
             id?: string | null;
@@ -3723,7 +3723,7 @@ export interface components {
              * @description The number of jobs that matched at the start, but that it could not change. For example, they were delivered or replaced meanwhile, or their route no longer exists.
              */
             skipped?: number;
-            /** @description Why it has skipped jobs that you probably meant. Usually absent. */
+            /** @description Why it may not have the effect that you meant. Usually absent. */
             warning?: string | null;
             /**
              * @description The name of the key or token that has started it, as `GET /whoami` shows it. Absent if it is not known.
@@ -7649,6 +7649,8 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
+                /** @description `true`: a `cancel` by `tags` may end up to 64 waiting jobs at once. Such an operation is `done`, has no `id`, and is not stored. Repeat a request without this header. */
+                "Time-Machine-Direct"?: string;
             };
             path: {
                 /**
@@ -7675,7 +7677,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description This was a dry run, or a repeat with the same `Idempotency-Key`. */
+            /** @description This was a dry run, a direct cancel, or a repeat with the same `Idempotency-Key`. */
             200: {
                 headers: {
                     [name: string]: unknown;

@@ -161,7 +161,7 @@ test('everyday values are converted, and those that would select more jobs are r
 test('a search continues after an empty page', async (t) => {
   const [client, seen] = connect(t, [responds(200, { jobs: [], cursor: 'next' }), responds(200, { jobs: [timer], cursor: null })]);
   assert.deepEqual((await client.search({ route: 'r' }).next()).value, timer);
-  assert.equal(new URL(seen[1].url).search, '?route=r&limit=1000&cursor=next');
+  assert.equal(new URL(seen[1].url).search, '?route=r&limit=250&cursor=next');
 });
 
 test('events report a gap, and no cursor skips an event', async (t) => {
@@ -184,6 +184,14 @@ test('a bulk operation refuses a condition without a value', async (t) => {
   for (const route of [undefined, null]) {
     await assert.rejects(client.operations().start({ action: 'delete', filter: { collection: 'c', route } }), /'route' has no value/);
   }
+});
+
+test('a cancel by tag is direct until a try may have taken effect, and needs no read once it is done', async (t) => {
+  const direct = [];
+  const script = [fails('ECONNREFUSED'), refuses(503, 'E017'), responds(200, { action: 'cancel', state: 'done', changed: 5 })];
+  const [client, seen] = connect(t, script.map((step) => () => (direct.push(seen.at(-1).headers.has('time-machine-direct')), step())));
+  assert.equal((await client.cancelAll('customer', '7')).changed, 5);
+  assert.deepEqual(direct, [true, true, false]);
 });
 
 test('a cancel by tag fails if its operation is stopped', async (t) => {

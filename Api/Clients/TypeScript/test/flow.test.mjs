@@ -137,7 +137,7 @@ test('the other operations of flow control send their parameters in whole millis
     'POST /job/default/c/a/give-up',
     'GET /count/default/lanes?limit=3',
     'GET /count/default/forecast?window_ms=1001&route=hook',
-    'GET /schedule/default?limit=1000&overdue=true',
+    'GET /schedule/default?limit=50&overdue=true',
   ]);
   assert.deepEqual(seen.at(-1).body, { alert: { after_ms: 1_001, route: 'hook' } });
 });

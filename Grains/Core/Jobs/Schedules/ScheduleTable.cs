@@ -51,6 +51,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     /// <summary>The number of schedules whose deadlines a change of a route's hours can move.</summary>
     public long FollowingHoursCount { get; private set; }
 
+    public ScheduleTags Tags { get; } = new();
+
     public UInt128 Hash { get; private set; }
 
     /// <summary>No schedule needs the leader before this time; null if none ever does.</summary>
@@ -86,6 +88,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     public void Put(JobKey key, ScheduleRow? old, ScheduleRow? next)
     {
         _isUsed = true;
+        Tags.OnChange(key, old, next);
         if (old is not null)
         {
             Add(key, old, sign: -1);

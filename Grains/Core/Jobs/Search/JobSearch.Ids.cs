@@ -7,6 +7,9 @@ internal sealed partial class JobSearch
     /// <summary>Whether the steps read ids; null before the first step.</summary>
     private bool? _readsIds;
 
+    /// <summary>Set it to false if the filter's tags have fewer jobs than any range of ids.</summary>
+    public bool? ReadsIds { init => _readsIds = value; }
+
     private int IdsMax => 2 * RowsMax;
 
     /// <returns>False if there are too many ids.</returns>

@@ -33,6 +33,7 @@ internal sealed class QueryRun(ApplyContext vnode, VNodeQuery query)
         QueryKind.Operations => [new QueryResult { Operations = vnode.Operations.Of(Filter.Database) }],
         QueryKind.Reasons => CountReasons(),
         QueryKind.Undecided => vnode.Jobs.Finished.Kept.Total.Count == 0 ? [new QueryResult()] : ReadUndecided(),
+        QueryKind.Tagged => new TaggedQuery(vnode, query).Steps(),
         _ => throw new InvariantViolationException($"{query.Kind} is no kind of query."),
     };
 

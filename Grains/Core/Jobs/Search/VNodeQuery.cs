@@ -29,6 +29,11 @@ public enum QueryKind : byte
     /// <summary>Counts the dead and unknown jobs of the next databases that have any. The filter selects nothing.
     /// </summary>
     Undecided = 8,
+
+    /// <summary>Returns all matching jobs of one moment without their data, or none and no progress if they are too
+    /// many. A group names the collection of a schedule with the filter's tags. If not all schedules could be read,
+    /// <see cref="QueryResult.GroupsReached"/> is set.</summary>
+    Tagged = 9,
 }
 
 /// <summary>A read that the front sends to the leaders of all vnodes. Each query does limited work,
@@ -55,11 +60,12 @@ public sealed record VNodeQuery(QueryKind Kind, JobFilter Filter)
     public long StepCount => StepMs <= 0 ? 0 : ((Filter.Due.To - Filter.Due.From - 1) / StepMs) + 1;
 
     /// <summary>The lowest feature level at which other nodes can read this query.</summary>
-    public FeatureLevel LevelNeeded => FeatureLevel.Floor.With(FeatureLevel.Undecided, Kind == QueryKind.Undecided);
+    public FeatureLevel LevelNeeded => FeatureLevel.Floor.With(FeatureLevel.Undecided, Kind == QueryKind.Undecided)
+        .With(FeatureLevel.TaggedQueries, Kind == QueryKind.Tagged);
 
     internal static VNodeQuery Read(ref ByteReader reader)
     {
-        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Undecided);
+        var kind = (QueryKind)reader.Closed((byte)QueryKind.Jobs, (byte)QueryKind.Tagged);
         var query = new VNodeQuery(kind, JobFilter.Read(ref reader))
         {
             After = JobPosition.Read(ref reader),

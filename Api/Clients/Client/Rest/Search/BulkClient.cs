@@ -21,13 +21,8 @@ public sealed class BulkClient
 
     /// <summary>Starts an operation, which the nodes run in the background.</summary>
     public Task<BulkProgress> StartAsync(
-        BulkChange change, ChangeOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        Delays.RequireFinite(change?.By);
-        var json = JsonSerializer.Serialize(change!, ClientJson.Default.BulkChange);
-        var request = new RestRequest(HttpMethod.Post, _path, json) { Options = options, ExtraTime = CountTime };
-        return SendAsync(request, cancellationToken);
-    }
+        BulkChange change, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        SendAsync(StartOf(change) with { Options = options }, cancellationToken);
 
     /// <summary>Reads an operation; null if none has this id.</summary>
     public Task<BulkProgress?> GetAsync(string id, CancellationToken cancellationToken = default) =>
@@ -61,7 +56,12 @@ public sealed class BulkClient
     /// <summary>Starts an operation and waits until it ends. Throws unless the operation is done.</summary>
     internal async Task<BulkProgress> RunAsync(BulkChange change, CancellationToken token)
     {
-        var operation = await StartAsync(change, null, token).ConfigureAwait(false);
+        var operation = await SendAsync(StartOf(change) with { MayBeDirect = true }, token).ConfigureAwait(false);
+        if (operation.State == BulkState.Done)
+        {
+            return operation;
+        }
+
         try
         {
             var ended = await WaitAsync(operation.Id!, token).ConfigureAwait(false);
@@ -83,6 +83,13 @@ public sealed class BulkClient
         Details = new() { Operation = operation.Id },
         MayHaveTakenEffect = true,
     });
+
+    private RestRequest StartOf(BulkChange change)
+    {
+        Delays.RequireFinite(change?.By);
+        var json = JsonSerializer.Serialize(change!, ClientJson.Default.BulkChange);
+        return new RestRequest(HttpMethod.Post, _path, json) { ExtraTime = CountTime };
+    }
 
     private async Task<BulkProgress> SendAsync(RestRequest request, CancellationToken token)
     {

@@ -4,7 +4,7 @@ namespace TimeMachine.Client;
 /// </summary>
 public sealed record BulkProgress
 {
-    /// <summary>Its id; null for a dry run.</summary>
+    /// <summary>Its id; null for a dry run, and after a direct cancel of a few jobs.</summary>
     public string? Id { get; init; }
 
     /// <summary>The database of its jobs.</summary>
