@@ -145,9 +145,11 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
             return false;
         }
 
+        // Entries of the index have no meta, and the start of a slice costs as much as a hundred of them.
+        var sliceRows = from[0] == RowSpace.Index ? rowsMax : SliceRows;
         while (true)
         {
-            var (first, slice) = (_rows.Count, Math.Min(SliceRows, rowsMax - _rows.Count));
+            var (first, slice) = (_rows.Count, Math.Min(sliceRows, rowsMax - _rows.Count));
             var isCut = vnode.Store.ScanPage(from, toExclusive, slice, _rows);
             for (var i = first; i < _rows.Count; i++)
             {
