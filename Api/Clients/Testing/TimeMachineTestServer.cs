@@ -17,6 +17,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 {
     private readonly MemoryCluster _cluster;
     private readonly WebApplication _rest;
+    private readonly TimeMachineClient _ofWorkers;
     private readonly ConcurrentQueue<Declarations> _connected = [];
 
     private TimeMachineTestServer(MemoryCluster cluster, WebApplication rest)
@@ -24,6 +25,9 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
         (_cluster, _rest) = (cluster, rest);
         Url = rest.Urls.Single();
         Client = new TimeMachineClient(Configure(new TimeMachineOptions()));
+        var inMemory = Configure(new TimeMachineOptions());
+        inMemory.Handler = new MemoryTransport(rest);
+        _ofWorkers = new TimeMachineClient(inMemory);
     }
 
     /// <summary>The clock. Give it to the application too. If you advance it directly, jobs become late: they are sent
@@ -118,7 +122,8 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
 
             var (worker, handler) = registered.Create(services);
             var route = Core.Jobs.RouteKey.Of(database, registered.Route);
-            _cluster.Workers[route] = token => worker.RunOneAsync(WithRecordedExceptions(handler), token);
+            var calls = worker.Parts.Calls.On(_ofWorkers.Connection);
+            _cluster.Workers[route] = token => worker.RunOneAsync(WithRecordedExceptions(handler), calls, token);
         }
 
         foreach (var outbox in services.GetServices<ISteppedOutbox>())
@@ -153,6 +158,7 @@ public sealed class TimeMachineTestServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
+        _ofWorkers.Dispose();
         await _rest.DisposeAsync().ConfigureAwait(false);
         _cluster.Dispose();
     }

@@ -64,9 +64,13 @@ public sealed class JobWorker : IHealthCheck
     /// <summary>Runs one job that is due now, without keeping its lease. For a test server, whose clock stands still.
     /// </summary>
     /// <returns>False if no job was due.</returns>
-    internal async Task<bool> RunOneAsync(JobHandler handler, CancellationToken cancellationToken)
+    internal Task<bool> RunOneAsync(JobHandler handler, CancellationToken cancellationToken) =>
+        RunOneAsync(handler, Parts.Calls, cancellationToken);
+
+    /// <inheritdoc cref="RunOneAsync(JobHandler, CancellationToken)"/>
+    internal async Task<bool> RunOneAsync(JobHandler handler, WorkerCalls calls, CancellationToken cancellationToken)
     {
-        var pulled = await Parts.Calls.PullOneAsync(Parts.Options.Name, cancellationToken).ConfigureAwait(false);
+        var pulled = await calls.PullOneAsync(Parts.Options.Name, cancellationToken).ConfigureAwait(false);
         if (pulled.Jobs is not [var job])
         {
             return false;
@@ -76,7 +80,7 @@ public sealed class JobWorker : IHealthCheck
         var report = await _runner.RunAsync(held, handler, onLateDone: null).ConfigureAwait(false)
             ?? throw new UnreachableException("Only the keeper of a lease can cancel a job.");
         var body = SettleBody.Of([(held, report)], Parts.Options.Name);
-        await Parts.Calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
+        await calls.SettleAsync(body, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }

@@ -41,6 +41,9 @@ internal sealed class WorkerCalls(RestConnection connection, string path, string
     public Task<WatchedRoutes> SendBusyAsync(WatchBody body, CancellationToken token) =>
         WatchAsync(body, isBusy: true, token);
 
+    /// <summary>Returns the same calls on another connection.</summary>
+    public WorkerCalls On(RestConnection other) => new(other, path, version, other.Nodes);
+
     /// <summary>Pulls from a test server. It loses no job and has no other node, so the usual time limit applies.
     /// </summary>
     public Task<PulledJobs> PullOneAsync(string worker, CancellationToken token) =>
