@@ -19,7 +19,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
     const body = { ...changesOf(values, isPull, route), ...credentials };
     if (Object.values(body).every((value) => value === undefined)) return "Nothing was changed.";
     const type = isPull ? "pull" : "REST";
-    const header = { ...keyOf(JSON.stringify(values)), ...(known && ifMatch(known.version)) };
+    const header = { ...keyOf(JSON.stringify([values, known?.version])), ...(known && ifMatch(known.version)) };
     const { id } = await ok(known
       ? rest.PATCH("/route/{db}/{id}", { params: { path: { db, id: known.id }, header }, body })
       : rest.POST("/route/{db}", { params: { path: { db }, header }, body: { ...body, id: values.id, type } }));
