@@ -61,6 +61,9 @@ public sealed record NodeServiceOptions
     /// must end the process. If null, the process ends at once.</summary>
     public Action<NodeStartProblem, string>? CannotStart { get; init; }
 
+    /// <summary>Called once, on any thread, when the node has become ready for the first time.</summary>
+    public Action? OnReady { get; init; }
+
     /// <summary>The copy of the plan on the node's disk, if it has one. The node refuses an older plan.</summary>
     public ClusterPlan? PlanOnDisk { get; init; }
 

@@ -1,9 +1,10 @@
 using TimeMachine.Core.Loop;
+using TimeMachine.Grains.Cluster;
 
 namespace TimeMachine.Grains.Lifecycle;
 
 /// <summary>Whether the node is ready, and if not, what it waits for. Thread-safe.</summary>
-internal sealed class Readiness(TimeProvider time)
+internal sealed class Readiness(TimeProvider time, NodeServiceOptions? options = null)
 {
     private static readonly TimeSpan SampleAgeMax = TimeSpan.FromSeconds(2);
     private volatile string _notReady = "the node is starting";
@@ -11,6 +12,7 @@ internal sealed class Readiness(TimeProvider time)
     private volatile string _attendance = "";
     private volatile Drain? _drain;
     private volatile bool _isStopping;
+    private Action? _onReady = options?.OnReady;
     private long _notedAt;
 
     /// <summary>Whether the process is about to end. The node then never becomes ready again.</summary>
@@ -46,13 +48,18 @@ internal sealed class Readiness(TimeProvider time)
     {
         NoteTurn();
         _notReady = reason;
+        AnnounceIfReady();
     }
 
     /// <summary>Notes that the node's thread responds. The last reason then holds for another two seconds.</summary>
     public void NoteTurn() => Volatile.Write(ref _notedAt, time.GetTimestamp());
 
     /// <summary>Notes how far the node is from having its share of the data; empty if it has it.</summary>
-    public void NoteFilling(string progress) => _notFilled = progress;
+    public void NoteFilling(string progress)
+    {
+        _notFilled = progress;
+        AnnounceIfReady();
+    }
 
     /// <summary>Notes which nodes run while the system group has no leader; empty while it has one.</summary>
     public void NoteAttendance(string attendance) => _attendance = attendance;
@@ -61,6 +68,16 @@ internal sealed class Readiness(TimeProvider time)
     public void DrainFor(TimeSpan duration) => _drain = new Drain(time.GetTimestamp(), duration);
 
     public void BeginStopping() => _isStopping = true;
+
+    private void AnnounceIfReady()
+    {
+        // Of two threads that each remove a reason, one must see that both are gone.
+        Interlocked.MemoryBarrier();
+        if (_onReady is not null && IsReady(out _))
+        {
+            Interlocked.Exchange(ref _onReady, null)?.Invoke();
+        }
+    }
 
     private sealed record Drain(long BegunAt, TimeSpan Duration);
 }

@@ -43,6 +43,9 @@ internal sealed class ParentProcess
     /// <summary>Tells the parent that the REST port is this node's, so that it can send the API key there.</summary>
     public static void ReportListening() => Console.WriteLine("parent: listening");
 
+    /// <summary>Tells the parent that the node is ready, so that it need not ask.</summary>
+    public static void ReportReady() => Console.WriteLine("parent: ready");
+
     /// <summary>Lets the parent decide about a signal. A terminal or systemd signals both processes, and the parent's
     /// workers then need the node while they stop.</summary>
     public static void ReportSignal() => Console.WriteLine("parent: signal");

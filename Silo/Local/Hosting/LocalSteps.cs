@@ -51,6 +51,7 @@ internal sealed class LocalSteps(
             ClusterIdentity = stored.Identity,
             RouteKeys = [.. Settings.Encryption.ReadKeys(), .. stored.RouteKeys.Select(Convert.FromBase64String)],
             PlanOnDisk = stored.Plan,
+            OnReady = ParentProcess.ReportReady,
         };
         var services = host.Builder.Services;
         services.AddSingleton<IHostLifetime, ChildLifetime>();

@@ -9,8 +9,9 @@ internal sealed class NodeRun : IAsyncDisposable
     private const int ErrorLinesMax = 4;
     private const int ErrorCharactersMax = 600;
     private const int UnreadySecondsMax = 5;
-    private const int ProbesPerSecond = 40;
-    private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1) / ProbesPerSecond;
+
+    /// <summary>A node says when it is ready. Only a slow one is asked what it waits for.</summary>
+    private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
 
     /// <summary>These configure the application's heap, profiler, hot reload and telemetry.</summary>
     private static readonly string[] ApplicationVariables = ["DOTNET_", "COMPlus_", "CORECLR_", "ASPNETCORE_", "OTEL_"];
@@ -24,7 +25,8 @@ internal sealed class NodeRun : IAsyncDisposable
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly LocalDirectory _directory;
     private readonly Action<NodeLine> _onLine;
-    private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isListening;
     private int _hasSignal;
     private volatile string _wait = "The node is starting.";
 
@@ -81,37 +83,26 @@ internal sealed class NodeRun : IAsyncDisposable
     /// <returns>False if the node has ended first, or <c>tm</c> has reserved the directory.</returns>
     public async Task<bool> WaitUntilUsableAsync(CancellationToken token)
     {
-        // Until then, another program may have the port, and must not get the key.
-        while (!_listening.Task.IsCompleted && IsWanted)
+        for (var servingCount = 0; servingCount <= UnreadySecondsMax;)
         {
-            await _listening.Task.WaitAsync(ProbePause, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task news = Task.WhenAny(_ready.Task, Process.Ended).WaitAsync(ProbePause, token);
+            await news.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             token.ThrowIfCancellationRequested();
-        }
-
-        var servingCount = 0;
-        for (var probeCount = 1; IsWanted; probeCount++)
-        {
-            if (await Access.FindProblemAsync(token).ConfigureAwait(false) is not { } problem)
+            if (!IsWanted || _ready.Task.IsCompleted)
             {
-                return true;
+                return IsWanted;
             }
 
-            if (probeCount % ProbesPerSecond == 0)
+            // Until then, another program may have the port, and must not get the key.
+            if (_isListening && await Access.FindProblemAsync(token).ConfigureAwait(false) is { } problem)
             {
+                _wait = $"The node is starting. {problem}";
                 var (isServing, _) = await Access.GetAsync("/route/default", token).ConfigureAwait(false);
                 servingCount += isServing ? 1 : 0;
             }
-
-            if (servingCount > UnreadySecondsMax)
-            {
-                return true;
-            }
-
-            _wait = $"The node is starting. {problem}";
-            await Task.Delay(ProbePause, token).ConfigureAwait(false);
         }
 
-        return false;
+        return true;
     }
 
     /// <summary>Describes the end of the node by its last errors.</summary>
@@ -128,7 +119,11 @@ internal sealed class NodeRun : IAsyncDisposable
     {
         if (text == "parent: listening")
         {
-            _listening.TrySetResult();
+            _isListening = true;
+        }
+        else if (text == "parent: ready")
+        {
+            _ready.TrySetResult();
         }
         else if (text == "parent: signal")
         {
