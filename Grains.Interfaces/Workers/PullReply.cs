@@ -30,6 +30,11 @@ public sealed record PullReply : Reply
     [Id(4)]
     public bool AcceptsTraceIds { get; init; }
 
+    /// <summary>Whether a lane or the route's concurrency holds other jobs back until these are settled. The worker
+    /// should then report each of them at once.</summary>
+    [Id(5)]
+    public bool AwaitsReports { get; init; }
+
     /// <summary>Returns whether the jobs have been on their way for so long that their leases may have lapsed, and no
     /// receipt would show that. Such jobs must be released, or extended before they begin.</summary>
     /// <param name="sincePull">The time since the caller began the pull.</param>

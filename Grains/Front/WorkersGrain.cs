@@ -48,6 +48,7 @@ internal sealed class WorkersGrain(
         {
             Jobs = leased,
             AwaitsReceipts = pulled.AwaitsReceipts,
+            AwaitsReports = pulled.AwaitsReports,
             WaitedMs = result.WaitedMs,
             Protocol = DetailsProtocol,
             AcceptsTraceIds = true,

@@ -37,6 +37,24 @@ public sealed class RequestTests(SharedNode node)
     }
 
     [Theory, On(Four)]
+    public async Task A_worker_goes_on_while_as_many_reports_are_open_as_it_has_slots(WorkerKind kind)
+    {
+        await using var run = await node.BeginAsync(kind);
+        await run.Jobs.CreateManyAsync("job", 7, "pass");
+        var reports = new TaskCompletionSource();
+        run.Before = request => request.Outcomes.Any() ? reports.Task : Task.CompletedTask;
+
+        run.Start(run.Usual with { Slots = 2 });
+        await run.WaitForEventAsync(Began, count: 4);
+        await run.WaitForRequestsAsync("renewals", request => request.IsRenewal);
+        var claimedCount = (await run.Jobs.ListAsync()).Count(job => job.State == "claimed");
+        reports.SetResult();
+
+        Assert.Equal(4, claimedCount);
+        await run.WaitForAllDeliveredAsync();
+    }
+
+    [Theory, On(Four)]
     public async Task Requests_name_the_client_reuse_connections_and_avoid_the_proxy_for_loopback(WorkerKind kind)
     {
         await using var run = await node.BeginAsync(kind);

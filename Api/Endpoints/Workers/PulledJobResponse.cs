@@ -10,6 +10,10 @@ internal sealed record PulledJobsResponse([property: MaxLength(Limits.LeasesMax)
     /// the pull has offered receipts and the cluster supports them.</summary>
     public bool? AwaitsReceipts { get; init; }
 
+    /// <summary>True if a lane or the route's <c>concurrency</c> holds other jobs back until these are settled, so
+    /// report each of them at once. Otherwise absent.</summary>
+    public bool? AwaitsReports { get; init; }
+
     /// <summary>2 if the cluster accepts progress, details of errors, and the outcomes <c>postpone</c> and
     /// <c>decline</c>. Otherwise absent.</summary>
     public int? Protocol { get; init; }

@@ -79,6 +79,7 @@ internal sealed class WorkerEndpoints(
         var response = new PulledJobsResponse(jobs)
         {
             AwaitsReceipts = reply.AwaitsReceipts ? true : null,
+            AwaitsReports = reply.AwaitsReports ? true : null,
             Protocol = reply.Protocol,
             AcceptsTraceIds = reply.AcceptsTraceIds ? true : null,
             Warning = WarningOf(http.Request),

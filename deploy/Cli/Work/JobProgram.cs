@@ -54,10 +54,10 @@ internal sealed class JobProgram
         _log.Detail($"The command has begun as process {process.Id}.");
         _ = WriteInputAsync(process.StandardInput, job.Meta);
         var errors = new ErrorOutput(process.StandardError, _log);
-        bool isCutOff;
+        CommandExit exit;
         try
         {
-            isCutOff = await _signals.WaitForExitAsync(process, witness, cancellationToken);
+            exit = await _signals.WaitForExitAsync(process, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -68,15 +68,20 @@ internal sealed class JobProgram
             throw;
         }
 
+        var signalling = _signals.MayHaveReachedAsync(exit, witness);
         await errors.WaitForEndAsync(ErrorsMax, cancellationToken);
-        _log.Detail($"The command has ended with status {process.ExitCode}.");
-        if (process.ExitCode == 0 && !isCutOff)
+        _log.Detail($"The command has ended with status {exit.Status}.");
+
+        // The children of a command that is not done must not overlap the next attempt.
+        await (exit.Status == 0 ? Task.CompletedTask : family.StopAsync());
+        job.Held?.FreeSlot();
+        var isCutOff = await signalling;
+        if (exit.Status == 0 && !isCutOff)
         {
             return JobOutcome.Done;
         }
 
-        // Its children must not overlap the next attempt.
-        await family.StopAsync();
+        await (exit.Status == 0 ? family.StopAsync() : Task.CompletedTask);
         await errors.WaitForEndAsync(ReasonMax, cancellationToken);
         if (isCutOff)
         {

@@ -42,8 +42,7 @@ internal sealed class StopSignals(bool trustsStatus, CancellationToken stop, Can
         }
     }
 
-    /// <returns>Whether the command may have got the signal.</returns>
-    public async Task<bool> WaitForExitAsync(Process command, SignalWitness? witness, CancellationToken token)
+    public async Task<CommandExit> WaitForExitAsync(Process command, CancellationToken token)
     {
         var watch = Stopwatch.StartNew();
         var exit = command.WaitForExitAsync(token);
@@ -51,20 +50,33 @@ internal sealed class StopSignals(bool trustsStatus, CancellationToken stop, Can
         var stoppedAt = watch.Elapsed;
         var mayCatch = exit.IsCompleted || Signals.MayCatch(command.Id, Signals.Terminate);
         await exit;
-        var isSoon = watch.Elapsed - stoppedAt < ReactionMax;
+        return new CommandExit(command.ExitCode, watch.Elapsed, mayCatch, watch.Elapsed - stoppedAt < ReactionMax);
+    }
 
-        // A short command waits less, so that it stays fast.
-        await Task.Delay(watch.Elapsed < DelayMax ? watch.Elapsed : DelayMax, CancellationToken.None);
+    /// <summary>Returns whether the command may have got the signal. The result can take a moment.</summary>
+    public async Task<bool> MayHaveReachedAsync(CommandExit exit, SignalWitness? witness)
+    {
+        if (!trustsStatus || exit.Status != 0)
+        {
+            // A short command waits less, so that the next job of its lane follows soon.
+            await Task.Delay(exit.Duration < DelayMax ? exit.Duration : DelayMax, CancellationToken.None);
+        }
+
         if (witness is not null && await witness.WasSignalledAsync())
         {
             return true;
         }
 
-        var isKilled = (command.ExitCode - Signals.StatusBase)
-            is Signals.Hangup or Signals.Interrupt or Signals.Terminate;
-        var isDoubtful = !trustsStatus && mayCatch && (isSoon || witness is null);
+        var isKilled = (exit.Status - Signals.StatusBase) is Signals.Hangup or Signals.Interrupt or Signals.Terminate;
+        var isDoubtful = !trustsStatus && exit.MayCatch && (exit.IsSoon || witness is null);
         return stop.IsCancellationRequested && (isKilled || isDoubtful);
     }
 
     public void Dispose() => _witness?.Dispose();
 }
+
+/// <param name="Status">The command's exit status.</param>
+/// <param name="Duration">How long it has run.</param>
+/// <param name="MayCatch">Whether it may have had a handler for the signal.</param>
+/// <param name="IsSoon">Whether it has ended before the signal to <c>tm</c>, or soon after it.</param>
+internal readonly record struct CommandExit(int Status, TimeSpan Duration, bool MayCatch, bool IsSoon);

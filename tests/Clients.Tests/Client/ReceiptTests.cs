@@ -142,9 +142,10 @@ public sealed class ReceiptTests : IAsyncDisposable
         }
     }
 
-    internal static object JobsOf(string[] ids, bool awaitsReceipts) => new
+    internal static object JobsOf(string[] ids, bool awaitsReceipts, bool awaitsReports = false) => new
     {
         awaits_receipts = awaitsReceipts,
+        awaits_reports = awaitsReports,
         jobs = ids.Select(id => JsonNode.Parse($$"""
             {"lease":"{{id}}","collection":"c","id":"{{id}}","meta":1,"webhook_id":"{{id}}","attempt":1,"fence":1,
             "trigger_time":1,"lease_ms":5000,"timeout_ms":3600000}

@@ -6,34 +6,38 @@ public sealed class ReportPaceTests
 {
     private readonly FakeTimeProvider _time = new();
     private readonly ReportPace _pace;
-    private bool _hasSpareSlots = true;
 
-    public ReportPaceTests() => _pace = new ReportPace(_time, () => _hasSpareSlots);
+    public ReportPaceTests() => _pace = new ReportPace(_time, slots: 6);
 
     [Fact]
     public void A_report_after_a_quiet_time_does_not_wait()
     {
+        _pace.Add(isUrgent: false);
         Assert.True(_pace.WaitAsync().IsCompleted);
 
-        _pace.OnSent();
+        _pace.Remove(isUrgent: false);
         _time.Advance(TimeSpan.FromMilliseconds(50));
+        _pace.Add(isUrgent: false);
 
         Assert.True(_pace.WaitAsync().IsCompleted);
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Later_reports_wait_for_the_interval_or_until_their_slots_are_needed(bool areNeeded)
+    [InlineData(1, 0, false)]
+    [InlineData(0, 2, false)]
+    [InlineData(0, 1, true)]
+    public async Task Later_reports_wait_for_the_interval_or_for_enough_others_or_for_an_urgent_one(
+        int passedMs, int laterCount, bool areUrgent)
     {
-        _pace.OnSent();
+        _pace.Add(isUrgent: true);
+        _pace.Remove(isUrgent: true);
+        _pace.Add(isUrgent: false);
         var wait = _pace.WaitAsync();
         _time.Advance(TimeSpan.FromMilliseconds(49));
         Assert.False(wait.IsCompleted);
 
-        _hasSpareSlots = !areNeeded;
-        _pace.OnSlotsTaken();
-        _time.Advance(TimeSpan.FromMilliseconds(areNeeded ? 0 : 1));
+        _time.Advance(TimeSpan.FromMilliseconds(passedMs));
+        Enumerable.Repeat(areUrgent, laterCount).ToList().ForEach(_pace.Add);
 
         await wait.WaitAsync(TimeSpan.FromMinutes(5), TestContext.Current.CancellationToken);
         Assert.True(_pace.WaitAsync().IsCompleted);

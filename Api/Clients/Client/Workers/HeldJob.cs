@@ -24,6 +24,7 @@ internal sealed class HeldJob
     private Stop? _why;
     private volatile string? _progress;
     private volatile bool _isStopNoticed;
+    private bool _isSlotFree;
 
     public HeldJob(PulledJob job, TimeSpan pulledAt, WorkerLog log)
     {
@@ -36,6 +37,12 @@ internal sealed class HeldJob
     public PulledJob Job { get; }
 
     public TaskCompletionSource<JobVerdict> Verdict { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Whether a lane or the route's concurrency holds other jobs back until its report.</summary>
+    public bool IsAwaited { get; init; }
+
+    /// <summary>Set by its worker. <see cref="FreeSlot"/> calls it once.</summary>
+    public Action? OnSlotFreed { private get; init; }
 
     /// <summary>The collection and the id, for messages.</summary>
     public string Name => $"{Job.Collection}/{Job.Id}";
@@ -106,6 +113,16 @@ internal sealed class HeldJob
         }
 
         return reason;
+    }
+
+    /// <summary>Lets another job begin. A handler may call this when its work is over, and only its outcome is open.
+    /// </summary>
+    public void FreeSlot()
+    {
+        if (!Interlocked.Exchange(ref _isSlotFree, true))
+        {
+            OnSlotFreed?.Invoke();
+        }
     }
 
     public void SetProgress(string json) => _progress = json;

@@ -22,13 +22,28 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private bool _isIdle = !worker.Share.IsAlone;
     private int _emptyCount;
 
+    /// <summary>Completes when a report since the last pull has freed a place in a lane, or in the route's concurrency.
+    /// </summary>
+    private volatile TaskCompletionSource _unblocked = new();
+
     private HandlerSlots? Slots => worker.Share.Slots;
+
+    /// <summary>Whether the worker keeps the lock of its exclusive group for the job of the next pull.</summary>
+    private bool KeepsLock => worker.Exclusive is { KeepsLock: true };
+
+    /// <summary>Ends the pause after empty pulls. Thread-safe.</summary>
+    public void OnJobsUnblocked() => _unblocked.TrySetResult();
 
     /// <summary>Waits until the next pull is worth sending.</summary>
     /// <returns>The most jobs that it should ask for; 0 if the worker stops, or must wait again.</returns>
     public async Task<int> WaitAsync()
     {
-        await Task.Delay(_pause, worker.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (KeepsLock)
+        {
+            return 1;
+        }
+
+        await PauseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var wokenCount = _isIdle && worker.Share.Watcher is { } watcher
             ? await watcher.WaitAsync(new IdleWorker(worker.Route, OnIdle), stop).ConfigureAwait(false)
             : 1;
@@ -51,7 +66,9 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     {
         try
         {
-            var body = new PullBody(freeCount, Slots is null ? Wait : TimeSpan.Zero, worker.Options.Name);
+            _unblocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            var wait = Slots is null && !KeepsLock ? Wait : TimeSpan.Zero;
+            var body = new PullBody(freeCount, wait, worker.Options.Name);
             var sentAt = worker.Now;
             var pulled = await worker.Calls.PullAsync(body, offersReceipts, stop, overdue).ConfigureAwait(false);
             NoteSuccess();
@@ -71,6 +88,7 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
         {
             _pause = Note(error);
             _isIdle = true;
+            _emptyCount = 0;
             return null;
         }
     }
@@ -78,14 +96,18 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
     private static bool IsFinal(TimeMachineException error) => error.Error.RefusesWorker
         || (error.InnerException as ObjectDisposedException)?.ObjectName == typeof(HttpClient).FullName;
 
+    private Task PauseAsync() => _emptyCount > 1 && _pause > TimeSpan.Zero
+        ? _unblocked.Task.WaitAsync(_pause, worker.Time, stop)
+        : Task.Delay(_pause, worker.Time, stop);
+
     /// <summary>Without watches, only a pull tells whether a job is due, and keeps the worker listed.</summary>
     private async Task<bool> IsExcludedAsync() =>
         worker is { Exclusive: { } exclusive, Share.Watcher.IsOff: false }
         && await exclusive.IsBusyAsync(stop).ConfigureAwait(false);
 
-    /// <summary>A full or large pull may have left a backlog.</summary>
+    /// <summary>A full or large pull may have left a backlog. So may a lane, or the route's concurrency.</summary>
     private bool IsOfStream(PulledJobs pulled, int freeCount, TimeSpan waited) =>
-        waited < worker.Options.PullInterval && pulled.Jobs.Count > 0
+        waited < worker.Options.PullInterval && pulled is { Jobs.Count: > 0, AwaitsReports: false }
         && pulled.Jobs.Count < Math.Min(freeCount, StreamJobsMax);
 
     private void PlanNext(bool hasJobs)

@@ -1,14 +1,19 @@
 namespace TimeMachine.Client;
 
-/// <summary>Lets a worker's reports gather while it has slots to spare, because each request costs the cluster syncs. A
-/// report after a quiet time does not wait. Thread-safe.</summary>
-internal sealed class ReportPace(TimeProvider time, Func<bool> hasSpareSlots)
+/// <summary>Lets a worker's reports gather, because each request costs the cluster syncs. They wait until one is
+/// urgent, or until there is one for every second slot. A report after a quiet time does not wait. Thread-safe.
+/// </summary>
+internal sealed class ReportPace(TimeProvider time, int slots)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private readonly Lock _gate = new();
     private TaskCompletionSource? _hurry;
     private Task _turn = Task.CompletedTask;
     private long? _sentAt;
+    private int _waitingCount;
+    private int _urgentCount;
+
+    private bool MayWait => _urgentCount == 0 && 2 * _waitingCount < slots;
 
     /// <summary>Completes when the waiting reports should be sent.</summary>
     public Task WaitAsync()
@@ -16,7 +21,7 @@ internal sealed class ReportPace(TimeProvider time, Func<bool> hasSpareSlots)
         lock (_gate)
         {
             if (_turn.IsCompleted && _sentAt is { } last && Interval - time.GetElapsedTime(last) is { Ticks: > 0 } left
-                && hasSpareSlots())
+                && MayWait)
             {
                 _hurry = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 _turn = WaitForTurnAsync(_hurry.Task, left);
@@ -26,23 +31,27 @@ internal sealed class ReportPace(TimeProvider time, Func<bool> hasSpareSlots)
         }
     }
 
-    public void OnSent()
+    public void Add(bool isUrgent)
     {
         lock (_gate)
         {
-            _sentAt = time.GetTimestamp();
-        }
-    }
-
-    /// <summary>Ends the wait if the worker now needs the slots.</summary>
-    public void OnSlotsTaken()
-    {
-        lock (_gate)
-        {
-            if (!hasSpareSlots())
+            _waitingCount++;
+            _urgentCount += isUrgent ? 1 : 0;
+            if (!MayWait)
             {
                 _hurry?.TrySetResult();
             }
+        }
+    }
+
+    /// <summary>Notes that a request takes a report.</summary>
+    public void Remove(bool isUrgent)
+    {
+        lock (_gate)
+        {
+            _waitingCount--;
+            _urgentCount -= isUrgent ? 1 : 0;
+            _sentAt = time.GetTimestamp();
         }
     }
 

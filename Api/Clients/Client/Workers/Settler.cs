@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace TimeMachine.Client;
 
 /// <summary>Reports ended jobs to the cluster. Reports that wait meanwhile share a request. Thread-safe.</summary>
-/// <remarks>The worker's slots and its limit of abandoned handlers limit the waiting reports.</remarks>
-internal sealed class Settler(WorkerParts worker, ReportPace pace)
+/// <remarks>The worker's limits on unsettled jobs and on abandoned handlers limit the waiting reports.</remarks>
+internal sealed class Settler(WorkerParts worker)
 {
     /// <summary>A vnode without a leader delays its request for seconds. The others continue.</summary>
     private const int RequestsMax = 4;
@@ -20,7 +20,7 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private readonly Channel<Report> _reports = Channel.CreateUnbounded<Report>();
     private readonly RepeatedFailure _refusal = worker.NewFailure();
-    private readonly Lock _taking = new();
+    private readonly ReportPace _pace = new(worker.Time, worker.Options.Slots);
 
     /// <summary>The open reports that a proxy has rejected. Other reports' success is no recovery for them.</summary>
     private int _rejectedCount;
@@ -29,35 +29,51 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     public Task SettleAsync(HeldJob held, Settlement settlement)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _reports.Writer.TryWrite(new Report(held, settlement, ended));
+        Add(new Report(held, settlement, ended));
         return ended.Task;
     }
 
-    public Task RunAsync(CancellationToken ended) =>
-        Task.WhenAll(Enumerable.Range(0, RequestsMax).Select(_ => SendAllAsync(ended)));
-
-    private static bool MayJoin(Report next, List<Report> others) =>
-        others is not [var first, ..] || !(first.IsAlone || next.IsAlone);
-
-    private async Task SendAllAsync(CancellationToken ended)
+    public async Task RunAsync(CancellationToken ended)
     {
+        var requests = new List<Task>();
         try
         {
             while (await _reports.Reader.WaitToReadAsync(ended).ConfigureAwait(false))
             {
-                await pace.WaitAsync().ConfigureAwait(false);
-                var reports = TakeWaiting();
-                if (reports.Count > 0 && await SendAsync(reports, ended).ConfigureAwait(false) is [_, ..] again)
+                await _pace.WaitAsync().ConfigureAwait(false);
+                requests.RemoveAll(static request => request.IsCompletedSuccessfully);
+                if (requests.Count == RequestsMax)
                 {
-                    await Task.Delay(worker.Health.Reports.Pause ?? Pause, worker.Time, ended).ConfigureAwait(false);
-                    again.ForEach(report => _reports.Writer.TryWrite(report));
+                    await Task.WhenAny(requests).Unwrap().ConfigureAwait(false);
+                }
+                else
+                {
+                    requests.Add(SendOrPutBackAsync(TakeWaiting(), ended));
                 }
             }
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
             // The worker has logged the jobs that it leaves unsettled.
-            return;
+            await Task.WhenAll(requests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static bool MayJoin(Report next, List<Report> others) =>
+        others is not [var first, ..] || !(first.IsAlone || next.IsAlone);
+
+    private void Add(Report report)
+    {
+        _pace.Add(report.IsUrgent);
+        _reports.Writer.TryWrite(report);
+    }
+
+    private async Task SendOrPutBackAsync(List<Report> reports, CancellationToken ended)
+    {
+        if (await SendAsync(reports, ended).ConfigureAwait(false) is [_, ..] again)
+        {
+            await Task.Delay(worker.Health.Reports.Pause ?? Pause, worker.Time, ended).ConfigureAwait(false);
+            again.ForEach(Add);
         }
     }
 
@@ -65,15 +81,13 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     {
         var reports = new List<Report>();
         var charCount = 0;
-        lock (_taking)
+        while (reports.Count < WorkerCalls.LeasesMax && charCount < RequestCharsMax
+            && _reports.Reader.TryPeek(out var next) && MayJoin(next, reports)
+            && _reports.Reader.TryRead(out var report))
         {
-            while (reports.Count < WorkerCalls.LeasesMax && charCount < RequestCharsMax
-                && _reports.Reader.TryPeek(out var next) && MayJoin(next, reports)
-                && _reports.Reader.TryRead(out var report))
-            {
-                reports.Add(report);
-                charCount += report.Settlement.CharCount;
-            }
+            reports.Add(report);
+            _pace.Remove(report.IsUrgent);
+            charCount += report.Settlement.CharCount;
         }
 
         return reports;
@@ -84,7 +98,6 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
     {
         try
         {
-            pace.OnSent();
             var body = SettleBody.Of(reports.ConvertAll(static one => (one.Held, one.Settlement)), worker.Options.Name);
             var results = await worker.Calls.SettleAsync(body, ended).ConfigureAwait(false);
             var again = reports.Where((report, index) => !TryEnd(report, results.ElementAtOrDefault(index))).ToList();
@@ -163,5 +176,9 @@ internal sealed class Settler(WorkerParts worker, ReportPace pace)
         public int RejectionCount { get; init; }
 
         public bool IsAlone => RejectionCount >= SharedRejectionsMax;
+
+        /// <summary>Whether a job waits for the report, or a crash before it would bring its job closer to being dead.
+        /// </summary>
+        public bool IsUrgent => Held.IsAwaited || Settlement.Outcome == Settlement.Release || Held.Job.Lapses > 0;
     }
 }

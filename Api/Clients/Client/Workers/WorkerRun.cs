@@ -16,6 +16,12 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private readonly ProcessJobs _process = worker.Options.Process;
     private readonly BusyReports _busy = new(worker);
     private readonly SemaphoreSlim _free = new(worker.Options.Slots);
+
+    /// <summary>A job frees its slot when its handler ends, and its room when the cluster has its report. So the next
+    /// pull does not wait for the reports, and a worker that cannot report soon stops pulling.</summary>
+    private readonly SemaphoreSlim _room = new(2 * worker.Options.Slots);
+
+    private readonly Settler _settler = new(worker);
     private readonly LeaseKeeper _keeper = new(worker);
     private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
     private readonly Receipts _receipts = new(worker);
@@ -26,10 +32,6 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <summary>The jobs that are not settled yet, and some that are. Guarded by itself.</summary>
     private readonly List<Task> _jobs = [];
 
-    private ReportPace Pace => field ??= new(worker.Time, () => 2 * _free.CurrentCount > worker.Options.Slots);
-
-    private Settler Settler => field ??= new(worker, Pace);
-
     public async Task RunAsync()
     {
         // Otherwise each job without a trace would join that of the worker's caller.
@@ -37,20 +39,20 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         using var ended = new CancellationTokenSource();
         using var begun = stop.Begun.Register(_keeper.CutOffSuspects);
         using var cutOff = stop.CutOff.Register(_keeper.CutOffAll);
-        var background = Task.WhenAll(_keeper.RunAsync(ended.Token), Settler.RunAsync(ended.Token));
+        var background = Task.WhenAll(_keeper.RunAsync(ended.Token), _settler.RunAsync(ended.Token));
         try
         {
             while (await WaitForRoomAsync().ConfigureAwait(false))
             {
                 var jobsMax = await _puller.WaitAsync().ConfigureAwait(false);
                 await PullOnceAsync(jobsMax).ConfigureAwait(false);
-                Pace.OnSlotsTaken();
             }
         }
         finally
         {
             stop.Begin();
             await EndJobsAsync().ConfigureAwait(false);
+            await (worker.Exclusive?.LeaveAsync() ?? Task.CompletedTask).ConfigureAwait(false);
             await ended.CancelAsync().ConfigureAwait(false);
             await Task.WhenAll([background, .. _confirming]).ConfigureAwait(false);
         }
@@ -59,6 +61,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     public void Dispose()
     {
         _free.Dispose();
+        _room.Dispose();
         _threads.Dispose();
     }
 
@@ -66,6 +69,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private async Task<bool> WaitForRoomAsync()
     {
         await _busy.FollowAsync(_free.WaitAsync(stop.Begun), _busy.DescribeOwnSlots).ConfigureAwait(false);
+        await _busy.FollowAsync(_room.WaitAsync(stop.Begun), _busy.DescribeOwnSlots).ConfigureAwait(false);
         if (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
             await WaitForAbandonedAsync().ConfigureAwait(false);
@@ -84,8 +88,9 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
             return false;
         }
 
-        // Only the loop of pulls takes slots, so the count can only rise meanwhile.
+        // Only the loop of pulls takes slots, so the counts can only rise meanwhile.
         _free.Release();
+        _room.Release();
         return true;
     }
 
@@ -113,7 +118,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <returns>The number of jobs that may begin; 0 if the worker stops.</returns>
     private async Task<int> ReserveAsync(int jobsMax)
     {
-        var count = Math.Min(jobsMax, _free.CurrentCount);
+        var count = Math.Min(jobsMax, Math.Min(_free.CurrentCount, _room.CurrentCount));
         if (count == 0 || worker.Share.Slots is not { } shared)
         {
             return count;
@@ -138,7 +143,13 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         var busyCount = worker.Options.Slots - _free.CurrentCount + pulled.Jobs.Count;
         _threads.RaiseTo(worker.Share.Slots is null ? busyCount : 0);
         var pulledAt = worker.Now;
-        var jobs = pulled.Jobs.Select(job => new HeldJob(job, pulledAt, worker.Log)).ToList();
+        var jobs = pulled.Jobs
+            .Select(job => new HeldJob(job, pulledAt, worker.Log)
+            {
+                IsAwaited = pulled.AwaitsReports,
+                OnSlotFreed = FreeSlot,
+            })
+            .ToList();
         var admitted = _process.Admit(worker, jobs);
         admitted.ForEach(LogLapses);
         if (admitted.Count > 0 && (pulled.AwaitsReceipts || pulledAt - sentAt > PromptPullMax))
@@ -154,8 +165,15 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         foreach (var job in jobs)
         {
             await _free.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+            await _room.WaitAsync(CancellationToken.None).ConfigureAwait(false);
             Track(RunJobAsync(job));
         }
+    }
+
+    private void FreeSlot()
+    {
+        worker.Share.Slots?.Return(worker, 1);
+        _free.Release();
     }
 
     /// <summary>This comes before the receipt, so that a buffered log can write it before the next crash.</summary>
@@ -172,38 +190,41 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     {
         try
         {
-            await RunInSlotAsync(job).ConfigureAwait(false);
+            await RunInRoomAsync(job).ConfigureAwait(false);
             if (job.DelayedReport is { } report)
             {
                 var settlement = await report.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-                await Settler.SettleAsync(job, settlement).ConfigureAwait(false);
+                await _settler.SettleAsync(job, settlement).ConfigureAwait(false);
             }
         }
         finally
         {
             _keeper.Drop(job);
+            if (job.IsAwaited)
+            {
+                _puller.OnJobsUnblocked();
+            }
         }
     }
 
-    /// <summary>A job keeps its slot until the cluster has its report, unless that is delayed.</summary>
-    private async Task RunInSlotAsync(HeldJob job)
+    /// <summary>A job keeps its room until the cluster has its report, unless that is delayed.</summary>
+    private async Task RunInRoomAsync(HeldJob job)
     {
         try
         {
-            if (await RunInSharedSlotAsync(job).ConfigureAwait(false) is { } settlement)
+            if (await RunInSlotAsync(job).ConfigureAwait(false) is { } settlement)
             {
-                await Settler.SettleAsync(job, settlement).ConfigureAwait(false);
+                await _settler.SettleAsync(job, settlement).ConfigureAwait(false);
             }
         }
         finally
         {
             _process.Remove(job);
-            _free.Release();
+            _room.Release();
         }
     }
 
-    /// <summary>The limit on an application's handlers does not count the wait for a report.</summary>
-    private async Task<Settlement?> RunInSharedSlotAsync(HeldJob job)
+    private async Task<Settlement?> RunInSlotAsync(HeldJob job)
     {
         try
         {
@@ -211,7 +232,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
         finally
         {
-            worker.Share.Slots?.Return(worker, 1);
+            job.FreeSlot();
         }
     }
 
@@ -254,13 +275,14 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         return !isLate && !stop.HasBegun;
     }
 
-    private void ReportLateDone(HeldJob held) => Track(Settler.SettleAsync(held, Settlement.Of(held, JobOutcome.Done)));
+    private void ReportLateDone(HeldJob held) =>
+        Track(_settler.SettleAsync(held, Settlement.Of(held, JobOutcome.Done)));
 
     private void Track(Task job)
     {
         lock (_jobs)
         {
-            if (_jobs.Count > 2 * worker.Options.Slots)
+            if (_jobs.Count > 4 * worker.Options.Slots)
             {
                 _jobs.RemoveAll(static other => other.IsCompletedSuccessfully);
             }

@@ -1575,6 +1575,9 @@ class PulledJobs(TypedDict):
     awaits_receipts: NotRequired['bool | None']
     """If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has
     offered receipts and the cluster supports them."""
+    awaits_reports: NotRequired['bool | None']
+    """True if a lane or the route's `concurrency` holds other jobs back until these are settled, so report each of
+    them at once. Otherwise absent."""
     protocol: NotRequired['int | None']
     """2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise
     absent."""
@@ -4162,7 +4165,7 @@ RESPONSE_MARKS: dict[str, list[str]] = {
     "POST /route/{db}/{id}/resume": ["version", "warning"],
     "POST /application/{db}/{id}": ["changes", "former_routes", "next_in_ms", "refused", "seen", "settled", "warnings"],
     "GET /application/{db}": ["applications", "cursor"],
-    "POST /route/{db}/{id}/pull": ["accepts_trace_ids", "awaits_receipts", "jobs", "protocol", "warning"],
+    "POST /route/{db}/{id}/pull": ["accepts_trace_ids", "awaits_receipts", "awaits_reports", "jobs", "protocol", "warning"],
     "POST /route/{db}/{id}/extend": ["results", "warning"],
     "POST /route/{db}/{id}/settle": ["results", "warning"],
     "POST /watch/{db}": ["missing", "ready"],

@@ -54,7 +54,7 @@ export const responseMarks: Record<string, string[] | undefined> = {
   "POST /route/{db}/{id}/resume": ["version","warning"],
   "POST /application/{db}/{id}": ["changes","former_routes","next_in_ms","refused","seen","settled","warnings"],
   "GET /application/{db}": ["applications","cursor"],
-  "POST /route/{db}/{id}/pull": ["accepts_trace_ids","awaits_receipts","jobs","protocol","warning"],
+  "POST /route/{db}/{id}/pull": ["accepts_trace_ids","awaits_receipts","awaits_reports","jobs","protocol","warning"],
   "POST /route/{db}/{id}/extend": ["results","warning"],
   "POST /route/{db}/{id}/settle": ["results","warning"],
   "POST /watch/{db}": ["missing","ready"],

@@ -3940,6 +3940,8 @@ export interface components {
             jobs: components["schemas"]["PulledJob"][];
             /** @description If true, extend the leases at once, and begin only the jobs that are then `held`. Absent unless the pull has offered receipts and the cluster supports them. */
             awaits_receipts?: boolean | null;
+            /** @description True if a lane or the route's `concurrency` holds other jobs back until these are settled, so report each of them at once. Otherwise absent. */
+            awaits_reports?: boolean | null;
             /**
              * Format: int64
              * @description 2 if the cluster accepts progress, details of errors, and the outcomes `postpone` and `decline`. Otherwise absent.

@@ -265,7 +265,9 @@ internal sealed class Polls(NodeContext node, PullPost post, Releases releases) 
                 bytes += jobs[^1].Bytes;
             }
 
-            _waiting.Answer(poll.Token, jobs, output);
+            var hasConcurrency = node.Routes.TryGet(route.Key, out var settings) && settings.Concurrency > 0;
+            var awaitsReports = hasConcurrency || jobs.Exists(static job => job.Content.Lane.IsSet);
+            _waiting.Answer(poll.Token, jobs, output, awaitsReports);
         }
     }
 

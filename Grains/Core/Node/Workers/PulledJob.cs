@@ -82,6 +82,10 @@ public sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs) : IAnswerBody
     /// <summary>Whether the worker may begin a job only after an extend has succeeded. It is not encoded.</summary>
     public bool AwaitsReceipts { get; init; }
 
+    /// <summary>Whether a lane or the route's concurrency holds other jobs back until these are settled. It is not
+    /// encoded.</summary>
+    public bool AwaitsReports { get; init; }
+
     public void Write(ByteWriter writer)
     {
         writer.VarInt(Jobs.Count);

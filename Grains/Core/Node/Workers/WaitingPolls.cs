@@ -22,7 +22,7 @@ internal sealed class WaitingPolls(int pollsMax)
     }
 
     /// <summary>Ends a poll with its jobs. Does nothing if it has ended already.</summary>
-    public void Answer(ulong token, IReadOnlyList<PulledJob> jobs, NodeOutput output)
+    public void Answer(ulong token, IReadOnlyList<PulledJob> jobs, NodeOutput output, bool awaitsReports = false)
     {
         if (!_byToken.Remove(token, out var entry))
         {
@@ -33,7 +33,11 @@ internal sealed class WaitingPolls(int pollsMax)
         entry.List!.Remove(entry);
         _deadlines.Remove((entry.Value.Deadline.Value, token));
         Count(entry.Value, change: -1);
-        var body = new PulledJobs(jobs) { AwaitsReceipts = entry.Value.Route.SendsReceipts };
+        var body = new PulledJobs(jobs)
+        {
+            AwaitsReceipts = entry.Value.Route.SendsReceipts,
+            AwaitsReports = awaitsReports,
+        };
         var answer = new JobAnswer(ErrorCode.None) { Body = body };
         output.Answers.Add(new CallAnswer(token, answer, default));
     }

@@ -19,6 +19,8 @@ public sealed class BusyWorkerTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         // These are the pauses between reads of a lock, after a long turn of a group, and between reports.
+        _time.Shorten(TimeSpan.FromMilliseconds(400));
+        _time.Shorten(TimeSpan.FromMilliseconds(800));
         _time.Shorten(TimeSpan.FromSeconds(1));
         _time.Shorten(TimeSpan.FromSeconds(2));
         _time.Shorten(TimeSpan.FromSeconds(5));

@@ -31,17 +31,25 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
             return null;
         }
 
-        var meta = JsonSerializer.Serialize(own, LockJson.Default.LockHolder);
+        return await TryWriteAsync(job, stored?.Version, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes a job the holder. The caller knows that the holder of <paramref name="version"/> blocks nothing.
+    /// </summary>
+    /// <returns>The new version; null if the lock has changed meanwhile.</returns>
+    public async Task<long?> TryWriteAsync(PulledJob job, long? version, CancellationToken token)
+    {
+        var meta = JsonSerializer.Serialize(new(job.Collection, job.Id, job.Fence), LockJson.Default.LockHolder);
         var spec = new JobSpec { Id = group, Route = Home, Meta = meta, Delay = Never };
         try
         {
-            var taking = stored is null
+            var taking = version is null
                 ? Locks.CreateAsync(spec, null, token)
-                : Locks.PutAsync(spec, new() { IfVersion = stored.Version }, token);
+                : Locks.PutAsync(spec, new() { IfVersion = version }, token);
             return (await taking.ConfigureAwait(false)).Version;
         }
         catch (TimeMachineException refusal)
-            when (refusal.Code is RequestError.JobExists or RequestError.VersionMismatch)
+            when (refusal.Code is RequestError.JobExists or RequestError.VersionMismatch or RequestError.JobNotFound)
         {
             return null;
         }

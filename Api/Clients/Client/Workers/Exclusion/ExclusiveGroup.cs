@@ -15,6 +15,7 @@ internal sealed class ExclusiveGroup
     private static readonly TimeSpan Break = TimeSpan.FromSeconds(2);
 
     private TaskCompletionSource? _running;
+    private volatile bool _isWanted;
 
     // Only the caller that has entered uses these timestamps.
     private long _turnBeganAt;
@@ -34,8 +35,6 @@ internal sealed class ExclusiveGroup
 
     public string Name { get; }
 
-    public bool IsBusy => Volatile.Read(ref _running) is not null;
-
     /// <summary>The name of the job that has entered; null if there is none.</summary>
     public string? Holder { get; private set; }
 
@@ -44,6 +43,7 @@ internal sealed class ExclusiveGroup
         var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (Interlocked.CompareExchange(ref _running, running, null) is not null)
         {
+            _isWanted = true;
             return false;
         }
 
@@ -56,6 +56,13 @@ internal sealed class ExclusiveGroup
         return true;
     }
 
+    /// <summary>Returns whether the caller that has entered may stay for another job. It may not if its turn is over,
+    /// or if another worker of this application waits.</summary>
+    public bool MayStay(TimeProvider time) => !_isWanted && time.GetElapsedTime(_turnBeganAt) < TurnMax;
+
+    /// <summary>Names the next job of the caller that has stayed.</summary>
+    public void PassTo(string job) => Holder = job;
+
     /// <summary>Opens the group at once, or after a break.</summary>
     public async Task ExitAsync(TimeProvider time)
     {
@@ -67,12 +74,22 @@ internal sealed class ExclusiveGroup
         }
 
         Holder = null;
+        _isWanted = false;
         Interlocked.Exchange(ref _running, null)!.SetResult();
     }
 
-    /// <summary>Waits until the handler that is running now has ended.</summary>
-    public Task WaitForExitAsync(CancellationToken token) =>
-        Volatile.Read(ref _running)?.Task.WaitAsync(token) ?? Task.CompletedTask;
+    /// <summary>Asks the caller that has entered to leave after its job.</summary>
+    /// <returns>A task that completes when it has left; null if the group is open.</returns>
+    public Task? RequestExit()
+    {
+        var running = Volatile.Read(ref _running);
+        if (running is not null)
+        {
+            _isWanted = true;
+        }
+
+        return running?.Task;
+    }
 
     private static bool IsReserved(char character) => character is '{' or '}' || char.IsControl(character);
 }

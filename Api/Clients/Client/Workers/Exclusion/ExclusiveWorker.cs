@@ -2,11 +2,17 @@ namespace TimeMachine.Client;
 
 /// <summary>Lets a worker run a job only while no other job of its exclusive group runs.</summary>
 /// <remarks>The worker does not pull while the group is busy, and releases a job that it has pulled nevertheless. So
-/// the job waits in the cluster, and uses up neither its attempts, nor its timeout, nor a slot.</remarks>
+/// the job waits in the cluster, and uses up neither its attempts, nor its timeout, nor a slot.
+/// <para>In a backlog, the worker stays in the group for one more pull, and passes the lock on with one write. A lock
+/// that it keeps blocks no other instance, because its holder has been reported.</para></remarks>
 internal sealed class ExclusiveWorker(
     ExclusiveGroup group, TimeMachineClient client, WorkerLog log, RepeatedFailure failures)
 {
-    private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);
+    /// <summary>The pauses between the reads of another instance's lock double, so a short job costs a short wait.
+    /// </summary>
+    private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(25);
+
+    private static readonly TimeSpan PollEveryMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The report of a job frees its lock too, so it does not wait longer for that.</summary>
     private static readonly TimeSpan FreeWithin = TimeSpan.FromSeconds(1);
@@ -19,16 +25,33 @@ internal sealed class ExclusiveWorker(
     /// <summary>Whether the last job did not get the cluster's lock. An idle worker does not read it.</summary>
     private volatile bool _isBlocked;
 
+    /// <summary>The lock of the last job, while the worker stays in the group. The caller that removes it must use it,
+    /// or free it.</summary>
+    private KeptLock? _kept;
+
+    /// <summary>Whether a loop of pulls will use or free a kept lock.</summary>
+    private volatile bool _isPulling;
+
     private long _failureCount;
+
+    public bool KeepsLock => Volatile.Read(ref _kept) is not null;
 
     public JobHandler Wrap(JobHandler handler) => (job, token) => RunAsync(handler, job, token);
 
     /// <summary>Waits until a pull is worthwhile, or until the worker stops. It never throws.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
+        _isPulling = true;
+        if (Volatile.Read(ref _kept) is { HasHadPull: false } kept)
+        {
+            kept.HasHadPull = true;
+            return;
+        }
+
+        await FreeKeptAsync().ConfigureAwait(false);
         try
         {
-            await group.WaitForExitAsync(stop).ConfigureAwait(false);
+            await (group.RequestExit()?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
             await WaitForLockAsync(stop).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -38,6 +61,13 @@ internal sealed class ExclusiveWorker(
         }
     }
 
+    /// <summary>Leaves the group after the last pull. It never throws.</summary>
+    public Task LeaveAsync()
+    {
+        _isPulling = false;
+        return FreeKeptAsync();
+    }
+
     public string DescribeHolder() =>
         $"The exclusive group '{group.Name}' is held by the job {group.Holder ?? _lock.LastHolder}.";
 
@@ -45,7 +75,7 @@ internal sealed class ExclusiveWorker(
     /// would count against the job. It never throws.</summary>
     public async Task<bool> IsBusyAsync(CancellationToken stop)
     {
-        if (group.IsBusy)
+        if (group.RequestExit() is not null)
         {
             return true;
         }
@@ -69,9 +99,10 @@ internal sealed class ExclusiveWorker(
         }
 
         await Task.Delay(failures.Pause ?? TimeSpan.Zero, client.Time, token).ConfigureAwait(false);
-        while (await IsHeldAsync(token).ConfigureAwait(false))
+        for (var pause = FirstPoll; await IsHeldAsync(token).ConfigureAwait(false);)
         {
-            await Task.Delay(PollEvery, client.Time, token).ConfigureAwait(false);
+            await Task.Delay(pause, client.Time, token).ConfigureAwait(false);
+            pause = 2 * pause < PollEveryMax ? 2 * pause : PollEveryMax;
         }
 
         _isBlocked = false;
@@ -79,7 +110,13 @@ internal sealed class ExclusiveWorker(
 
     private async Task<JobOutcome> RunAsync(JobHandler handler, PulledJob job, CancellationToken token)
     {
-        if (!group.TryEnter(client.Time, $"{job.Collection}/{job.Id}"))
+        var name = $"{job.Collection}/{job.Id}";
+        var kept = Interlocked.Exchange(ref _kept, null);
+        if (kept is not null)
+        {
+            group.PassTo(name);
+        }
+        else if (!group.TryEnter(client.Time, name))
         {
             return JobOutcome.Release;
         }
@@ -87,7 +124,7 @@ internal sealed class ExclusiveWorker(
         long? version = null;
         try
         {
-            version = await TryTakeAsync(job, token).ConfigureAwait(false);
+            version = await TryTakeAsync(job, kept, token).ConfigureAwait(false);
             _isBlocked = version is null;
 
             // If the lease was lost meanwhile, the lock may already have its next holder.
@@ -97,19 +134,39 @@ internal sealed class ExclusiveWorker(
         }
         finally
         {
-            await FreeAsync(version).WaitAsync(FreeWithin, client.Time, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-            // The job's report does not wait for a break.
-            _ = group.ExitAsync(client.Time);
+            // A handler that was told to stop may have been abandoned, and its worker then waits for the group.
+            if (version is { } own && _isPulling && !token.IsCancellationRequested && group.MayStay(client.Time))
+            {
+                Volatile.Write(ref _kept, new KeptLock(own));
+            }
+            else
+            {
+                await ExitAsync(version, isReported: false).ConfigureAwait(false);
+            }
         }
     }
 
-    private async Task<long?> TryTakeAsync(PulledJob job, CancellationToken token)
+    private Task FreeKeptAsync() =>
+        Interlocked.Exchange(ref _kept, null) is { } kept
+            ? ExitAsync(kept.Version, isReported: true)
+            : Task.CompletedTask;
+
+    private async Task ExitAsync(long? version, bool isReported)
+    {
+        await FreeAsync(version, isReported).WaitAsync(FreeWithin, client.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // The job's report does not wait for a break.
+        _ = group.ExitAsync(client.Time);
+    }
+
+    private async Task<long?> TryTakeAsync(PulledJob job, KeptLock? kept, CancellationToken token)
     {
         try
         {
-            var version = await _lock.TryTakeAsync(job, token).ConfigureAwait(false);
+            var version = kept is null
+                ? await _lock.TryTakeAsync(job, token).ConfigureAwait(false)
+                : await _lock.TryWriteAsync(job, kept.Version, token).ConfigureAwait(false);
             failures.End();
             return version;
         }
@@ -138,11 +195,11 @@ internal sealed class ExclusiveWorker(
         }
     }
 
-    private async Task FreeAsync(long? version)
+    private async Task FreeAsync(long? version, bool isReported)
     {
         try
         {
-            if (version is { } own && !await _lock.TryFreeAsync(own).ConfigureAwait(false))
+            if (version is { } own && !await _lock.TryFreeAsync(own).ConfigureAwait(false) && !isReported)
             {
                 log.Warn($"A handler has outlived its attempt, so the lock '{group.Name}' has another holder.");
             }
@@ -172,5 +229,10 @@ internal sealed class ExclusiveWorker(
         {
             failures.End();
         }
+    }
+
+    private sealed record KeptLock(long Version)
+    {
+        public bool HasHadPull { get; set; }
     }
 }

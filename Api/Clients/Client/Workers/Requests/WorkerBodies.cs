@@ -2,7 +2,8 @@ namespace TimeMachine.Client;
 
 internal sealed record PullBody(int Max, [property: JsonPropertyName("wait_ms")] TimeSpan Wait, string Worker);
 
-internal sealed record PulledJobs(IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false) : IJsonOnDeserialized
+internal sealed record PulledJobs(
+    IReadOnlyList<PulledJob> Jobs, bool AwaitsReceipts = false, bool AwaitsReports = false) : IJsonOnDeserialized
 {
     void IJsonOnDeserialized.OnDeserialized()
     {

@@ -31,6 +31,7 @@ class LeaseKeeper:
         self._process = process
         self._trouble = Trouble(log.warn, "Leases are extended again.")
         self._held: set[HeldJob] = set()
+        self._reported: set[HeldJob] = set()
         self._changed = threading.Condition()
         self._tick_at = time.monotonic()
 
@@ -42,7 +43,7 @@ class LeaseKeeper:
             return list(self._held)
 
     def wait_for(self, condition: Callable[[], bool]) -> bool:
-        """Waits for at most a tick. The condition is checked whenever a job is dropped."""
+        """Waits for at most a tick. The condition is checked whenever a job is reported or dropped."""
         with self._changed:
             return self._changed.wait_for(condition, TICK)
 
@@ -54,6 +55,17 @@ class LeaseKeeper:
         self._process.hold({held.lease: pulled_at + held.job["lease_ms"] / 2000 for held in jobs})
         return jobs
 
+    def free_count(self, slots: int) -> int:
+        """A job frees its slot when it is reported. A worker with more open reports than slots takes fewer jobs."""
+        with self._changed:
+            return slots - len(self._held) + min(len(self._reported), slots)
+
+    def note_reported(self, held: HeldJob) -> None:
+        with self._changed:
+            if held in self._held:
+                self._reported.add(held)
+                self._changed.notify_all()
+
     def drop(self, jobs: list[HeldJob]) -> None:
         self.forget(jobs)
         self._process.drop([held.lease for held in jobs])
@@ -61,6 +73,7 @@ class LeaseKeeper:
     def forget(self, jobs: list[HeldJob]) -> None:
         """Frees their slots, and the process's place for a suspect."""
         with self._changed:
+            self._reported.difference_update(jobs)
             self._held.difference_update(jobs)
             for held in jobs:
                 if held.has_suspect_place and not held.is_dropped:

@@ -54,7 +54,7 @@ class Pulls:
 
     @property
     def _free_count(self) -> int:
-        return self.options.slots + len(self.attempts.unreported) - len(self.keeper)
+        return self.keeper.free_count(self.options.slots) + len(self.attempts.unreported)
 
     def is_idle(self) -> bool:
         return self.waiting_since < math.inf and len(self.keeper) == 0

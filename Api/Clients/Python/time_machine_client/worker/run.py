@@ -12,11 +12,12 @@ from .calls import RouteCalls
 from .dispatch import Dispatch
 from .event_loop import EventLoop
 from .handlers import WrappedHandler
-from .jobs import WORKER_STOPS
+from .jobs import WORKER_STOPS, HeldJob
 from .lease_process import LeaseProcess
 from .leases import TICK, LeaseKeeper
 from .logs import Trouble, WorkerLog, log
 from .options import Handler, WorkOptions
+from .outcomes import Outcome
 from .process import Member, workers
 from .pulls import PAUSE_MAX, Pulls
 from .reports import SENDERS, Reports
@@ -44,7 +45,7 @@ class WorkerRun:
         calls.on_failure = telemetry.count_failure
         dispatch = Dispatch(handler, options.on_notification, self._log)
         self._attempts = Attempts(
-            WrappedHandler(dispatch, options.middleware, self._loop, self._is_stopping), self._loop, self._reports.add,
+            WrappedHandler(dispatch, options.middleware, self._loop, self._is_stopping), self._loop, self._report,
             self._lease_process.begin, self._is_stopping, telemetry, self._log)
         self._pulls = Pulls(calls, self._keeper, self._attempts, options, self._is_stopping, self._log)
         self._is_standalone = options.stop is None and not options.embedded
@@ -115,6 +116,10 @@ class WorkerRun:
         finally:
             self._is_ending = True
             self._end_jobs(puller)
+
+    def _report(self, held: HeldJob, outcome: Outcome) -> None:
+        self._reports.add(held, outcome)
+        self._keeper.note_reported(held)
 
     def _is_stopping(self) -> bool:
         is_set = self._options.stop is not None and self._options.stop.is_set()

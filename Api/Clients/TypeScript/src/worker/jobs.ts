@@ -26,11 +26,13 @@ export interface JobOwner<Meta> {
   wake(): void;
 }
 
-/** The jobs of a worker on the main thread. Each has a slot from its pull until the cluster has its report. */
+/** The jobs of a worker on the main thread. Each has a slot from its pull until its handler ends. */
 export class Jobs<Meta> {
   readonly #slots = new Map<string, Pulled<Meta>>();
   /** The cancelled jobs that keep their leases while their abandoned handlers run. */
   readonly #withoutSlot = new Set<string>();
+  /** The jobs whose handlers have ended, until the cluster has their reports. */
+  readonly #reported = new Map<string, Ticket>();
   readonly #ready: { lease: string; wait: Wait }[] = [];
   readonly #running = new Map<string, Attempt<Meta>>();
   /** The handlers that were told to stop, and still run. */
@@ -40,16 +42,18 @@ export class Jobs<Meta> {
 
   constructor(private readonly owner: JobOwner<Meta>) {}
 
-  get usedSlotCount(): number {
-    return this.#slots.size;
+  /** How many more jobs fit. A worker with as many open reports as slots takes fewer. */
+  freeCountOf(slots: number): number {
+    return slots - this.#slots.size - Math.max(this.#reported.size - slots, 0);
   }
 
   get holderNames(): string[] {
-    return [...this.#slots.values()].map(({ ticket }) => ticket.name);
+    const tickets = [...this.#slots.values()].map(({ ticket }) => ticket);
+    return [...tickets, ...this.#reported.values()].map(({ name }) => name);
   }
 
   get unsettledCount(): number {
-    return this.#slots.size + this.#withoutSlot.size;
+    return this.#slots.size + this.#withoutSlot.size + this.#reported.size;
   }
 
   get runningCount(): number {
@@ -98,6 +102,7 @@ export class Jobs<Meta> {
     for (const lease of leases) {
       this.#slots.delete(lease);
       this.#withoutSlot.delete(lease);
+      this.#reported.delete(lease);
     }
     this.owner.wake();
   }
@@ -108,7 +113,7 @@ export class Jobs<Meta> {
       this.abort(lease, 'lapsed');
       this.abandon(lease, { outcome: 'retry', failure: { message: 'Its lease is no longer kept.' } });
     }
-    this.free([...this.#slots.keys(), ...this.#withoutSlot]);
+    this.free([...this.#slots.keys(), ...this.#withoutSlot, ...this.#reported.keys()]);
   }
 
   /** One handler begins in each turn of the event loop, so that signals and news are read between two that block. */
@@ -121,6 +126,7 @@ export class Jobs<Meta> {
       this.#isScheduled = false;
       this.#schedule();
       if (pulled?.tryClaim()) this.#begin(pulled, wait);
+      if (this.#ready.length === 0) setImmediate(this.owner.wake);
     });
   }
 
@@ -165,6 +171,9 @@ export class Jobs<Meta> {
     } else {
       this.#logEnding(attempt, ending, error);
       attempt.observation.end(ending);
+      if (this.#slots.delete(lease)) this.#reported.set(lease, ticket);
+      // The handlers of one pull begin in consecutive turns. Those that end at once then share the next pull.
+      if (this.#ready.length === 0) this.owner.wake();
     }
   }
 

@@ -141,7 +141,7 @@ export class WorkerRun<Meta> {
 
   async #pullAll(): Promise<void> {
     for (let failureCount = 0; !this.#stop.signal.aborted; ) {
-      await this.#untilStopOr(() => this.#jobs.usedSlotCount < this.#slots || this.#isAtLimit);
+      await this.#untilStopOr(() => this.#freeCount > 0 || this.#isAtLimit);
       if (this.#stop.signal.aborted) return;
       if (this.#isAtLimit) {
         await this.#onLimit();
@@ -153,12 +153,16 @@ export class WorkerRun<Meta> {
       }
       this.#isPulling = true;
       this.#busy = undefined;
-      const max = Math.min(this.#slots - this.#jobs.usedSlotCount, jobsOfPullMax);
+      const max = Math.min(this.#freeCount, jobsOfPullMax);
       this.#link.send({ kind: 'pull', max, mayBeginSolo: this.#solo.isOwnTurn });
       await this.#untilStopOr(() => !this.#isPulling);
       failureCount = this.#pullError ? failureCount + 1 : 0;
       if (failureCount > 0) await this.#pause(failureCount);
     }
+  }
+
+  get #freeCount(): number {
+    return this.#jobs.freeCountOf(this.#slots);
   }
 
   get #isAtLimit(): boolean {
@@ -239,7 +243,7 @@ export class WorkerRun<Meta> {
   }
 
   #onBusy(hasDueJobs: boolean): void {
-    if (this.#jobs.usedSlotCount < this.#slots) return;
+    if (this.#freeCount > 0) return;
     const isNew = !this.#busy || (hasDueJobs && !this.#busy.hasDueJobs);
     this.#busy = { text: busyText(this.#jobs.holderNames, hasDueJobs), hasDueJobs };
     if (isNew) this.#log.write(this.#busy.text);
