@@ -8,7 +8,8 @@ internal sealed partial class BodyLimits(
     BodyBudget bodies,
     TimeProvider time,
     ILogger<BodyLimits> log,
-    CatalogRevision? readRevision = null) : BackgroundService
+    CatalogRevision? readRevision = null,
+    CatalogChange? waitForChange = null) : BackgroundService
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private HashSet<string> _limited = [];
@@ -55,6 +56,16 @@ internal sealed partial class BodyLimits(
         using var timer = new PeriodicTimer(Pause, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            if (waitForChange is not null && _copiedRevision is { } known)
+            {
+                // A node that closes cancels the wait.
+                timer.Period = Timeout.InfiniteTimeSpan;
+                await waitForChange(known).WaitAsync(stoppingToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                stoppingToken.ThrowIfCancellationRequested();
+                timer.Period = Pause;
+            }
+
             try
             {
                 await RefreshAsync();

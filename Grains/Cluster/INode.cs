@@ -11,6 +11,9 @@ public interface INode
     /// <summary>The cluster's time, in ms since 1970; null if <see cref="ReadKeys"/> would return null.</summary>
     public long? ClusterTimeMs => ReadKeys()?.NowMs;
 
+    /// <summary>Waits until <see cref="CatalogRevision"/> may differ from a known one.</summary>
+    public Task WaitForCatalogAsync(long known) => Task.CompletedTask;
+
     /// <summary>Returns whether the node can send the jobs of all vnodes that it leads.</summary>
     /// <param name="reason">The reason if it cannot; otherwise empty.</param>
     public bool IsReady(out string reason);

@@ -1,3 +1,4 @@
+using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Sealing;
 
 namespace TimeMachine.Grains.Cluster;
@@ -59,6 +60,12 @@ public sealed class SqlState
             Routes = [.. found.Take(KeyUse.RoutesMax).Select(static route => route.Key.ToString())],
         };
     }
+
+    /// <summary>Waits until the node has another plan, or later routes than <paramref name="use"/>. It ends at once if
+    /// the node is not open, and is canceled if the node closes.</summary>
+    public Task WaitForChangeAsync(ClusterPlan plan, KeyUse use) => _local.Host is { } host
+        ? host.WaitForNewsAsync(() => !ReferenceEquals(Plan, plan) || host.Routes.Revision.Value > use.Revision)
+        : Task.CompletedTask;
 
     /// <summary>Returns whether a plan from the database is safe to use and to change.</summary>
     /// <param name="stored">The plan.</param>

@@ -14,7 +14,9 @@ internal static class ExtendWait
     {
         using var limit = new CancellationTokenSource(ExtendMax, time);
         var ended = Task.WhenAny(Task.WhenAll(answers), Task.Delay(Timeout.Infinite, limit.Token));
-        if (!isReceipt)
+
+        // The first answer is awaited in any case, and each short timer costs two wake-ups.
+        if (!isReceipt || answers.Count == 1)
         {
             await ended;
             return;

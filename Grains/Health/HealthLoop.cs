@@ -30,18 +30,21 @@ internal sealed class HealthLoop(
     {
         AddMetrics(meters.Create(NodeMetrics.MeterName));
         using var timer = new PeriodicTimer(WhileNotReady, time);
-        do
+        while (true)
         {
             var members = local.Membership.CurrentSnapshot.Version;
             var health = _health = await survey.CheckAsync().WaitAsync(stopping);
             readiness.NoteAttendance(health.Leaderless.Contains(GroupId.System) ? health.Attendance : "");
             timer.Period = health.Status != HealthStatus.Red && readiness.IsReady(out _) ? WhileReady : WhileNotReady;
-            if (health.Status == HealthStatus.Green)
-            {
-                await host.WaitWhileQuietAsync(WhileGreenAndQuiet, () => HasNews(members)).WaitAsync(stopping);
-            }
+
+            // Both waits start together, so that a change during the pause is noticed too.
+            var rest = health.Status == HealthStatus.Green
+                ? host.WaitWhileQuietAsync(WhileGreenAndQuiet, () => HasNews(members))
+                : Task.CompletedTask;
+            await timer.WaitForNextTickAsync(stopping);
+            timer.Period = Timeout.InfiniteTimeSpan;
+            await rest.WaitAsync(stopping);
         }
-        while (await timer.WaitForNextTickAsync(stopping));
     }
 
     private bool HasNews(MembershipVersion members) =>

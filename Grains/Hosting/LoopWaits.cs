@@ -3,7 +3,8 @@ using TimeMachine.Core.Loop;
 
 namespace TimeMachine.Grains.Hosting;
 
-/// <summary>Lets background loops sleep until they have work. The node checks each condition after each turn.</summary>
+/// <summary>Lets background loops sleep until they have work. The node checks each condition after each turn,
+/// and at least once a second.</summary>
 internal static class LoopWaits
 {
     /// <summary>Waits until the node leads the system group and is in contact with a quorum.</summary>
@@ -27,8 +28,12 @@ internal static class LoopWaits
     public static Task WaitForNewsAsync(this NodeHost host, TimeSpan limit, Func<bool> hasNews)
     {
         var isOver = host.StartTimeLimit(limit, CancellationToken.None);
-        return host.AskLoopAsync(_ => hasNews() || isOver(), until: static hasEnded => hasEnded);
+        return host.WaitForNewsAsync(() => hasNews() || isOver());
     }
+
+    /// <summary>Waits until <paramref name="hasNews"/> returns true.</summary>
+    public static Task WaitForNewsAsync(this NodeHost host, Func<bool> hasNews) =>
+        host.AskLoopAsync(_ => hasNews(), until: static hasEnded => hasEnded);
 
     /// <summary>Waits until this node leads the system group and its routes are not at the given revision, and returns
     /// them.</summary>

@@ -17,12 +17,15 @@ public sealed partial class NodeHost
     /// <summary>Samples a node without troubled routes in the turns that it runs anyway, and returns the first sample
     /// that is needed. The functions run on the node's thread, so they must not block.</summary>
     /// <param name="databases">As for <see cref="SampleAsync"/>.</param>
-    /// <param name="isDue">Called after each turn. Returns whether to take a sample.</param>
+    /// <param name="isDue">Called with the number of turns so far, whenever the thread has woken. Returns whether to
+    /// take a sample.</param>
     /// <param name="isNeeded">Called with each sample.</param>
     internal async Task<NodeSample> WaitForSampleAsync(
-        IReadOnlyList<KeyValuePair<string, byte[]>> databases, Func<bool> isDue, Func<NodeSample, bool> isNeeded) =>
+        IReadOnlyList<KeyValuePair<string, byte[]>> databases,
+        Func<long, bool> isDue,
+        Func<NodeSample, bool> isNeeded) =>
         (await AskLoopAsync(
-            loop => isDue() ? SampleOf(loop, troubled: [], databases) : null,
+            loop => isDue(_turnCount) ? SampleOf(loop, troubled: [], databases) : null,
             until: sample => sample is not null && isNeeded(sample)))!;
 
     /// <inheritdoc cref="OwnReadiness.VotingGroupsOf"/>

@@ -16,7 +16,6 @@ namespace TimeMachine.Grains.Hosting;
 /// this class. Tasks are canceled if the node closes before it answers.</summary>
 public sealed partial class NodeHost : ILoopOutlets, IDisposable
 {
-    private const int WaitMsMax = 1_000;
     private readonly IPeerLinks _peers;
     private readonly IAttemptSender _sender;
     private readonly TimeProvider _time;
@@ -28,6 +27,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     private readonly List<Func<bool>> _waits = [];
     private readonly Thread _thread;
     private ulong _nextToken;
+    private long _turnCount;
     private volatile bool _isEnding;
     private volatile bool _isClosed;
 
@@ -100,7 +100,7 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
     /// <summary>Runs a function on the node's thread. Only this folder, tests and benchmarks may call it.</summary>
     /// <param name="question">The function. If it throws, the task fails and the node continues.</param>
     /// <param name="until">If given, the function runs again after each turn until its result meets this condition.
-    /// An idle node runs a turn at least every <see cref="WaitMsMax"/> ms.</param>
+    /// In an idle node, it runs at least every <see cref="NodeLoop.SleepMsMax"/> ms.</param>
     internal Task<T> AskLoopAsync<T>(Func<NodeLoop, T> question, Func<T, bool>? until = null)
     {
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -225,18 +225,28 @@ public sealed partial class NodeHost : ILoopOutlets, IDisposable
         }
     }
 
+    private void Turn()
+    {
+        _turnCount++;
+        Polls.OnTurn();
+        _machine.Turn();
+        _peers.Flush();
+        Replicas.Follow(_machine.Loop.Core.Replicas);
+    }
+
     private void Run()
     {
         try
         {
             while (!_isEnding)
             {
-                Polls.OnTurn();
-                _machine.Turn();
-                _peers.Flush();
-                Replicas.Follow(_machine.Loop.Core.Replicas);
+                if (_machine.IsTurnDue)
+                {
+                    Turn();
+                }
+
                 _waits.RemoveAll(static tryAnswer => tryAnswer());
-                _machine.Wait(WaitMsMax);
+                _machine.Wait(NodeLoop.SleepMsMax);
             }
 
             foreach (var (token, onAnswer) in _callbacks)

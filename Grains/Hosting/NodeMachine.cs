@@ -48,6 +48,10 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private bool _hasTurned;
     private volatile bool _mayOutcomesWait;
     private MonoMs _turnDueAt = MonoMs.Never;
+
+    /// <summary>The earliest deadline since the last turn. Some count from the present, and would never come.</summary>
+    private MonoMs _deadline;
+
     private long _pausedMs;
 
     /// <summary>Recovers the node from its disks. <paramref name="fail"/> is called on any thread for a fatal error,
@@ -109,6 +113,9 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>The cache and the counters of the job stores.</summary>
     public StoreResources Stores => _disk.Stores;
 
+    /// <summary>False if <see cref="Wait"/> has ended only at its limit, and the node may sleep on.</summary>
+    internal bool IsTurnDue => HasInputs || Loop.Now >= _deadline || !Loop.MaySleepOn();
+
     internal SlowTurns SlowTurns { get; } = new();
 
     internal SlowSyncs SlowSyncs { get; } = new();
@@ -162,6 +169,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         // A collection during the sleep matters only if it has delayed this turn.
         SlowTurns.Add(lateMs, inputsMs, times, paused - pausedBefore + Math.Min(lateMs, pausedBefore - _pausedMs));
         _turnDueAt = MonoMs.Never;
+        _deadline = MonoMs.Never;
         _pausedMs = paused;
     }
 
@@ -286,7 +294,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     public void Wait(int waitMsMax)
     {
         var now = Loop.Now;
-        var waitMs = Math.Clamp(Loop.NextDeadline - now, 0, Math.Min(waitMsMax, _fetches.WakeWithinMs));
+        _deadline = MonoMs.Min(_deadline, Loop.NextDeadline, now + _fetches.WakeWithinMs);
+        var waitMs = Math.Clamp(_deadline - now, 0, waitMsMax);
 
         // The flag is set before the inputs are checked. An input that saw an old value is then already queued.
         _mayOutcomesWait = waitMs <= _claimStepMs && Loop.Core.Trigger.QueuedCount == 0;
@@ -295,6 +304,7 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
         {
             // A busy node does not sleep, but it must read its links.
             Watch.Wait(TimeSpan.Zero);
+            _deadline = now;
             return;
         }
 

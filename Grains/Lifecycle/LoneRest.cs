@@ -1,3 +1,4 @@
+using TimeMachine.Core.Catalog;
 using TimeMachine.Grains.Hosting;
 using TimeMachine.Grains.Metrics;
 
@@ -13,14 +14,26 @@ internal sealed class LoneRest(
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan SampleEvery = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Without a turn, a sample only keeps the keys trusted.</summary>
+    private static readonly TimeSpan SampleAgeMax = TimeSpan.FromMilliseconds(ApiKeyLimits.TrustedMs / 2);
+
     private readonly long _begunAt = time.GetTimestamp();
     private long? _sampledAt;
+    private long _sampledTurn;
 
     /// <summary>Notes that the node's thread responds, and returns whether a sample is due.</summary>
-    public bool OnTurn()
+    public bool OnWake(long turnCount)
     {
         readiness.NoteTurn();
-        return _sampledAt is not { } sampledAt || time.GetElapsedTime(sampledAt) >= SampleEvery;
+        var pause = turnCount != _sampledTurn || readiness.IsLeaving ? SampleEvery : SampleAgeMax;
+        if (_sampledAt is { } sampledAt && time.GetElapsedTime(sampledAt) < pause)
+        {
+            return false;
+        }
+
+        _sampledTurn = turnCount;
+        return true;
     }
 
     /// <summary>Returns whether the sample ends the rest. Otherwise it publishes it.</summary>

@@ -29,6 +29,9 @@ internal sealed partial class NodeService(
 
     public long? CatalogRevision => local.Host?.Routes.Revision.Value;
 
+    public Task WaitForCatalogAsync(long known) =>
+        local.Host?.WaitForNewsAsync(() => CatalogRevision != known) ?? Task.CompletedTask;
+
     public bool IsReady(out string reason) => readiness.IsReady(out reason);
 
     public bool HasProcessEnded(ulong process) => opener.HasProcessEnded(process);

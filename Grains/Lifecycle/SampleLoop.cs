@@ -50,7 +50,7 @@ internal sealed partial class SampleLoop(
             {
                 timer.Period = Timeout.InfiniteTimeSpan;
                 var rest = new LoneRest(sample, readiness, keys, metrics, time);
-                sample = await host.WaitForSampleAsync(metrics.Routes.Databases, rest.OnTurn, rest.EndsWith)
+                sample = await host.WaitForSampleAsync(metrics.Routes.Databases, rest.OnWake, rest.EndsWith)
                     .WaitAsync(stopping);
             }
             else

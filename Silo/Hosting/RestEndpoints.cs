@@ -13,6 +13,8 @@ internal static class RestEndpoints
         services.AddSingleton<IKeySource, NodeKeys>();
         services.AddSingleton<CatalogRevision>(
             static provider => () => provider.GetRequiredService<INode>().CatalogRevision);
+        services.AddSingleton<CatalogChange>(
+            static provider => known => provider.GetRequiredService<INode>().WaitForCatalogAsync(known));
         services.AddSingleton<ProcessEnded>(
             static provider => process => provider.GetRequiredService<INode>().HasProcessEnded(process));
         services.AddTimeMachineApi(settings);

@@ -12,6 +12,7 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
 
     private readonly string _directory;
     private readonly string _identity;
+    private readonly NodeUse _use;
     private readonly SqlState _state;
     private readonly IClusterMembershipService _membership;
     private readonly TimeProvider _time;
@@ -24,12 +25,14 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
         string directory,
         string identity,
         KeyUse defaultKey,
+        NodeUse use,
         SqlState state,
         IClusterMembershipService membership,
         TimeProvider time,
         ILogger<ClusterCopyKeeper> logger)
     {
         (_directory, _identity, _state, _membership, _logger) = (directory, identity, state, membership, logger);
+        _use = use;
         _time = time;
         _defaultKey = defaultKey;
     }
@@ -40,7 +43,7 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
         var unused = new KeyUse(KeyUse.IdOf(node.RouteKeys[^1]), Revision: 0, RouteCount: 0, Routes: []);
         var defaultKey = copy?.DefaultKey is { } stored && stored.KeyId == unused.KeyId ? stored : unused;
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ClusterCopyKeeper>(
-            provider, node.Node.DataDirectory, node.ClusterIdentity, defaultKey));
+            provider, node.Node.DataDirectory, node.ClusterIdentity, defaultKey, node.Use));
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -48,7 +51,7 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
         await base.StopAsync(cancellationToken);
         if (ExecuteTask is { IsCompleted: true })
         {
-            Save();
+            Save(_state.Plan!);
         }
     }
 
@@ -56,16 +59,26 @@ internal sealed partial class ClusterCopyKeeper : BackgroundService
     {
         // Until the first copy is written, the SQL database has the only plan.
         using var timer = new PeriodicTimer(Every, _time);
+        ClusterPlan? saved = null;
         do
         {
-            Save();
+            if (_use != NodeUse.Cluster && saved is not null && !_hasFailed)
+            {
+                timer.Period = Timeout.InfiniteTimeSpan;
+                await _state.WaitForChangeAsync(saved, _defaultKey).WaitAsync(stoppingToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                stoppingToken.ThrowIfCancellationRequested();
+                timer.Period = Every;
+            }
+
+            saved = _state.Plan!;
+            Save(saved);
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private void Save()
+    private void Save(ClusterPlan plan)
     {
-        var plan = _state.Plan!;
         _defaultKey = _state.FindUseOfDefaultKey(_defaultKey);
         var encoded = new ClusterCopy(_identity, plan, _membership.CurrentSnapshot.Version.Value, _defaultKey).Encode();
         try

@@ -7,6 +7,9 @@ public readonly record struct TurnContext(MonoMs Now, UnixMs DueNow, UnixMs Wall
 
 public sealed partial class MultiRaft
 {
+    /// <summary>The longest time between two turns of a node that rests, in ms.</summary>
+    public const int RestMs = 10_000;
+
     /// <summary>While the log has room, a compaction visits the awake groups, and this many of all in turn.</summary>
     private const int CompactedInTurn = 64;
 
@@ -19,13 +22,19 @@ public sealed partial class MultiRaft
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline => MonoMs.Min(
-        HasPeers ? _nextHeartbeat : _sealNow + LonePauseMs,
+        HasPeers ? _nextHeartbeat : _sealNow + (IsResting ? RestMs : LonePauseMs),
         _earliestDeadline,
         _log.NextDeadline,
         _blocked is null ? MonoMs.Never : _sealNow + BlockedRetryMs);
 
     /// <summary>Whether this node has exchanged messages with another one since its start.</summary>
     public bool HasPeers => _linkOrder.Count > 0;
+
+    /// <summary>Whether the node needs no turn in each second. The node decides that after each turn.</summary>
+    public bool IsResting { get; internal set; }
+
+    /// <summary>Whether the engine waits for no peer, no sync and no room.</summary>
+    internal bool MayRest => !HasPeers && !HasUnsynced && !IsHostStorageFull && !_log.IsAtReserve;
 
     /// <summary>The longest time until the next turn of a node without peers. It has no heartbeats to send, but retries
     /// and checks that have no timer need turns. They mostly follow a write, so the pauses double after each.</summary>
@@ -101,7 +110,7 @@ public sealed partial class MultiRaft
         }
 
         _quiet.Tick(_linkOrder, now);
-        var earliest = now + (HasPeers ? _options.Raft.ElectionMaxMs : LonePauseMsMax);
+        var earliest = now + (HasPeers ? _options.Raft.ElectionMaxMs : RestMs);
         foreach (var slot in _quiet.Awake)
         {
             if (slot.Core.NextDeadline <= now)

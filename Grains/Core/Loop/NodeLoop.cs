@@ -13,6 +13,10 @@ namespace TimeMachine.Core.Loop;
 /// <remarks>Not thread-safe. Background work reports back through <see cref="IBackground.Post"/>.</remarks>
 public sealed partial class NodeLoop : IDisposable
 {
+    /// <summary>The longest sleep of the host, in ms. No portable timer ends at a step of the wall clock or after a
+    /// suspend, so the host then asks <see cref="MaySleepOn"/>.</summary>
+    public const int SleepMsMax = 1_000;
+
     private readonly NodeLoopOptions _options;
     private readonly INodeClock _clock;
     private readonly INodeDisk _disk;
@@ -92,6 +96,14 @@ public sealed partial class NodeLoop : IDisposable
 
     /// <summary>When the next turn is due if no input arrives earlier.</summary>
     public MonoMs NextDeadline => MonoMs.Min(Core.NextDeadline(Now), _attempts.NextDeadline, Passes.NextDeadline);
+
+    /// <summary>Returns whether a host that has woken before its deadline, and has no input, may skip the turn.
+    /// </summary>
+    public bool MaySleepOn()
+    {
+        var (mono, wall) = _clock.Sample();
+        return Core.MaySleepOn(mono, wall);
+    }
 
     /// <inheritdoc cref="AttemptStarts.AskToWrite"/>
     public void AskToWrite(IWriteRequest request) => _attempts.AskToWrite(request);

@@ -23,7 +23,10 @@ internal sealed class NodeContext
             Databases = new DatabaseTable { Defaults = options.Databases },
             Zones = options.TimeZones,
         };
-        Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes);
+        Gate = new RouteGate(options.Gate, engine.Self, incarnation, draws.Next(), Routes)
+        {
+            IsAlone = options.System.IsAlone,
+        };
         var trigger = options.Trigger with
         {
             VNodeCount = options.VNodeCount,
@@ -90,6 +93,6 @@ internal sealed class NodeContext
     public ulong NextSalt() => _salts.Next();
 
     /// <summary>Returns the deadline of a regular check that no job waits for. A node without peers does not wake for
-    /// it: the check runs in the next turn, which is at most a second later.</summary>
+    /// it: the check runs in the next turn, which is at most a second later unless the node rests.</summary>
     public MonoMs CheckDeadline(MonoMs dueAt) => Engine.HasPeers ? dueAt : MonoMs.Never;
 }

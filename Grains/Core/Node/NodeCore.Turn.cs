@@ -38,6 +38,20 @@ public sealed partial class NodeCore
         + $"trigger in {Trigger.NextDeadline - now} ms (pending {Trigger.PendingCount}, "
         + $"claims {Trigger.ClaimCount}), engine {Engine.Describe()}";
 
+    /// <summary>Returns whether the node rests, and a reading of the wall clock gives no reason for a turn.</summary>
+    public bool MaySleepOn(MonoMs now, UnixMs wall) => Engine.IsResting && !_rest.IsStep(now, wall);
+
+    /// <summary>Passes a reading of the wall clock to the due clock. The host calls this before each turn.</summary>
+    public void Sample(MonoMs now, UnixMs wall)
+    {
+        if (_rest.IsStep(now, wall))
+        {
+            _rest.Stir(now);
+        }
+
+        Clock.Sample(now, wall);
+    }
+
     /// <summary>Runs one turn. Keeps the responses and messages in the output, but replaces its engine part.</summary>
     public void Advance(MonoMs now, NodeOutput output)
     {
@@ -56,10 +70,16 @@ public sealed partial class NodeCore
         {
             FindCheckpoints(now, output);
         }
+
+        _rest.Advance(now);
     }
 
     /// <inheritdoc cref="Applier.Apply"/>
-    public LogIndex Apply(in ApplyRange range, MonoMs now, NodeOutput output) => _applier.Apply(range, now, output);
+    public LogIndex Apply(in ApplyRange range, MonoMs now, NodeOutput output)
+    {
+        _rest.Stir(now);
+        return _applier.Apply(range, now, output);
+    }
 
     /// <summary>Handles another node's encoded message. If that forces a full entry to be proposed and the proposal is
     /// refused, the refusals go to <paramref name="output"/>.</summary>

@@ -17,6 +17,7 @@ public sealed partial class NodeCore
     private readonly DutyList _duties = new();
     private readonly NodeContext _node;
     private readonly Applier _applier;
+    private readonly NodeRest _rest;
     private readonly Triggers _triggers;
     private readonly SystemLeader _systemLeader;
     private readonly Quotas _quotas;
@@ -37,6 +38,7 @@ public sealed partial class NodeCore
     {
         Engine = engine;
         _node = new NodeContext(options, engine, incarnation, seed, _duties);
+        _rest = new NodeRest(_node, _duties);
         var followerFetches = new FollowerFetches(engine);
         _applier = new Applier(_node, _duties, followerFetches);
         _changeMemory = new ChangeMemory(options.ChangeBytesMax);
@@ -206,9 +208,6 @@ public sealed partial class NodeCore
     /// <inheritdoc cref="TriggerEngine.BeginSend"/>
     public SendAnswer BeginSend(GroupId group, CommandNumber claim, MonoMs now) =>
         _triggers.BeginSend(group, claim, now);
-
-    /// <summary>Passes a reading of the wall clock to the due clock. The host calls this before each turn.</summary>
-    public void Sample(MonoMs now, UnixMs wall) => Clock.Sample(now, wall);
 
     /// <inheritdoc cref="GroupClock.TryNow"/>
     public bool TryDueNow(GroupId group, MonoMs now, out UnixMs time) => _node.Clock.TryNow(group, now, out time);

@@ -16,8 +16,12 @@ public sealed partial class RouteGate
     private bool _hasConfirmed;
     private MonoMs _confirmedUntil;
     private CommandNumber _revisionToReach;
-    private MonoMs _confirmsUntil;
+    private MonoMs _confirmingSentAt;
     private long _confirmingRequest;
+
+    /// <summary>Whether the node stays the only one. No other node can then change the routes, so a confirmation lasts
+    /// until a later request has had no response for 2 s.</summary>
+    public bool IsAlone { get; init; }
 
     /// <summary>The sequence number of the last request; the first request has 1.</summary>
     public long LastRequest => _sequence;
@@ -27,7 +31,10 @@ public sealed partial class RouteGate
     public long ConfirmedRequest { get; private set; }
 
     /// <summary>When the request <see cref="ConfirmedRequest"/> was sent.</summary>
-    public MonoMs ConfirmedBy => _confirmedUntil - PermitTiming.ConfirmedMs;
+    public MonoMs ConfirmedBy { get; private set; } = new(-PermitTiming.ConfirmedMs);
+
+    /// <summary>When the route table stops being confirmed, unless a later request gets a response.</summary>
+    public MonoMs ConfirmedUntil => _confirmedUntil;
 
     /// <summary>When the first response of the newest known term arrived.</summary>
     public MonoMs GranterSince { get; private set; }
@@ -35,7 +42,8 @@ public sealed partial class RouteGate
     /// <summary>Whether the next request only renews the confirmation. No call or share then depends on it.</summary>
     public bool IsResting => _hasSent && !_isUrgent && _shared.Count == 0 && LatestConfirmedRequest() == _sequence;
 
-    /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s.</summary>
+    /// <summary>Whether the system group confirmed this node's route table in a request sent in the last 2 s, or
+    /// in the last request of a node that <see cref="IsAlone"/>.</summary>
     public bool IsConfirmed(MonoMs now)
     {
         ConfirmIfReached();
@@ -64,7 +72,9 @@ public sealed partial class RouteGate
             _open.RemoveAt(0);
         }
 
+        ConfirmIfReached();
         _sequence++;
+        _confirmedUntil = MonoMs.Min(_confirmedUntil, now + PermitTiming.ConfirmedMs);
         _open.Add((_sequence, now));
         _lastSentAt = now;
         _regularAt = now + PermitTiming.RequestEveryMs;
@@ -204,7 +214,7 @@ public sealed partial class RouteGate
         _permitUntil = sentAt + PermitTiming.PermitMs;
         _hasPermit = true;
         _revisionToReach = response.RouteRevision;
-        _confirmsUntil = sentAt + PermitTiming.ConfirmedMs;
+        _confirmingSentAt = sentAt;
         _confirmingRequest = response.Sequence;
     }
 
@@ -246,9 +256,11 @@ public sealed partial class RouteGate
     /// <summary>A response confirms the route table only when the table has reached the response's revision.</summary>
     private void ConfirmIfReached()
     {
-        if (_revisionToReach <= _routes.Revision && _confirmsUntil > _confirmedUntil)
+        if (_revisionToReach <= _routes.Revision && _confirmingRequest > ConfirmedRequest)
         {
-            _confirmedUntil = _confirmsUntil;
+            var isLasting = IsAlone && _confirmingRequest == _sequence;
+            ConfirmedBy = _confirmingSentAt;
+            _confirmedUntil = isLasting ? MonoMs.Never : ConfirmedBy + PermitTiming.ConfirmedMs;
             _hasConfirmed = true;
             ConfirmedRequest = _confirmingRequest;
         }

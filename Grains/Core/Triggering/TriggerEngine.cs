@@ -89,6 +89,9 @@ public sealed class TriggerEngine
 
     public RouteHours Hours { get; }
 
+    /// <summary>Like <see cref="NextDeadline"/>, but the checks of idle groups wait for another turn.</summary>
+    internal MonoMs RestingDeadline => _context.HasNews ? _context.Now : FindNextDeadline(isResting: true);
+
     internal AttemptPolicy Policy { get; }
 
     /// <summary>The jobs of pull routes leave through this part instead of the sender.</summary>
@@ -141,7 +144,7 @@ public sealed class TriggerEngine
         // Outputs the proposals that are ready, the scan requests, and the committed claims for the sender.
         _buffer.Flush(output, areJobsQueued: QueuedCount > 0);
         _claims.Deposed.Flush(output);
-        _nextDeadline = FindNextDeadline();
+        _nextDeadline = FindNextDeadline(isResting: false);
     }
 
     /// <summary>Handles the effects of applied entries, in order. Effects of another term are ignored.</summary>
@@ -412,10 +415,10 @@ public sealed class TriggerEngine
         }
     }
 
-    private MonoMs FindNextDeadline()
+    private MonoMs FindNextDeadline(bool isResting)
     {
         var latest = _buffer.ProposeAt ?? _context.Now + _context.Options.QuietSweepMs;
-        var next = MonoMs.Min(latest, _due.NextDeadline, _admission.NextDeadline, _claims.NextDeadline);
+        var next = MonoMs.Min(latest, _due.NextDeadline(isResting), _admission.NextDeadline, _claims.NextDeadline);
         return next > _context.Now ? next : _context.Now + 1;
     }
 }

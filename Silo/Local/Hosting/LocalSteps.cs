@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Direct;
 using TimeMachine.Grains.Offline;
@@ -56,6 +57,9 @@ internal sealed class LocalSteps(
         var services = host.Builder.Services;
         services.AddSingleton<IHostLifetime, ChildLifetime>();
         LocalSocket.AddTo(services, Settings);
+
+        // The pool's thread that reads a request also runs it, and the one that completes a response also sends it.
+        services.Configure<SocketTransportOptions>(static sockets => sockets.UnsafePreferInlineScheduling = true);
         var address = new IPEndPoint(IPAddress.Parse(Settings.Listen.Address), Settings.Listen.RestPort);
         DirectNode.AddTo(services, options, address, _start.Directory, stored);
         return host.Build(options, Time);

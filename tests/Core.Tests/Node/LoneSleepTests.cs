@@ -1,121 +1,154 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Jobs.Lanes;
-using TimeMachine.Core.Node;
 
 namespace TimeMachine.Core.Tests.Node;
 
-/// <summary>A node without peers that runs only at its deadlines. It has a schedule, a job that waits in a lane, and a
-/// waiting worker.</summary>
 public sealed class LoneSleepTests
 {
-    private const int HourMs = 3_600_000;
-    private static readonly GroupId VNode = NodeWorld.VNode(0);
-    private static readonly RouteKey Work = RouteKey.Of("shop", "work");
-    private readonly TestNode _node = new(1, NodeWorld.Options, segmentBytes: 1024 * 1024);
-    private MonoMs _now = new(1);
-    private ulong _token;
-    private int _wakeCount;
+    private const long YearMs = 366L * 24 * SleepingNode.HourMs;
 
-    public LoneSleepTests()
+    [Fact]
+    public void A_node_that_others_may_join_wakes_at_most_three_times_in_two_seconds_and_its_routes_stay_confirmed()
     {
-        _node.Create(GroupId.System, replica: 1, NodeWorld.OnlyOn(1, 1));
-        _node.Create(VNode, replica: 2, NodeWorld.OnlyOn(1, 2));
-        RunUntil(() => _node.Leads(GroupId.System) && _node.Leads(VNode));
-        Call(GroupId.System, new SystemCall(NodeWorld.Admission(_node.Id)));
-        RunUntil(() => _node.Core.Engine.Level == FeatureLevel.Newest && _node.Core.Gate.IsConfirmed(_now));
-        Call(GroupId.System, new SystemCall(NodeWorld.Put(1)));
-        var pull = NodeWorld.ARoute() with { Key = Work, WebhookUrl = "", LeaseMs = 30_000 };
-        Call(GroupId.System, new SystemCall(NodeWorld.Put(2) with { Route = pull }));
-        Call(VNode, LimitedWorld.Schedule("yearly") with { RequestId = new RequestId(3) });
-        Create("{lane}first", HourMs, LaneTerms.Default);
-        Create("{lane}second", HourMs, LaneTerms.Default);
-        _node.Core.Pull(++_token, new PollRequest(Work, JobsMax: 1, WaitMs: HourMs), _now, _node.Output);
-        Run(10_000);
+        var node = new SleepingNode(isAlone: false) { WakeCount = 0 };
+        var end = node.Now + 60_000;
+
+        node.RunUntil(() =>
+        {
+            Assert.True(node.Core.Gate.IsConfirmed(node.Core.NextDeadline(node.Now) + 900));
+            return node.Now >= end;
+        });
+
+        Assert.InRange(node.WakeCount, 60, 90);
     }
 
     [Fact]
-    public void It_wakes_at_most_three_times_in_two_seconds_and_its_routes_stay_confirmed()
+    public void A_node_that_stays_alone_runs_at_most_twelve_turns_a_minute_and_its_routes_stay_confirmed()
     {
-        var end = _now + 60_000;
-        _wakeCount = 0;
+        var node = new SleepingNode(isAlone: true) { WakeCount = 0 };
+        var end = node.Now + 300_000;
 
-        RunUntil(() =>
+        node.RunUntil(() =>
         {
-            Assert.True(_node.Core.Gate.IsConfirmed(_node.Core.NextDeadline(_now) + 900));
-            return _now >= end;
+            Assert.True(node.Core.Gate.IsConfirmed(node.Now));
+            return node.Now >= end;
         });
 
-        Assert.InRange(_wakeCount, 60, 90);
+        Assert.InRange(node.WakeCount, 30, 60);
+    }
+
+    [Theory]
+    [InlineData(false, 100)]
+    [InlineData(false, 45_678)]
+    [InlineData(false, 123_456)]
+    [InlineData(true, 100)]
+    [InlineData(true, 45_678)]
+    [InlineData(true, 123_456)]
+    public void A_job_after_an_idle_time_is_claimed_just_before_its_time(bool isAlone, int delayMs)
+    {
+        var node = new SleepingNode(isAlone);
+        var dueAt = node.Now + delayMs;
+        node.Create("late", delayMs, NodeWorld.Mail);
+
+        node.RunUntil(() => node.Node.Sends.Count > 0);
+
+        Assert.InRange(dueAt - node.Now, 0, NodeWorld.Options.Trigger.ClaimLeadMs);
+    }
+
+    [Theory]
+    [InlineData(8_000)]
+    [InlineData(45_678)]
+    [InlineData(123_456)]
+    public void A_worker_that_has_waited_through_a_rest_gets_its_job_on_time(int delayMs)
+    {
+        var node = new SleepingNode(isAlone: true);
+        var dueAt = node.Now + delayMs;
+        node.Create("late", delayMs, SleepingNode.Work);
+
+        node.RunUntil(() => node.IsAnswered(node.Poll));
+
+        Assert.Equal(dueAt, node.Now);
+    }
+
+    [Fact]
+    public void A_job_of_a_limited_route_is_on_time_after_a_rest()
+    {
+        var node = new SleepingNode(isAlone: true);
+        var limited = NodeWorld.ARoute() with { Key = RouteKey.Of("shop", "slow"), RatePerSecond = 5, Concurrency = 1 };
+        node.Call(GroupId.System, new SystemCall(NodeWorld.Put(4) with { Route = limited }));
+        var dueAt = node.Now + 234_567;
+        node.Create("late", 234_567, limited.Key);
+
+        node.RunUntil(() => node.Node.Sends.Count > 0);
+
+        Assert.InRange(dueAt - node.Now, 0, NodeWorld.Options.Trigger.ClaimLeadMs);
+    }
+
+    [Fact]
+    public void A_node_that_rests_accepts_a_poll_before_its_next_turn()
+    {
+        var node = new SleepingNode(isAlone: true);
+        var end = node.Now + 9_000;
+        node.RunUntil(() => node.Now >= end);
+
+        var poll = node.Pull();
+        node.Run(1);
+
+        Assert.False(node.IsAnswered(poll));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Schedules_follow_a_step_of_the_clock_within_a_second(bool isAlone)
+    {
+        var node = new SleepingNode(isAlone);
+        var steppedAt = node.Now;
+
+        node.Node.WallErrorMs = YearMs;
+        node.SleepUntil(() => node.Core.Tally.OccurrenceCount > 0);
+
+        Assert.InRange(node.Now - steppedAt, 0, 1_200);
     }
 
     [Theory]
     [InlineData(100)]
-    [InlineData(45_678)]
-    [InlineData(123_456)]
-    public void A_job_after_an_idle_time_is_claimed_just_before_its_time(int delayMs)
+    [InlineData(-100)]
+    [InlineData(590_000)]
+    [InlineData(-590_000)]
+    public void A_job_follows_a_step_of_the_clock_during_a_rest(int stepMs)
     {
-        var dueAt = _now + delayMs;
-        Create("late", delayMs);
+        var node = new SleepingNode(isAlone: true);
+        var dueAt = node.Now + 600_000;
+        node.Create("late", 600_000, NodeWorld.Mail);
+        node.Run(7_000);
 
-        RunUntil(() => _node.Sends.Count > 0);
+        node.Node.WallErrorMs = stepMs;
+        node.SleepUntil(() => node.Node.Sends.Count > 0);
 
-        Assert.InRange(dueAt - _now, 0, NodeWorld.Options.Trigger.ClaimLeadMs);
+        Assert.InRange(dueAt - stepMs - node.Now, 0, NodeWorld.Options.Trigger.ClaimLeadMs);
     }
 
     [Fact]
-    public void Schedules_follow_a_step_of_the_clock_within_a_second()
+    public void A_node_does_not_rest_while_a_sync_is_open()
     {
-        var steppedAt = _now;
+        var node = new SleepingNode(isAlone: true);
+        node.Node.IsDiskHanging = true;
+        node.Core.Engine.Log.RequestMarker();
 
-        _node.WallErrorMs = 366L * 24 * HourMs;
-        RunUntil(() => _node.Core.Tally.OccurrenceCount > 0);
+        node.Run(20_000);
 
-        Assert.InRange(_now - steppedAt, 0, 1_200);
+        Assert.False(node.Core.Engine.IsResting);
     }
 
-    private void Create(string id, long delayMs, LaneTerms? lane = null) => Call(VNode, new JobRequest
+    [Fact]
+    public void A_node_does_not_rest_while_it_refuses_jobs_for_lack_of_room()
     {
-        Kind = JobRequestKind.Create,
-        Key = JobKey.Of("shop", "carts", id),
-        RequestId = new RequestId(100 + _token),
-        DelayMs = delayMs,
-        Content = new JobContent { Route = NodeWorld.Mail, Lane = lane ?? default },
-    });
+        var node = new SleepingNode(isAlone: true);
+        node.Core.IsIndexFull = true;
 
-    private void Call(GroupId group, GroupCall call)
-    {
-        var token = ++_token;
-        _node.Core.Call(token, group, call, _now, _node.Output);
-        RunUntil(() => _node.Answers.Exists(answer => answer.Token == token));
-        Assert.Equal(ErrorCode.None, _node.Answers.Find(answer => answer.Token == token).Answer.Code);
-    }
+        node.Run(20_000);
 
-    private void Run(int milliseconds)
-    {
-        var end = _now + milliseconds;
-        RunUntil(() => _now >= end);
-    }
-
-    private void RunUntil(Func<bool> isOver)
-    {
-        var end = _now + HourMs;
-        RunTurns();
-        while (!isOver())
-        {
-            _now = MonoMs.Max(_now + 1, _node.Core.NextDeadline(_now));
-            _wakeCount++;
-            Assert.True(_now < end, _node.Core.Describe(_now));
-            RunTurns();
-        }
-    }
-
-    private void RunTurns()
-    {
-        do
-        {
-            Assert.Empty(_node.Turn(_now));
-        }
-        while (_node.Core.HasWork(_now));
+        Assert.False(node.Core.Engine.IsResting);
     }
 }

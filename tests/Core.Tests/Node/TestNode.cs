@@ -69,10 +69,12 @@ internal sealed class TestNode
         Assert.True(Core.Create(group, new ReplicaId((ulong)replica), configuration, Rows[group], default));
     }
 
+    public UnixMs WallAt(MonoMs now) => new(1_000_000_000_000 + WallErrorMs + now.Value);
+
     /// <summary>One turn; returns what leaves for the other nodes.</summary>
     public List<(NodeId To, bool IsBatch, byte[] Bytes)> Turn(MonoMs now)
     {
-        Core.Sample(now, new UnixMs(1_000_000_000_000 + WallErrorMs + now.Value));
+        Core.Sample(now, WallAt(now));
         Core.Advance(now, _output);
         var sent = _output.Engine.Batches.ConvertAll(batch => (batch.Peer, true, batch.Bytes.ToArray()));
         sent.AddRange(_output.Messages.ConvertAll(message => (message.To, false, message.Bytes)));

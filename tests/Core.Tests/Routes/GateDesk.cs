@@ -7,7 +7,7 @@ namespace TimeMachine.Core.Tests.Routes;
 /// <summary>A gate with three routes and an obedient system group.</summary>
 internal sealed class GateDesk
 {
-    public GateDesk()
+    public GateDesk(bool isAlone = false)
     {
         Free = ARoute("free", 1, 0, 0);
         Limited = ARoute("limited", 2, 10, 0);
@@ -15,7 +15,10 @@ internal sealed class GateDesk
         Routes.Put(Free);
         Routes.Put(Limited);
         Routes.Put(Paced);
-        Gate = new RouteGate(new RouteGateOptions(), new NodeId(1), incarnation: 7, session: 8, Routes);
+        Gate = new RouteGate(new RouteGateOptions(), new NodeId(1), incarnation: 7, session: 8, Routes)
+        {
+            IsAlone = isAlone,
+        };
     }
 
     public RouteTable Routes { get; } = new();

@@ -31,6 +31,22 @@ public sealed class RouteGateTests
     }
 
     [Fact]
+    public void The_table_of_a_node_that_is_alone_stays_confirmed_until_a_request_is_unanswered_for_two_seconds()
+    {
+        var desk = new GateDesk(isAlone: true);
+        desk.Exchange();
+        desk.Now += 60_000;
+
+        desk.Request();
+        desk.Now += 1_999;
+        desk.Request();
+        Assert.True(desk.Gate.IsConfirmed(desk.Now));
+        desk.Now += 1;
+
+        Assert.False(desk.Gate.IsConfirmed(desk.Now));
+    }
+
+    [Fact]
     public void A_table_behind_the_groups_revision_is_confirmed_only_when_it_has_caught_up()
     {
         var desk = new GateDesk();

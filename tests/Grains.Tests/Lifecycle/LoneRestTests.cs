@@ -20,6 +20,7 @@ public sealed class LoneRestTests : IDisposable
     private readonly Readiness _readiness;
     private readonly TrustedKeys _keys;
     private readonly LoneRest _rest;
+    private long _turnCount;
 
     public LoneRestTests()
     {
@@ -73,10 +74,27 @@ public sealed class LoneRestTests : IDisposable
         for (var turn = 0; turn < 100; turn++)
         {
             _time.Advance(Second / 100);
-            sampleCount += _rest.OnTurn() && !_rest.EndsWith(Calm) ? 1 : 0;
+            sampleCount += _rest.OnWake(turn) && !_rest.EndsWith(Calm) ? 1 : 0;
         }
 
         Assert.Equal(2, sampleCount);
+    }
+
+    [Fact]
+    public void A_thread_that_wakes_without_a_turn_stays_ready_and_samples_only_for_the_keys()
+    {
+        var sampleCount = 0;
+
+        for (var second = 0; second < 30; second++)
+        {
+            _time.Advance(Second);
+            sampleCount += _rest.OnWake(turnCount: 1) && !_rest.EndsWith(Calm) ? 1 : 0;
+
+            Assert.True(_readiness.IsReady(out _));
+            Assert.NotNull(_keys.Read());
+        }
+
+        Assert.Equal(6, sampleCount);
     }
 
     [Fact]
@@ -108,7 +126,7 @@ public sealed class LoneRestTests : IDisposable
     private bool Turn(NodeSample sample)
     {
         _time.Advance(Second);
-        return _rest.OnTurn() && _rest.EndsWith(sample);
+        return _rest.OnWake(++_turnCount) && _rest.EndsWith(sample);
     }
 
     private double ReadGauge(string name)

@@ -54,7 +54,7 @@ public sealed partial class SimNode
             {
                 Engine = EngineOptionsOf(log),
                 VNodeCount = _run.Swarm.VNodeCount,
-                System = new() { ExpectedNodes = _run.Swarm.ExpectedNodes },
+                System = new() { ExpectedNodes = _run.Swarm.ExpectedNodes, IsAlone = _run.Swarm.NodeCount == 1 },
                 TimeZones = SimZones.AreMixed(_run.World.Seed) && _run.World.Draws.Schedules.Chance(1, 2)
                     ? SimZones.New
                     : SimZones.Old,

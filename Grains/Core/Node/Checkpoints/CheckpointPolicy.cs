@@ -49,6 +49,9 @@ public sealed class CheckpointPolicy(CheckpointOptions options)
     /// refuse new work until a checkpoint succeeds.</summary>
     public bool IsStuck => _failedCount > 0 && IsOverBudget;
 
+    /// <summary>Whether no checkpoint runs or waits to be repeated.</summary>
+    public bool MayRest => _running == 0 && _failedCount == 0 && _chosen is null;
+
     /// <summary>When a checkpoint last ended.</summary>
     public MonoMs LastEndedAt { get; private set; }
 

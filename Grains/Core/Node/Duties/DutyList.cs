@@ -9,6 +9,8 @@ internal sealed class DutyList
 {
     private Duty[] _duties = [];
 
+    public bool MayRest => Array.TrueForAll(_duties, static duty => duty.MayRest);
+
     /// <summary>Sets the duties. The list exists before them, because the parts that they use report to it.</summary>
     public void Start(params Duty[] duties)
     {

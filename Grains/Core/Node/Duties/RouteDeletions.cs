@@ -34,6 +34,8 @@ internal sealed class RouteDeletions : Duty, IWaiterOwner
         _fences = new FenceRequests(node, TakeFenced);
     }
 
+    public override bool MayRest => _deletions.Count == 0;
+
     /// <summary>Defers the open call that marked a route until the deletion is decided.</summary>
     /// <returns>False if no deletion with this mark is in progress.</returns>
     public bool TryDefer(ulong token, CommandNumber mark)

@@ -34,13 +34,13 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
 
     /// <summary>A change of the routes may resume suspended schedules.</summary>
     public override bool HasWork(MonoMs now) =>
-        _nextRoundAt <= now || _clockCheckAt <= now || _routesSeen != Node.Routes.Revision;
+        NextDeadline(now) <= now || _routesSeen != Node.Routes.Revision;
 
     public override MonoMs NextDeadline(MonoMs now) => MonoMs.Min(_nextRoundAt, Node.CheckDeadline(_clockCheckAt));
 
     public override void Advance(MonoMs now, NodeOutput output)
     {
-        if (!HasWork(now))
+        if (!HasWork(now) && now < _clockCheckAt)
         {
             return;
         }

@@ -11,10 +11,10 @@ internal sealed class SystemFollower(NodeContext node, SystemLeader leader) : Du
     private readonly ByteWriter _writer = new();
     private NodeId? _granter;
 
-    /// <summary>A node without peers renews a permit without shares in a turn that happens anyway, or else when the
-    /// permit ends. Its routes then stay confirmed for another second.</summary>
+    /// <summary>A node without peers renews a permit without shares in a turn that happens anyway, or else a second
+    /// before the confirmation of its routes ends.</summary>
     public override MonoMs NextDeadline(MonoMs now) => !node.Engine.HasPeers && node.Gate.IsResting
-        ? node.Gate.ConfirmedBy + PermitTiming.PermitMs
+        ? node.Gate.ConfirmedUntil - (PermitTiming.ConfirmedMs - PermitTiming.PermitMs)
         : node.Gate.NextDeadline(now);
 
     public override void Advance(MonoMs now, NodeOutput output)

@@ -39,7 +39,8 @@ internal sealed class SystemLeader(NodeContext node) : Duty, IWaiterOwner
 
     public override bool HasWork(MonoMs now) => _hasNews;
 
-    public override MonoMs NextDeadline(MonoMs now) => _granter?.NextDeadline(now) ?? MonoMs.Never;
+    public override MonoMs NextDeadline(MonoMs now) =>
+        _granter?.NextDeadline(now, node.Engine.IsResting) ?? MonoMs.Never;
 
     public override void Advance(MonoMs now, NodeOutput output)
     {

@@ -32,9 +32,10 @@ internal sealed class Triggers(NodeContext node) : Duty, IWaiterOwner
         ? _fetching.Count - CollectionsMarshal.AsSpan(_fetching).Count(hanging)
         : _fetching.Count;
 
-    public override bool HasWork(MonoMs now) => MayScan || node.Trigger.NextDeadline <= now;
+    public override bool HasWork(MonoMs now) => MayScan || NextDeadline(now) <= now;
 
-    public override MonoMs NextDeadline(MonoMs now) => node.Trigger.NextDeadline;
+    public override MonoMs NextDeadline(MonoMs now) =>
+        node.Engine.IsResting ? node.Trigger.RestingDeadline : node.Trigger.NextDeadline;
 
     public override void Advance(MonoMs now, NodeOutput output)
     {

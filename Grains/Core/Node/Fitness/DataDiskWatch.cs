@@ -27,6 +27,8 @@ internal sealed class DataDiskWatch(ReplicaSet replicas)
     /// <summary>The group whose read or write hangs. If there are several, it is only one of them.</summary>
     public GroupId? Hanging => Checkpoints.Hanging;
 
+    public bool HasOpenReads => _urgentReads.Count + _bulkReads.Count > 0;
+
     private CheckpointPolicy Checkpoints => replicas.Checkpoints;
 
     public bool IsStalled(MonoMs now) => Hanging is not null || AreCheckpointsStalled(now);

@@ -52,6 +52,8 @@ internal sealed class Fitness : Duty
     /// <summary>Whether any fit node would deliver this node's jobs sooner.</summary>
     public bool IsImpaired => _cut.IsLasting || _stalled.IsLasting || _unconfirmed.IsLasting;
 
+    public override bool MayRest => !DataDisk.HasOpenReads && !IsDiskSlow;
+
     private int IntervalMs => _node.Options.Engine.Raft.ElectionMinMs;
 
     /// <summary>Whether this node's clock and disks are healthy enough to lead. Heartbeats need no disk, so without

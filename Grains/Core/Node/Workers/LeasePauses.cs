@@ -62,7 +62,9 @@ internal sealed class LeasePauses(NodeContext node, Leases leases) : Duty
     {
         foreach (var lease in leases.Open)
         {
-            if (leases.Knows(lease.Group) && leases.ClaimOf(lease).Note?.Process is { } process
+            // Most jobs end sooner, and a process is read for seconds after it was asked for.
+            var isYoung = now - lease.HandedTo?.At < ReadEveryMs;
+            if (!isYoung && leases.Knows(lease.Group) && leases.ClaimOf(lease).Note?.Process is { } process
                 && processes.Read(process) is { } reading)
             {
                 Follow(lease, reading, now);

@@ -52,15 +52,16 @@ public sealed partial class PermitGranter
         _silentMs = SilentMs;
     }
 
-    /// <summary>When to call <see cref="Advance"/> if nothing else happens.</summary>
-    public MonoMs NextDeadline(MonoMs now)
+    /// <summary>When to call <see cref="Advance"/> if nothing else happens. A node that rests is its only holder,
+    /// and has turns for its requests while it has a share.</summary>
+    public MonoMs NextDeadline(MonoMs now, bool isResting = false)
     {
         if (!IsLeading)
         {
             return new MonoMs(_refusals.Count > 0 ? now.Value : long.MaxValue);
         }
 
-        var next = now + IdleMs;
+        var next = isResting ? MonoMs.Never : now + IdleMs;
         if (_timers.TryPeek(out _, out var timer) && timer.At < next.Value)
         {
             next = new MonoMs(Math.Max(timer.At, now.Value + 1));

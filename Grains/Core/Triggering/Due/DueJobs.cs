@@ -28,9 +28,12 @@ internal sealed class DueJobs
 
     public Backlogs Backlogs { get; }
 
-    public MonoMs NextDeadline => MonoMs.Min(_groups.NextDeadline, Waiting.NextWheelTurn(), _overflows.NextDeadline);
-
     private TriggerOptions Options => _context.Options;
+
+    public MonoMs NextDeadline(bool isResting) => MonoMs.Min(
+        isResting && AreAllIdle() ? MonoMs.Never : _groups.NextDeadline,
+        Waiting.NextWheelTurn(),
+        _overflows.NextDeadline);
 
     public void OnLeading(LedGroup group, LeadingState state, MonoMs now)
     {
@@ -143,6 +146,23 @@ internal sealed class DueJobs
     }
 
     public void ReadOverflows() => _overflows.Run();
+
+    /// <summary>Returns whether the timers of all groups can wait for the turn that follows within a quiet sweep.
+    /// </summary>
+    private bool AreAllIdle()
+    {
+        foreach (var group in _groups.All)
+        {
+            var isSwept = group.Sweep is { IsCalm: true, HasChanged: false, HasForgotten: false, IsInPass: false };
+            var isLoaded = group.Window.Position.Due > group.Clock.Now + (2 * Options.QuietSweepMs);
+            if (!isSwept || !isLoaded || group.RetryAt is not null)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     private void ResumeClaimsIfDue(LedGroup group)
     {

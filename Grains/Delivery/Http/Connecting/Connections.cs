@@ -6,6 +6,10 @@ namespace TimeMachine.Grains.Delivery.Http;
 internal sealed class Connections : IDisposable
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Without idle connections, a sweep only forgets old names.</summary>
+    private static readonly TimeSpan EmptySweepInterval = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan RefusalWaitMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RefusalWaitMax = TimeSpan.FromMilliseconds(400);
     private readonly TargetAddresses _addresses;
@@ -14,6 +18,8 @@ internal sealed class Connections : IDisposable
     private readonly DescriptorQueue _descriptors;
     private readonly TimeProvider _time;
     private readonly ITimer _sweep;
+    private readonly Lock _pacing = new();
+    private TimeSpan _interval = EmptySweepInterval;
 
     public Connections(WebhookTargets targets, Func<bool> hasDescriptor, TimeProvider time)
     {
@@ -26,8 +32,9 @@ internal sealed class Connections : IDisposable
             {
                 _idle.Sweep();
                 targets.Names.Sweep();
+                PaceSweeps();
             },
-            null, SweepInterval, SweepInterval);
+            null, _interval, _interval);
     }
 
     /// <summary>Returns an idle connection, or opens a new one. <paramref name="idleMax"/> limits the idle time of a
@@ -71,12 +78,29 @@ internal sealed class Connections : IDisposable
         _addresses.IsStillAllowed(target, connection.Address);
 
     /// <summary>Returns a connection to the pool; it must be able to carry another request.</summary>
-    public void Return(RouteTarget target, Connection connection) => _idle.Add(target.Key, connection);
+    public void Return(RouteTarget target, Connection connection)
+    {
+        _idle.Add(target.Key, connection);
+        PaceSweeps();
+    }
 
     public void Dispose()
     {
         _sweep.Dispose();
         _idle.Dispose();
+    }
+
+    private void PaceSweeps()
+    {
+        lock (_pacing)
+        {
+            var interval = _idle.IsEmpty ? EmptySweepInterval : SweepInterval;
+            if (interval != _interval)
+            {
+                _interval = interval;
+                _sweep.Change(interval, interval);
+            }
+        }
     }
 
     private async Task<ConnectResult> OpenAsync(RouteTarget target, AddressResult found, CancellationToken token)

@@ -22,6 +22,8 @@ internal sealed class IdleConnections : IDisposable
     private int _count;
     private bool _isDisposed;
 
+    public bool IsEmpty => Volatile.Read(ref _count) == 0;
+
     /// <summary>Takes an open connection to one of the recipient's current addresses; null if there is none.
     /// <paramref name="idleMax"/> limits the idle time of a used connection.</summary>
     public Connection? TryTake(ConnectionKey key, IPAddress[] addresses, TimeSpan idleMax)

@@ -25,6 +25,24 @@ public sealed class WorkerProcessTests
         Assert.Equal(expected, pull.State());
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(33)]
+    [InlineData(66)]
+    public void The_process_of_a_short_job_is_never_read(int phaseMs)
+    {
+        var pull = new PullWorld(processes: _processes);
+        pull.World.Run(phaseMs);
+        pull.CreateDue();
+        var job = Assert.Single(pull.Pull(pull.Front, sendsReceipts: true));
+        Assert.True(pull.Extend(job, Note).IsOk);
+
+        pull.World.Run(60);
+
+        Assert.True(pull.Finish(job).IsOk);
+        Assert.Equal(0, _processes.ReadCount);
+    }
+
     [Fact]
     public void The_next_leader_knows_the_process_and_counts_no_failure()
     {
@@ -116,6 +134,12 @@ public sealed class WorkerProcessTests
     {
         public ProcessReading Reading { get; set; }
 
-        public ProcessReading? Read(ulong process) => process == Process ? Reading : null;
+        public int ReadCount { get; private set; }
+
+        public ProcessReading? Read(ulong process)
+        {
+            ReadCount++;
+            return process == Process ? Reading : null;
+        }
     }
 }
