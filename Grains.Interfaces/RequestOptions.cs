@@ -44,4 +44,10 @@ public sealed record RequestOptions
     /// </summary>
     [Id(7)]
     public bool IfWaiting { get; init; }
+
+    /// <summary>If true, <see cref="IJobsGrain.CreateAsync"/> is refused with <see cref="ErrorCodes.VersionMismatch"/>
+    /// during an unfinished run of a related schedule of the collection. Its id is the collection's name, the key of
+    /// the job's lane, or the job's id without that key. Other calls ignore it.</summary>
+    [Id(8)]
+    public bool IfSchedulesIdle { get; init; }
 }

@@ -104,7 +104,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     /// <inheritdoc cref="IJobChanges.ChangeAsync"/>
     public Task<JobReply> ChangeAsync(JobCall call)
     {
-        if (KeptLimits.NeedsRead(call.Job?.Lane))
+        if (KeptLimits.NeedsRead(call.Job?.Lane) || NeedsIdleSchedules(call))
         {
             return BeginEach([call])[0];
         }
@@ -119,6 +119,7 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
     {
         var replies = new Task<JobReply>[calls.Count];
         var writes = new List<(JobRequest Request, LaneSpec? Lane)>(calls.Count);
+        var ifIdle = new List<(JobRequest Request, LaneSpec? Lane)>();
         for (var i = 0; i < calls.Count; i++)
         {
             if (Prepare(calls[i], out var request) is { } refusal)
@@ -127,18 +128,17 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             }
             else
             {
-                writes.Add((request!, calls[i].Job?.Lane));
+                (NeedsIdleSchedules(calls[i]) ? ifIdle : writes).Add((request!, calls[i].Job?.Lane));
             }
         }
 
         var answers = writes.Count == 0 ? [] : new KeptLimits(vnodes).AskEach(writes);
-        for (var (i, next) = (0, 0); i < replies.Length; i++)
+        var answersIfIdle = ifIdle.Count == 0 ? [] : IdleSchedules.AskEach(vnodes, ifIdle, time);
+        for (var (i, next, nextIfIdle) = (0, 0, 0); i < replies.Length; i++)
         {
-            if (replies[i] is null)
-            {
-                replies[i] = FinishAsync(writes[next].Request, answers[next], calls[i].Job);
-                next++;
-            }
+            replies[i] ??= NeedsIdleSchedules(calls[i])
+                ? FinishAsync(ifIdle[nextIfIdle].Request, answersIfIdle[nextIfIdle++], calls[i].Job)
+                : FinishAsync(writes[next].Request, answers[next++], calls[i].Job);
         }
 
         return replies;
@@ -179,6 +179,9 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             ? new JobPage { Jobs = [.. page.Items.Select(openings.JobOf)], Cursor = page.Next?.Encode() }
             : new JobPage { Error = Replies.ErrorOf(page.Code) };
     }
+
+    private static bool NeedsIdleSchedules(in JobCall call) =>
+        call is { Kind: JobCallKind.Create, Options.IfSchedulesIdle: true };
 
     private static JobRequestKind KindOf(in JobCall call) => call.Kind switch
     {
@@ -362,6 +365,8 @@ internal sealed class CollectionJobs(CollectionName name, IVNodes vnodes, string
             (ErrorCode.InvalidRequest, _) when KeptLimits.ErrorOf(answer) is { } error => reply with { Error = error },
             (ErrorCode.InvalidRequest, JobRequest { Kind: JobRequestKind.GiveUp }) =>
                 Explained("The job has had no attempt, so it cannot be given up. Cancel it or move it."),
+            (ErrorCode.VersionMismatch, JobRequest { Kind: JobRequestKind.Create }) =>
+                Explained("A schedule that is related to this job has an unfinished run."),
             (ErrorCode.TooLate, JobRequest { Kind: JobRequestKind.Debounce }) =>
                 Explained("The job is being sent to another route. Change the route after that attempt."),
             _ => reply,

@@ -116,9 +116,23 @@ class GathererTests(unittest.TestCase):
         self.assertEqual((calls[0]["debounce"], calls[0]["wait_max_ms"]), (True, 1000))
         self.assertEqual(calls[3 + actions.index("move")]["body"]["delay_ms"], 2000)
 
-    def test_a_change_with_a_condition_is_sent_alone(self):
-        def put(client, job_id, _meta):
-            return client._sets.put_job("db", "c", job_id, {"id": job_id}, if_match='"1"')["id"]
+    def test_a_change_that_requires_one_version_is_gathered_and_one_with_another_condition_is_sent_alone(self):
+        def put(client, job_id, condition):
+            return client._sets.put_job("db", "c", job_id, {"id": job_id}, if_match=condition)["id"]
 
-        self.assert_scheduled("abc", succeeds, call=put)
-        self.assertEqual(self.gatherings, [])
+        def respond(calls):
+            return io.BytesIO(b"".join(line_of(index, call["id"]) for index, call in enumerate(calls)))
+
+        for condition, versions in [('"7"', [[7, 7]]), ('"1", "2"', [])]:
+            self.assert_scheduled("abc", respond, call=put, meta=condition)
+            self.assertEqual([[call["if_version"] for call in calls] for calls in self.gatherings], versions)
+
+    def test_changes_of_schedules_share_a_request_and_one_whose_response_is_left_out_gets_it_alone(self):
+        def put(client, schedule_id, _meta):
+            return client.schedules("c").put(schedule_id, {"id": schedule_id, "cron": "@daily", "route": "hook"})["id"]
+
+        lines = line_of(0, "b") + b'{"index":1,"status":303,"body":{}}\n'
+        self.assert_scheduled("abc", lambda _: io.BytesIO(lines), call=put, traceparent=lambda: "trace", retry_for=0)
+        [[first, second]] = self.gatherings
+        self.assertCountEqual(first, ["action", "body", "id", "idempotency_key"])
+        self.assertEqual(self.keys[1:], [second["idempotency_key"]])

@@ -36,6 +36,15 @@ internal sealed class GatheredCallRequest
     [Range(0, Limits.HorizonMs)]
     public long? WaitMaxMs { get; set; }
 
+    /// <summary>With <c>create</c>: its query parameter of this name.</summary>
+    public bool? IfSchedulesIdle { get; set; }
+
+    /// <summary>Not with <c>create</c>: the version that the call requires, like <c>If-Match</c>.</summary>
+    public long? IfVersion { get; set; }
+
+    /// <summary>Not with <c>create</c>: true if the job must not exist, like <c>If-None-Match: *</c>.</summary>
+    public bool? IfAbsent { get; set; }
+
     /// <summary>The <c>Idempotency-Key</c> of this call. Default: one made of that header and the call's position.
     /// </summary>
     [MaxLength(Limits.IdempotencyKeyCharsMax)]
@@ -70,6 +79,8 @@ internal sealed class GatheredCallRequest
         var options = new RequestOptions
         {
             IdempotencyKey = IdempotencyKey ?? GatheringHeaders.KeyOf(requestKey, index),
+            IfVersion = IfVersion,
+            IfAbsent = IfAbsent ?? false,
             TraceParent = Traceparent,
             TraceState = Traceparent is null ? null : Tracestate,
         };
@@ -97,7 +108,7 @@ internal sealed class GatheredCallRequest
         var refusal = ((JobSpecRequest)Content).Check(Id, nowMs, out var job);
         if (Operation.Kind == JobCallKind.Create)
         {
-            call = JobCall.Of(JobCallKind.Create, job, options);
+            call = new CreateJobQuery { IfSchedulesIdle = IfSchedulesIdle }.ToCall(job, options);
             return refusal;
         }
 

@@ -12,7 +12,7 @@ internal sealed class GatheringRequest()
     private static readonly string[] Fields =
     [
         "create", "idempotency_key", "cancel", "action", "id", "body", "traceparent", "tracestate", "if_waiting",
-        "debounce", "wait_max_ms",
+        "debounce", "wait_max_ms", "if_schedules_idle", "if_version", "if_absent",
     ];
 
     private static readonly ErrorReply WrongForm = InvalidField.Because(
@@ -51,12 +51,21 @@ internal sealed class GatheringRequest()
             case ("debounce", JsonTokenType.True or JsonTokenType.False):
                 call.Debounce = reader.GetBoolean();
                 return null;
-            case ("if_waiting" or "debounce", _):
+            case ("if_schedules_idle", JsonTokenType.True or JsonTokenType.False):
+                call.IfSchedulesIdle = reader.GetBoolean();
+                return null;
+            case ("if_absent", JsonTokenType.True or JsonTokenType.False):
+                call.IfAbsent = reader.GetBoolean();
+                return null;
+            case ("if_waiting" or "debounce" or "if_schedules_idle" or "if_absent", _):
                 return InvalidField.Because(field, "must be true or false");
             case ("wait_max_ms", JsonTokenType.Number) when reader.TryGetInt64(out var waitMaxMs):
                 call.WaitMaxMs = waitMaxMs;
                 return null;
-            case ("wait_max_ms", _):
+            case ("if_version", JsonTokenType.Number) when reader.TryGetInt64(out var version):
+                call.IfVersion = version;
+                return null;
+            case ("wait_max_ms" or "if_version", _):
                 return InvalidField.Because(field, "must be an integer of 64 bits");
             default:
                 return SetText(ref reader, field, call);
@@ -102,6 +111,9 @@ internal sealed class GatheringRequest()
         var surplus = call switch
         {
             _ when call.BodyPlace is not null && !takesBody => "body",
+            { CreatePlace: not null, IfVersion: not null } => "if_version",
+            { CreatePlace: not null, IfAbsent: not null } => "if_absent",
+            { CreatePlace: null, IfSchedulesIdle: not null } => "if_schedules_idle",
             { Operation.Kind: JobCallKind.Put } => null,
             { IfWaiting: not null } => "if_waiting",
             { Debounce: not null } => "debounce",

@@ -55,10 +55,16 @@ internal sealed class JobEndpoints(
     [Body("""{"id":"swagger-1","delay_ms":600000,"route":"swagger-1","meta":{"order":43}}""")]
     [Errors(ErrorCodes.JobExists, ErrorCodes.RouteNotFound, ErrorCodes.RouteDeleted, ErrorCodes.VNodeFull)]
     [Errors(ErrorCodes.StorageFull, ErrorCodes.DatabaseJobsFull, ErrorCodes.DatabaseBytesFull)]
+    [Errors(ErrorCodes.VersionMismatch)]
     private async Task<ApiResult<JobChangeResponse>> CreateAsync(
-        string db, string collection, JobSpecRequest body, ApiCall call, HttpContext http) =>
+        string db,
+        string collection,
+        [AsParameters] CreateJobQuery query,
+        JobSpecRequest body,
+        ApiCall call,
+        HttpContext http) =>
         body.Check(pathId: null, NowMs, out var job)
-        ?? Changed(await ChangeAsync(http, db, collection, JobCall.Of(JobCallKind.Create, job, call.Options)));
+        ?? Changed(await ChangeAsync(http, db, collection, query.ToCall(job, call.Options)));
 
     /// <summary>List jobs</summary>
     /// <remarks>Returns the jobs of a collection page by page, in a stable order. A page can be shorter than

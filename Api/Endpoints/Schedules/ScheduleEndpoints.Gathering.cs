@@ -15,7 +15,7 @@ internal sealed partial class ScheduleEndpoints
 
     /// <summary>Send up to 256 puts, reads and deletes of schedules together</summary>
     /// <remarks>
-    /// The .NET client combines concurrent calls with this operation. Each call gets the response that it would get
+    /// The clients combine concurrent calls with this operation. Each call gets the response that it would get
     /// alone. The key needs the scope of each call: <c>read</c> for a <c>get</c>, and otherwise <c>write</c>.
     ///
     /// The calls run in no particular order. Each result is on a line that starts with <c>{"index":</c>, and does

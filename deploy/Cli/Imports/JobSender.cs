@@ -9,7 +9,9 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
 {
     private const int StepJobsMax = 1_000;
     private const int StepCharsMax = 1_000_000;
-    private const int ReplacementsAtOnce = 16;
+
+    /// <summary>The client gathers them: one full request is under way while the next one fills.</summary>
+    private const int ReplacementsAtOnce = 512;
 
     /// <summary>A job that is due within this time may begin before its step has ended.</summary>
     private static readonly TimeSpan DueSoon = TimeSpan.FromMinutes(1);
@@ -114,10 +116,17 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
 
     private bool IsReplaced(BatchResult result) => replaces && IsWaiting(result.Error);
 
-    /// <summary>A replaced job enters its lane anew, so the jobs of one lane are replaced in their order.</summary>
+    /// <summary>Returns the jobs that must be replaced in their order. A replaced job enters its lane anew, so that
+    /// order decides between equal times and between delays. The last job also sets the lane's limits.</summary>
+    private static IEnumerable<IEnumerable<int>> ChainsOf(List<JobSpec> jobs, HashSet<int> changed) => changed.Order()
+        .GroupBy(index => (object?)jobs[index].Lane?.Key ?? index)
+        .SelectMany(lane => lane.DistinctBy(index => jobs[index].Lane).Count() > 1
+            ? [lane]
+            : lane.GroupBy(index => jobs[index].TriggerTime).AsEnumerable<IEnumerable<int>>());
+
     private Task ReplaceAllAsync(List<JobSpec> jobs, HashSet<int> changed, List<BatchResult> results) =>
         Parallel.ForEachAsync(
-            changed.Order().GroupBy(index => (object?)jobs[index].Lane?.Key ?? index),
+            ChainsOf(jobs, changed),
             new ParallelOptions { MaxDegreeOfParallelism = ReplacementsAtOnce, CancellationToken = session.Token },
             async (indexes, _) =>
             {

@@ -49,6 +49,10 @@ public sealed class GatheringTests(SharedHost shared) : IClassFixture<SharedHost
     [InlineData("""[{"action":"fly","id":"a"}]""", "put, move, run")]
     [InlineData("""[{"action":"run","id":"a","body":{}}]""", "body is not taken")]
     [InlineData("""[{"create":{},"debounce":true}]""", "debounce is not taken")]
+    [InlineData("""[{"create":{},"if_version":1}]""", "if_version is not taken")]
+    [InlineData("""[{"create":{},"if_absent":true}]""", "if_absent is not taken")]
+    [InlineData("""[{"action":"put","id":"a","if_schedules_idle":true}]""", "if_schedules_idle is not taken")]
+    [InlineData("""[{"cancel":"a","if_version":"1"}]""", "an integer")]
     [InlineData("""[{"action":"put","id":"a","debounce":1}]""", "true or false")]
     [InlineData("""[{"action":"put","id":"a","wait_max_ms":1.5}]""", "an integer")]
     public async Task A_malformed_gathering_is_refused_as_a_whole(string body, string reason)

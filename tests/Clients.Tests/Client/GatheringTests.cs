@@ -110,15 +110,76 @@ public sealed class GatheringTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lone_large_and_conditional_calls_do_not_wait()
+    public async Task Lone_and_large_calls_and_conditional_creates_do_not_wait()
     {
         await _client.Jobs("other").CreateAsync(Job);
         await _client.Jobs("other").CreateAsync(Job);
         await Jobs.CreateAsync(Job with { Meta = $"\"{new string('x', 9_000)}\"" });
         await Jobs.CancelAsync("a", new() { IdempotencyKey = "a\"b" });
-        await Record.ExceptionAsync(() => Jobs.CancelAsync("a", new() { IfVersion = 1 }));
+        await Record.ExceptionAsync(() => Jobs.CreateAsync(Job, new() { IfVersion = 1 }));
 
         Assert.Empty(Wire.Gatherings);
+    }
+
+    [Fact]
+    public async Task Changes_of_jobs_share_a_request_and_keep_their_conditions()
+    {
+        var stored = await _cluster.Client.Jobs("c").CreateAsync(Job with { Id = "a" });
+        await _cluster.Client.Jobs("c").CreateAsync(Job with { Id = "b" });
+        var replaced = Jobs.PutAsync(Job with { Id = "a" }, new() { IfVersion = stored.Version });
+        var created = Jobs.PutAsync(Job with { Id = "new" }, new() { IfAbsent = true });
+        Task[] refused =
+        [
+            Jobs.PutAsync(Job with { Id = "b" }, new() { IfAbsent = true }),
+            Jobs.MoveAsync("b", TimeSpan.Zero, new() { IfVersion = stored.Version }),
+            Jobs.CancelAsync("b", new() { IfVersion = stored.Version }),
+        ];
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal((false, true), ((await replaced).IsCreated, (await created).IsCreated));
+        await Assert.AllAsync(refused, async call =>
+            Assert.Equal("E004", (await Assert.ThrowsAsync<TimeMachineException>(() => call)).Code));
+        Assert.Equal((5, 0), (Assert.Single(Wire.Gatherings).Count, Wire.Singles.Count));
+    }
+
+    [Fact]
+    public async Task Enqueues_share_a_request_in_which_the_node_looks_for_runs_of_schedules()
+    {
+        var schedules = _cluster.Client.Schedules("c");
+        await schedules.PutAsync(Daily with { Id = "idle" });
+        await schedules.PutAsync(Daily with { Id = "busy" });
+        await schedules.RunAsync("busy");
+        JobSpec[] jobs =
+        [
+            Job with { Id = "none" }, Job with { Id = "idle" }, Job with { Id = "busy" },
+            Job with { Id = "a", Lane = new("busy") }, Job with { Id = "busy", Lane = new("a") },
+        ];
+        var results = Task.WhenAll(jobs.Select(job => Jobs.EnqueueIfSchedulesIdleAsync(job, default)));
+
+        _clock.Advance(Gatherer.Patience);
+
+        Assert.Equal([true, true, null, null, null], await results);
+        Assert.Equal((5, 0), (Assert.Single(Wire.Gatherings).Count, Wire.Singles.Count));
+        Assert.Null(await _cluster.Client.Jobs("c").GetAsync("busy"));
+    }
+
+    [Fact]
+    public async Task A_repeated_create_succeeds_again_after_a_run_of_its_schedule_has_begun()
+    {
+        const string Body = """{"id":"a","delay_ms":60000,"route":"hook","meta":1}""";
+        var path = RestPath.Of("job", _cluster.Client.Database, "c") + "?if_schedules_idle=true";
+        var create = new RestRequest(HttpMethod.Post, path, Body) { Options = new() { IdempotencyKey = "k" } };
+        var first = await _cluster.Client.SendAsync(create);
+        await _cluster.Client.Schedules("c").PutAsync(Daily);
+        await _cluster.Client.Schedules("c").RunAsync("a");
+
+        var repeat = await _cluster.Client.SendAsync(create);
+        var other = await Assert.ThrowsAsync<TimeMachineException>(
+            () => _cluster.Client.SendAsync(create with { Options = null }));
+
+        Assert.Equal((201, 201, "E004"), (first.Status, repeat.Status, other.Code));
+        Assert.Contains("has an unfinished run", other.Message, StringComparison.Ordinal);
     }
 
     [Theory]

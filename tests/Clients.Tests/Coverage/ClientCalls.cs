@@ -108,6 +108,7 @@ internal static class ClientCalls
         await jobs.GetAsync("a");
         await jobs.PutAsync(job, Conditions);
         await jobs.PutIfWaitingAsync(job);
+        await jobs.EnqueueIfSchedulesIdleAsync(job, CancellationToken.None);
         await jobs.DebounceAsync(job, waitMax: Hour);
         await jobs.GiveUpAsync("a", Conditions);
         await jobs.CancelAsync("a", Conditions);

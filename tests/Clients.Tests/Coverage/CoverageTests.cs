@@ -116,8 +116,10 @@ public sealed class CoverageTests
         };
         var cancel = create with { Method = HttpMethod.Delete, Path = "/c/a", Json = null };
         var put = create with { Method = HttpMethod.Put, Path = "/c/a?if_waiting=true&debounce=true&wait_max_ms=1" };
+        var enqueue = create with { Path = "/c?if_schedules_idle=true" };
+        var conditional = cancel with { Options = new() { IfVersion = 1, IfAbsent = true } };
 
-        var written = FieldsOf(create).Union(FieldsOf(cancel)).Union(FieldsOf(put));
+        var written = new[] { create, cancel, put, enqueue, conditional }.SelectMany(FieldsOf).Distinct();
 
         var documented = RestDocument.FieldsOf(RestDocument.Schema("GatheredCall")).Select(field => field.Key);
         Assert.Equal(documented.Order(StringComparer.Ordinal), written.Order(StringComparer.Ordinal));

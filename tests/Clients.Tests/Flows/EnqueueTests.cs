@@ -105,6 +105,24 @@ public sealed class EnqueueTests
         Assert.True(await app.Jobs.EnqueueAsync<object>(new Scan(8), "library-8"));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("disk")]
+    public async Task An_enqueue_takes_one_request_while_no_schedule_has_a_run(string? lane)
+    {
+        using var counter = new RequestCounter();
+        await using var app = await StartAsync(new() { Schedule = new(new Scan(1), Nightly) });
+        var services = new ServiceCollection().AddLogging();
+        services.AddTimeMachine(options => options.Urls.Add(app.Cluster.Url)).AddJob<Scan>("scan", "scan");
+        services.Configure<TimeMachineOptions>(options => options.Handler = counter);
+        await using var producer = services.BuildServiceProvider();
+        var job = new NewJobOptions { Id = "counted", Lane = lane is null ? null : new(lane) };
+
+        Assert.True(await producer.GetRequiredService<IJobScheduler>().EnqueueAsync(new Scan(1), job));
+
+        Assert.EndsWith("/scan", Assert.Single(counter.Paths), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_id_is_required_and_the_error_for_a_used_one_names_the_remedy()
     {
@@ -153,6 +171,23 @@ public sealed class EnqueueTests
     }
 
     private sealed record Scan(int Library);
+
+    /// <summary>Notes the requests for jobs and schedules.</summary>
+    private sealed class RequestCounter() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+    {
+        public System.Collections.Concurrent.ConcurrentQueue<string> Paths { get; } = [];
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.Segments is [_, "job/" or "schedule/", ..])
+            {
+                Paths.Enqueue(request.RequestUri.AbsolutePath);
+            }
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 
     private sealed class BeforePut(Func<Task> action) : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
     {

@@ -30,15 +30,16 @@ public sealed class CoverageTests(TutorialNode node) : IClassFixture<TutorialNod
         + " --pause-with-route true --alert-after 1h --alert-route hook --alert-on-recovery --replace-retries";
 
     /// <summary>The path or the command gives the id. The other fields exist only for compatibility, and do nothing,
-    /// or are for backups with very high offsets. No command makes concurrent calls that could be gathered.
-    /// Only the console has links and pages of lanes, and only an application declares itself. A fill is completed
-    /// only after a loss, as in <see cref="FillTests"/>.</summary>
+    /// or are for backups with very high offsets. The script makes no concurrent calls that could be gathered.
+    /// Only the console has links and pages of lanes, and only an application declares itself or enqueues. A fill is
+    /// completed only after a loss, as in <see cref="FillTests"/>.</summary>
     private static readonly string[] NotNeeded =
     [
         "putJob id", "putRoute id", "patchRoute id", "patchRoute type", "patchSchedule id",
         "joinCluster raft_address", "restoreBackup offset_verified",
         "gatherCalls is never sent", "gatherScheduleCalls is never sent",
         "getLinks is never sent", "listAllLanes is never sent", "declareApplication is never sent",
+        "createJob if_schedules_idle",
         "fillLosses offset_verified", "fillLosses complete",
     ];
 

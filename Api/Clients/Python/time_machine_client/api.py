@@ -713,6 +713,12 @@ class GatheredCall(TypedDict):
     """With `put`: its query parameter of this name."""
     wait_max_ms: NotRequired['int | None']
     """With `put`: its query parameter of this name."""
+    if_schedules_idle: NotRequired['bool | None']
+    """With `create`: its query parameter of this name."""
+    if_version: NotRequired['int | None']
+    """Not with `create`: the version that the call requires, like `If-Match`."""
+    if_absent: NotRequired['bool | None']
+    """Not with `create`: true if the job must not exist, like `If-None-Match: *`."""
     idempotency_key: NotRequired['str | None']
     """The `Idempotency-Key` of this call. Default: one made of that header and the call's position."""
     traceparent: NotRequired['str | None']
@@ -2763,13 +2769,14 @@ class Api:
         collection: str,
         body: JobSpec,
         *,
+        if_schedules_idle: bool | None = None,
         idempotency_key: str | None = None,
     ) -> JobChange:
         """Create a job"""
         return cast("JobChange", self._send(
             "POST", "/job/{db}/{collection}",
             {"db": db, "collection": collection},
-            {},
+            {"if_schedules_idle": if_schedules_idle},
             {"Idempotency-Key": idempotency_key},
             body))
 

@@ -79,7 +79,7 @@ class TimeMachine:
         :param traceparent: Returns the current W3C trace, which the job's webhook continues.
         :param tracestate: Returns the W3C state of that trace.
         :param tls: The settings for https addresses.
-        :param gather: Whether concurrent changes of jobs share requests.
+        :param gather: Whether concurrent changes of jobs and schedules share requests.
         :param proxy: An HTTP proxy for all requests, such as http://user:password@proxy:3128.
         :param trust_env: Whether HTTP_PROXY, HTTPS_PROXY and NO_PROXY choose the proxy. Loopback addresses get none.
         :param token_provider: Returns an access token of the cluster's issuer. It is used only without `api_key`, on
@@ -301,7 +301,7 @@ class TimeMachine:
 
     def schedules(self, collection: str) -> Schedules:
         """Returns the operations on a collection's recurring schedules."""
-        return Schedules(self.api, (self.database, collection))
+        return Schedules(self.api, self._gathered, (self.database, collection))
 
     def operations(self) -> Operations:
         """Returns the bulk operations."""

@@ -2,11 +2,13 @@ import copy
 import json
 import math
 import os
+import re
 import threading
 import time
 from collections.abc import Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
+from http import HTTPStatus
 from http.client import HTTPResponse
 from typing import Any
 from urllib.parse import parse_qsl, unquote
@@ -25,10 +27,15 @@ PATIENCE_SECONDS = 0.01
 PAUSE_SECONDS = 60
 """An address that has refused a gathering gets single calls for this time."""
 FIELDS = {"Idempotency-Key": "idempotency_key", "traceparent": "traceparent", "tracestate": "tracestate"}
-"""The headers that each call of a gathering has as fields."""
+"""The headers that the calls of a gathering have as fields. A schedule keeps no trace."""
+ONE_VERSION = re.compile(r'"([0-9]{1,18})"')
 
 Result = Future[dict[str, Any] | None]
 """With None, a call has had no effect, and must be sent alone."""
+
+
+class _LeftOut(Exception):
+    """The call has succeeded, but its response does not fit a gathering. A repeat with its key gets it."""
 
 
 @dataclass
@@ -43,14 +50,15 @@ class _Turn:
 
 
 class Gatherer:
-    """Combines the first tries of changes of jobs by several threads. A call is sent at once, unless a request for
-    its collection is under way to its node. It then joins the next request."""
+    """Combines the first tries of changes of jobs or schedules by several threads. A call is sent at once, unless a
+    request for its collection is under way to its node. It then joins the next request."""
 
     def __init__(self, urls: Sequence[str], connections: Connections) -> None:
         self._urls, self._connections = urls, connections
         self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
-        self._paused_until = [-math.inf] * len(urls)
+        # A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs.
+        self._paused_until: dict[tuple[int, bool], float] = {}
 
     @property
     def _lock(self) -> threading.Lock:
@@ -59,8 +67,8 @@ class Gatherer:
 
     def send(self, node: int, request: Request) -> dict[str, Any]:
         text = _json_of(request)
-        has_condition = "If-Match" in request.headers or "If-None-Match" in request.headers
-        if has_condition or len(text) > CALL_BYTES_MAX or time.monotonic() < self._paused_until[node]:
+        is_paused = time.monotonic() < self._paused_until.get((node, _is_of_schedule(request)), -math.inf)
+        if text is None or len(text) > CALL_BYTES_MAX or is_paused:
             return self._try(node, request)
 
         # A forked process must not wait for the threads of its parent.
@@ -71,6 +79,8 @@ class Gatherer:
         try:
             body = result.result() if result else None
             return self._try(node, request) if body is None else body
+        except _LeftOut:
+            return self._repeat(node, request)
         finally:
             if result:
                 result.cancel()  # A call that was interrupted while it waited is not sent.
@@ -109,7 +119,7 @@ class Gatherer:
         finally:
             # A proxy may not let the operation pass.
             if waiting and is_refused:
-                self._paused_until[node] = time.monotonic() + PAUSE_SECONDS
+                self._paused_until[node, _is_of_schedule(first)] = time.monotonic() + PAUSE_SECONDS
             self._end(turn)
             for result in waiting.values():
                 _fail(result, error)
@@ -120,27 +130,44 @@ class Gatherer:
                 del self._turns[turn.lane]
         turn.ended.set()
 
+    def _repeat(self, node: int, request: Request) -> dict[str, Any]:
+        try:
+            return self._try(node, request)
+        except TimeMachineError as error:
+            error.may_have_taken_effect = True
+            raise
+
     def _try(self, node: int, request: Request) -> dict[str, Any]:
         return try_once(self._urls[node], request, self._connections)
+
+
+def _is_of_schedule(request: Request) -> bool:
+    return request.target.startswith("/schedule/")
 
 
 def _gather_path_of(request: Request) -> str:
     return "/".join([*request.target.split("/")[:4], "gather"])
 
 
-def _json_of(request: Request) -> bytes:
-    """Derives the call from the method and the path, so a new operation needs no code here."""
+def _json_of(request: Request) -> bytes | None:
+    """Derives the call from the method and the path, so a new operation needs no code here. Returns None if the
+    request must be sent alone."""
+    version = ONE_VERSION.fullmatch(request.headers.get("If-Match", ""))
+    if ("If-Match" in request.headers and not version) or "If-None-Match" in request.headers:
+        return None
+
     path, _, query = request.target.partition("?")
     names = [unquote(segment) for segment in path.split("/")[4:]]
-    fields: dict[str, Any] = {}
-    if request.method == "DELETE":
+    fields: dict[str, Any] = {"if_version": int(version[1])} if version else {}
+    if request.method == "DELETE" and not _is_of_schedule(request):
         fields["cancel"] = names[0]
     elif names:
-        fields["action"] = "put" if request.method == "PUT" else names[1]
+        fields["action"] = names[1] if request.method == "POST" else request.method.lower()
         fields["id"] = names[0]
-        # Each query parameter is a flag or an integer, so its text is valid JSON.
-        fields.update((name, json.loads(value)) for name, value in parse_qsl(query))
-    fields.update((FIELDS[name], value) for name, value in request.headers.items() if name in FIELDS)
+    # Each query parameter is a flag or an integer, so its text is valid JSON.
+    fields.update((name, json.loads(value)) for name, value in parse_qsl(query))
+    kept = ["Idempotency-Key"] if _is_of_schedule(request) else list(FIELDS)
+    fields.update((FIELDS[name], value) for name, value in request.headers.items() if name in kept)
     text = json.dumps(fields).encode()
     if not request.body:
         return text
@@ -149,7 +176,7 @@ def _json_of(request: Request) -> bytes:
 
 def _request_of(first: Request, calls: list[bytes]) -> Request:
     path = _gather_path_of(first)
-    headers = {name: value for name, value in first.headers.items() if name not in FIELDS}
+    headers = {name: value for name, value in first.headers.items() if name not in FIELDS and name != "If-Match"}
     headers["Content-Type"] = "application/json"
     if "Time-Machine-Path" in headers:
         headers["Time-Machine-Path"] = path
@@ -163,6 +190,8 @@ def _read_results(url: str, response: HTTPResponse, waiting: dict[int, Result]) 
             case {"index": int(index), "status": int(status), "body": dict(body), **rest} if index in waiting:
                 if status in (200, 201):
                     waiting.pop(index).set_result(body)
+                elif status == HTTPStatus.SEE_OTHER:
+                    waiting.pop(index).set_exception(_LeftOut())
                 else:
                     waiting.pop(index).set_exception(error_of(url, status, str(rest.get("retry_after", "")), body))
 

@@ -11,12 +11,14 @@ class Schedules:
     """The operations on the recurring schedules of one collection."""
 
     _api: api.Api
+    _gathered: api.Api
+    """The same operations, for the calls that may share a request."""
     _names: tuple[str, str]
     """The database and the collection."""
 
     def put(self, id: str, schedule: api.ScheduleSpec | Fields) -> api.WrittenSchedule:
         """Creates a schedule, or replaces its definition. An equal definition changes nothing."""
-        return self._api.put_schedule(*self._names, id, to_rest(schedule))
+        return self._gathered.put_schedule(*self._names, id, to_rest(schedule))
 
     def patch(self, id: str, patch: api.SchedulePatch | Fields) -> api.ScheduleChange:
         """Changes only the given fields. None resets a field."""
@@ -32,7 +34,7 @@ class Schedules:
 
     def delete(self, id: str) -> bool:
         """Deletes a schedule, and returns whether it existed. Its jobs that are already due go on."""
-        return unless("E070", lambda: self._api.delete_schedule(*self._names, id)) is not None
+        return unless("E070", lambda: self._gathered.delete_schedule(*self._names, id)) is not None
 
     def pause(self, id: str) -> api.ScheduleChange:
         """Stops a schedule until it is resumed. Its jobs that are already due go on."""

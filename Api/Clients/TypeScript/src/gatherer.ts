@@ -14,8 +14,11 @@ const patienceMs = 10;
 const pauseMs = 60_000;
 const encoder = new TextEncoder();
 
-/** Without an outcome, a call has had no effect, and must be sent alone. */
-type End = (outcome: Outcome | undefined) => void;
+/** The status of a call that has succeeded, but whose response does not fit a gathering. */
+const leftOut = 303;
+
+/** Without an outcome, a call has had no effect, and must be sent alone. After `leftOut`, its key gets it the response. */
+type End = (outcome: Outcome | typeof leftOut | undefined) => void;
 
 /** The calls that wait for a request that is under way. */
 interface Lane {
@@ -25,20 +28,21 @@ interface Lane {
 }
 
 /**
- * Combines the first tries of concurrent changes of jobs. A call is sent at once, unless a request for its
+ * Combines the first tries of concurrent changes of jobs or schedules. A call is sent at once, unless a request for its
  * collection is under way to its node. It then joins the next request.
  */
 export class Gatherer {
   readonly #lanes = new Map<string, Lane>();
-  readonly #pausedUntil: number[];
+  /** A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs. */
+  readonly #pausedUntil: { jobs: number; schedules: number }[];
 
   constructor(private readonly urls: string[]) {
-    this.#pausedUntil = urls.map(() => 0);
+    this.#pausedUntil = urls.map(() => ({ jobs: 0, schedules: 0 }));
   }
 
   async send(node: number, alone: Try, call: GatheredCall): Promise<Outcome> {
     const bytes = encoder.encode(call.json).length + 1;
-    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node]) return tryOnce(alone);
+    if (bytes > callBytesMax || performance.now() < this.#pausedUntil[node][kindOf(call)]) return tryOnce(alone);
 
     const url = this.urls[node] + call.path;
     const lane = this.#lanes.get(url);
@@ -52,8 +56,12 @@ export class Gatherer {
     lane.timer ??= setTimeout(() => {
       this.#release(node, url, lane);
     }, patienceMs);
-    const outcome = await new Promise<Outcome | undefined>((end) => lane.calls.push({ ...call, end, alone }));
-    return outcome ?? tryOnce(alone);
+    const outcome = await new Promise<Parameters<End>[0]>((end) => lane.calls.push({ ...call, end, alone }));
+    if (outcome !== leftOut) return outcome ?? tryOnce(alone);
+
+    const repeat = await tryOnce(alone);
+    if (repeat instanceof TimeMachineError) repeat.mayHaveTakenEffect = true;
+    return repeat;
   }
 
   /** Makes further calls wait for a request. */
@@ -83,7 +91,7 @@ export class Gatherer {
 
     const failure = outcome instanceof TimeMachineError ? outcome : undefined;
     // A proxy may not let the operation pass.
-    if (!failure?.isTransient) this.#pausedUntil[node] = performance.now() + pauseMs;
+    if (!failure?.isTransient) this.#pausedUntil[node][kindOf(calls[0])] = performance.now() + pauseMs;
     for (const end of open.values()) {
       // Each call needs its own error, because its retries change it.
       const error = new TimeMachineError(failure?.message ?? `${url} sent no result.`, { cause: failure?.cause });
@@ -93,9 +101,13 @@ export class Gatherer {
   }
 }
 
+function kindOf(call: GatheredCall): 'jobs' | 'schedules' {
+  return call.isOfSchedule ? 'schedules' : 'jobs';
+}
+
 function sharedHeadersOf(init: RequestInit, path: string): Headers {
   const headers = new Headers(init.headers);
-  for (const name of ['idempotency-key', 'traceparent', 'tracestate']) headers.delete(name);
+  for (const name of ['idempotency-key', 'if-match', 'traceparent', 'tracestate']) headers.delete(name);
   headers.set('content-type', 'application/json');
   if (headers.has('time-machine-path')) headers.set('time-machine-path', path);
   return headers;
@@ -115,7 +127,7 @@ async function readResults({ url, warnings }: Try, response: Response, open: Map
       const { index, status, retry_after = 0, body } = parseExact(line.replace(/,$/, '')) as Result;
       const own = new Response(stringifyExact(body), { status, headers: { 'retry-after': String(retry_after) } });
       if (own.ok) warnings?.note(body);
-      open.get(index)?.(own.ok ? own : errorOf(url, own, body));
+      open.get(index)?.(own.ok ? own : status === leftOut ? leftOut : errorOf(url, own, body));
       open.delete(index);
     }
   }

@@ -12,7 +12,7 @@ export class Schedules {
 
   /** Creates a schedule, or replaces its definition. An equal definition changes nothing. */
   async put(id: string, schedule: WithDates<Schemas['ScheduleSpec']>): Promise<Schemas['WrittenSchedule']> {
-    return dataOf(this.api.PUT(one, { ...this.#schedule(id), body: toRest(schedule) }));
+    return dataOf(this.api.PUT(one, { ...this.#gathered(id), body: toRest(schedule) }));
   }
 
   /** Changes only the given fields. null resets a field. */
@@ -32,7 +32,7 @@ export class Schedules {
 
   /** Deletes a schedule, and returns whether it existed. Its jobs that are already due go on. */
   async delete(id: string): Promise<boolean> {
-    return (await dataUnless('E070', this.api.DELETE(one, this.#schedule(id)))) !== undefined;
+    return (await dataUnless('E070', this.api.DELETE(one, this.#gathered(id)))) !== undefined;
   }
 
   /** Stops a schedule until it is resumed. Its jobs that are already due go on. */
@@ -68,6 +68,11 @@ export class Schedules {
   /** Works like preview, but also returns the timing's description and warning. */
   async explain(timing: WithDates<Schemas['SchedulePreview']>): Promise<Schemas['ScheduleTimes']> {
     return dataOf(this.api.POST(`${all}/preview`, { params: { path: this.path }, body: toRest(timing) }));
+  }
+
+  /** openapi-fetch copies mayGather to the request, where Retries reads it. */
+  #gathered(id: string) {
+    return { ...this.#schedule(id), mayGather: true };
   }
 
   #schedule(id: string) {

@@ -543,7 +543,7 @@ export interface paths {
         put?: never;
         /**
          * Send up to 256 puts, reads and deletes of schedules together
-         * @description The .NET client combines concurrent calls with this operation. Each call gets the response that it would get alone. The key needs the scope of each call: `read` for a `get`, and otherwise `write`.
+         * @description The clients combine concurrent calls with this operation. Each call gets the response that it would get alone. The key needs the scope of each call: `read` for a `get`, and otherwise `write`.
          *
          *     The calls run in no particular order. Each result is on a line that starts with `{"index":`, and does not wait for slow calls. The status 303 means that the call has succeeded, but its response has more than 16 KiB or a line break, or memory is short. To get it, repeat the call alone, with its idempotency key.
          */
@@ -2561,6 +2561,15 @@ export interface components {
              * @description With `put`: its query parameter of this name.
              */
             wait_max_ms?: number | null;
+            /** @description With `create`: its query parameter of this name. */
+            if_schedules_idle?: boolean | null;
+            /**
+             * Format: int64
+             * @description Not with `create`: the version that the call requires, like `If-Match`.
+             */
+            if_version?: number | null;
+            /** @description Not with `create`: true if the job must not exist, like `If-None-Match: *`. */
+            if_absent?: boolean | null;
             /** @description The `Idempotency-Key` of this call. Default: one made of that header and the call's position. */
             idempotency_key?: string | null;
             /** @description The W3C trace of this call. */
@@ -5867,7 +5876,10 @@ export interface operations {
     };
     createJob: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description True to refuse the job during an unfinished run of a related schedule of the collection. Its id is the collection's name, the key of the job's lane, or the job's id without that key. */
+                if_schedules_idle?: boolean;
+            };
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
@@ -5943,6 +5955,15 @@ export interface operations {
             };
             /** @description E003 Job exists, E011 Route deleted */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description E004 Version mismatch */
+            412: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -93,7 +93,23 @@ test('each operation that changes one job is gathered', async () => {
   assert.equal(calls.find((call) => call.debounce === true).wait_max_ms, 5);
 });
 
-test('a change with a condition is sent alone', () => {
-  const init = { method: 'PUT', body: '{}', headers: new Headers({ 'if-match': '"1"' }) };
-  assert.equal(callOf(new URL('http://a/job/db/c/a'), init), undefined);
+test('a change that requires one version is gathered, and one with another condition is sent alone', () => {
+  const callWith = (headers) => callOf(new URL('http://a/job/db/c/a'), { method: 'PUT', body: '{}', headers: new Headers(headers) });
+  assert.equal(JSON.parse(callWith({ 'if-match': '"65536"' }).json).if_version, 65_536);
+  assert.equal(callWith({ 'if-match': '"1", "2"' }), undefined);
+  assert.equal(callWith({ 'if-none-match': '*' }), undefined);
+});
+
+test('changes of schedules share a request, and one whose response is left out gets it alone', async () => {
+  const lines = '{"index":0,"status":201,"body":{"id":"b"}},\n{"index":1,"status":303,"body":{}}\n';
+  const options = { traceparent: () => 'trace', retryForMs: 0 };
+  const { client, gatherings, keys } = scheduleAll([], () => new Response(lines), options);
+  const puts = ['a', 'b', 'c'].map((id) => client.schedules('c').put(id, { id, cron: '@daily', route: 'hook', meta: 1 }));
+  assert.deepEqual((await Promise.all(puts)).map((schedule) => schedule.id), ['a', 'b', 'c']);
+  const [[first, second]] = gatherings;
+  assert.deepEqual(Object.keys(first).sort(), ['action', 'body', 'id', 'idempotency_key']);
+  assert.deepEqual(keys.slice(1), [second.idempotency_key]);
+
+  const { json } = callOf(new URL('http://a/schedule/db/c/a'), { method: 'DELETE', headers: new Headers() });
+  assert.deepEqual(JSON.parse(json), { action: 'delete', id: 'a' });
 });

@@ -30,11 +30,12 @@ internal sealed class GatheredCall(RestRequest request, string? key)
     public bool Fits =>
         HasForm && Bytes <= BytesMax && IsPlain(key) && IsPlain(_trace.Parent) && IsPlain(_trace.State);
 
-    /// <summary>The result of a schedule repeats its meta, and must be one line. A job's call has no conditions.
-    /// </summary>
+    /// <summary>The result of a schedule repeats its meta, and must be one line. A create takes no condition, and
+    /// would fail the whole gathering with one.</summary>
     private bool HasForm => request.Target!.IsSchedule
         ? !request.Json.AsSpan().Contains('\n')
-        : request.Options is null or { IfVersion: null, IfAbsent: false };
+        : request.Options is null or { IfVersion: null, IfAbsent: false }
+            || request.Path != request.Target.CollectionPath;
 
     public void WriteTo(StringBuilder json)
     {
@@ -55,35 +56,35 @@ internal sealed class GatheredCall(RestRequest request, string? key)
             return "\"create\":";
         }
 
-        var id = JsonEncodedText.Encode(target.Id!);
-        if (target.IsSchedule)
-        {
-            return HeadOfSchedule(request, id);
-        }
-
-        if (request.Method == HttpMethod.Delete)
-        {
-            return $"\"cancel\":\"{id}\"";
-        }
-
-        var parts = request.Path.Split('?', '&');
-        var action = request.Method == HttpMethod.Put ? "put" : parts[0][(parts[0].LastIndexOf('/') + 1)..];
-
         // Each query parameter is a flag or an integer, so its text is valid JSON.
-        var query = parts.Skip(1).Select(static pair => ",\"" + pair.Replace("=", "\":", StringComparison.Ordinal));
+        var parts = request.Path.Split('?', '&');
+        var query = string.Concat(
+            parts.Skip(1).Select(static pair => $"\"{pair.Replace("=", "\":", StringComparison.Ordinal)},"));
+        if (parts[0] == target.CollectionPath)
+        {
+            return query + "\"create\":";
+        }
+
+        var id = JsonEncodedText.Encode(target.Id!);
+        var conditions = ConditionsOf(request.Options);
+        if (request.Method == HttpMethod.Delete && !target.IsSchedule)
+        {
+            return $"{conditions}\"cancel\":\"{id}\"";
+        }
+
+        var action = request.Method == HttpMethod.Post
+            ? parts[0][(parts[0].LastIndexOf('/') + 1)..]
+            : request.Method.Method.ToLowerInvariant();
         var body = request.Json is null ? "" : ",\"body\":";
-        return $"\"action\":\"{action}\",\"id\":\"{id}\"{string.Concat(query)}{body}";
+        return $"{query}{conditions}\"action\":\"{action}\",\"id\":\"{id}\"{body}";
     }
 
-    private static string HeadOfSchedule(RestRequest request, JsonEncodedText id)
+    private static string ConditionsOf(ChangeOptions? options)
     {
-        var action = request.Method.Method.ToLowerInvariant();
-        var ifVersion = request.Options?.IfVersion is { } version
-            ? string.Create(CultureInfo.InvariantCulture, $",\"if_version\":{version}")
+        var ifVersion = options?.IfVersion is { } version
+            ? string.Create(CultureInfo.InvariantCulture, $"\"if_version\":{version},")
             : "";
-        var ifAbsent = request.Options is { IfAbsent: true } ? ",\"if_absent\":true" : "";
-        var body = request.Json is null ? "" : ",\"body\":";
-        return $"\"action\":\"{action}\",\"id\":\"{id}\"{ifVersion}{ifAbsent}{body}";
+        return options is { IfAbsent: true } ? ifVersion + "\"if_absent\":true," : ifVersion;
     }
 
     private static void Write(StringBuilder json, string name, string? text)

@@ -25,9 +25,7 @@ public sealed partial class JobsClient
     /// <exception cref="JsonException">The data is not JSON.</exception>
     public Task<JobChange> CreateAsync(
         JobSpec job, ChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        ChangeAsync(
-            new(HttpMethod.Post, _path, JsonOf(job)) { Options = options, NeedsRoute = true, Target = Of(job) },
-            cancellationToken);
+        ChangeAsync(CreateOf(job, options), cancellationToken);
 
     /// <summary>Creates a job, or replaces one that was not sent yet or is finished. The job must have an id. Fails
     /// with E005 if an attempt has begun.</summary>
@@ -119,7 +117,7 @@ public sealed partial class JobsClient
         {
             try
             {
-                return await EnqueueOnceAsync(job, cancellationToken).ConfigureAwait(false);
+                return await EnqueueOnceAsync(job, query: "", cancellationToken).ConfigureAwait(false);
             }
             catch (TimeMachineException refusal)
                 when (refusal.Code is RequestError.TooLate or RequestError.VersionMismatch && tryCount < SetTriesMax)
@@ -127,6 +125,22 @@ public sealed partial class JobsClient
                 // Another caller has changed the finished job first, or its retention has ended.
                 continue;
             }
+        }
+    }
+
+    /// <summary>Enqueues a job if the node finds no unfinished run of a schedule that is related to it.</summary>
+    /// <returns>Null if nothing was changed or decided: there is such a run, or another caller has changed the job
+    /// meanwhile. A node of 0.5.0 refuses the condition, which has the same result.</returns>
+    internal async Task<bool?> EnqueueIfSchedulesIdleAsync(JobSpec job, CancellationToken token)
+    {
+        try
+        {
+            return await EnqueueOnceAsync(job, "?if_schedules_idle=true", token).ConfigureAwait(false);
+        }
+        catch (TimeMachineException refusal) when (!refusal.Error.MayHaveTakenEffect
+            && refusal.Code is RequestError.VersionMismatch or RequestError.TooLate or RequestError.InvalidRequest)
+        {
+            return null;
         }
     }
 
@@ -210,11 +224,12 @@ public sealed partial class JobsClient
     /// <exception cref="JsonException">The data is not JSON.</exception>
     internal BatchJob ToBatchJob(JobSpec job) => new(_path + "/batch", job, JsonOf(job));
 
-    private async Task<bool> EnqueueOnceAsync(JobSpec job, CancellationToken token)
+    private async Task<bool> EnqueueOnceAsync(JobSpec job, string query, CancellationToken token)
     {
         try
         {
-            return (await CreateAsync(job, null, token).ConfigureAwait(false)).IsCreated;
+            var create = CreateOf(job, options: null) with { Path = _path + query };
+            return (await ChangeAsync(create, token).ConfigureAwait(false)).IsCreated;
         }
         catch (TimeMachineException refusal) when (refusal.Error is
         { Code: RequestError.JobExists, Details: { State: { } state, Version: { } version } })
@@ -240,6 +255,9 @@ public sealed partial class JobsClient
 
     private Task<RestResponse> SendAsync(RestRequest request, CancellationToken token) =>
         CheckMissAsync(request.Target!.Id, () => FrequentChanges.SendAsync(_client, request, token), token);
+
+    private RestRequest CreateOf(JobSpec job, ChangeOptions? options) =>
+        new(HttpMethod.Post, _path, JsonOf(job)) { Options = options, NeedsRoute = true, Target = Of(job) };
 
     private RestRequest RequestOf(
         HttpMethod method, string id, string suffix, ChangeOptions? options, string? json = null) =>

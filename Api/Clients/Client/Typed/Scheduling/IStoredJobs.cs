@@ -5,6 +5,10 @@ internal interface IStoredJobs
 {
     public Task<JobChange> CreateAsync(JobSpec job, CancellationToken token);
 
+    /// <summary>Returns whether a change must first read the job, because its collection or its owner is in doubt.
+    /// </summary>
+    public bool NeedsRead(string id);
+
     public BatchJob ToBatchJob(JobSpec job);
 
     public Task<TResult> WriteAsync<TResult>(

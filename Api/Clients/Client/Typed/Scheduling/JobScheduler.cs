@@ -134,6 +134,12 @@ internal sealed class JobScheduler(TimeMachineClient client, JobTypes types, Job
         var type = specs.TypeOf(job);
         var spec = specs.Create(job, options);
         var runs = new ScheduledRuns(client, type);
+        if (!Stored(type).NeedsRead(spec.Id!)
+            && await runs.TryEnqueueAsync(options.Id, spec, cancellationToken).ConfigureAwait(false) is { } isEnqueued)
+        {
+            return isEnqueued;
+        }
+
         if (await runs.IsAnyUnfinishedAsync(options.Id, spec, cancellationToken).ConfigureAwait(false))
         {
             return false;

@@ -9,6 +9,18 @@ internal sealed class ScheduledRuns(TimeMachineClient client, JobType type)
 {
     private const int ScheduleIdCharsMax = 200;
 
+    /// <summary>Enqueues a job in one call, if none of the schedules below has a run. The node checks that.</summary>
+    /// <returns>Null if that has decided nothing, or if the node cannot find the schedules.</returns>
+    public Task<bool?> TryEnqueueAsync(string id, JobSpec job, CancellationToken token)
+    {
+        // The node derives the schedules from the job's collection and id.
+        var isPlain = (job.Id == id || (job.Lane is { Key: var key } && job.Id == $"{{{key}}}{id}"))
+            && type.CollectionOf(job.Id) == type.Collection;
+        return isPlain
+            ? client.Jobs(type.Collection).ByFullId.EnqueueIfSchedulesIdleAsync(job, token)
+            : Task.FromResult<bool?>(null);
+    }
+
     /// <summary>Returns whether the schedule with the job's id has an unfinished run, or the type's own schedule has
     /// one with the job's meta. A key that may not read finds none.</summary>
     public async Task<bool> IsAnyUnfinishedAsync(string id, JobSpec job, CancellationToken token)

@@ -20,6 +20,8 @@ internal sealed class StoredJobs<T>(TimeMachineClient client, JobType<T> type) :
             .ConfigureAwait(false);
     }
 
+    public bool NeedsRead(string id) => type.FormerCollections.Count > 0 || type.Format.MayBeOfOthers(id);
+
     public BatchJob ToBatchJob(JobSpec job) => HomeOf(job.Id).ToBatchJob(job) with { Mend = MendAsync };
 
     public async Task<Job<T>?> GetAsync(string id, CancellationToken token)
