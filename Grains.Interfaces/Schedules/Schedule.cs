@@ -69,7 +69,7 @@ public sealed record Schedule
     [Id(14)]
     public string? Warning { get; init; }
 
-    /// <summary>Why an active schedule creates no jobs now: clock, route or job. Otherwise null.</summary>
+    /// <summary>Why an active schedule runs no jobs now: clock, route, job or route_deleted. Otherwise null.</summary>
     [Id(15)]
     public string? WaitingFor { get; init; }
 

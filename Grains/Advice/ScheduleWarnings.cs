@@ -1,6 +1,8 @@
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs.Schedules;
+using TimeMachine.Core.Node;
 using TimeMachine.Core.Timetables;
+using TimeMachine.Grains.Interfaces;
 
 namespace TimeMachine.Grains.Advice;
 
@@ -12,6 +14,27 @@ internal static class ScheduleWarnings
         ? null
         : TimingWarnings.Join(
             OfAlert(view.Row.Definition, routes), new StoppedRoutes(routes, now).OfExpiry(view, zones));
+
+    /// <summary>Shows that the route of an active schedule is deleted or paused. Its row learns that only at its next
+    /// time, if at all.</summary>
+    public static Schedule WithRoute(Schedule schedule, ScheduleRow row, RouteTable? routes)
+    {
+        if (routes is null || schedule.State != ScheduleStatus.Active)
+        {
+            return schedule;
+        }
+
+        if (CutOffSchedules.IsRouteDeleted(routes, row))
+        {
+            const string Remedy = "The schedule's route was deleted, so it skips all its times. Create the route, and "
+                + "save the schedule again.";
+            var warning = TimingWarnings.Join(Remedy, schedule.Warning);
+            return schedule with { WaitingFor = "route_deleted", Next = [], Warning = warning };
+        }
+
+        var isPaused = routes.TryGet(row.Definition.Content.Route, out var route) && route.IsPaused;
+        return isPaused && schedule.WaitingFor != "clock" ? schedule with { WaitingFor = "route" } : schedule;
+    }
 
     private static string? OfAlert(ScheduleDefinition definition, RouteTable routes) => definition.Alert switch
     {

@@ -447,6 +447,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
     private Schedule Show(ScheduleView view, string? routeWarning, int nextCount)
     {
         var schedule = ScheduleMapper.ScheduleOf(view, zones, Now, nextCount);
+        schedule = ScheduleWarnings.WithRoute(schedule, view.Row, vnodes.KnownRoutes);
         return schedule with { Warning = TimingWarnings.Join(schedule.Warning, routeWarning) };
     }
 

@@ -1,5 +1,6 @@
 import type { ComponentType } from "preact";
 import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
+import { ok, rest } from "./api/client";
 import { ClusterPage } from "./pages/ClusterPage";
 import { CollectionsPage } from "./pages/CollectionsPage";
 import { JobPage } from "./pages/jobs/JobPage";
@@ -16,7 +17,7 @@ import { WorkersPage } from "./pages/WorkersPage";
 import { Announcements } from "./parts/Announcements";
 import { Empty, Failure, Note } from "./parts/basics";
 import { NoDatabase, useDatabases } from "./parts/Databases";
-import { Dialogs } from "./parts/Dialog";
+import { Dialogs, open } from "./parts/Dialog";
 import { Footer, Header, sections } from "./parts/Header";
 import { MappedStart } from "./parts/MappedStart";
 import { TokenFacts } from "./parts/TokenFacts";
@@ -24,6 +25,7 @@ import { Warnings } from "./parts/Warnings";
 import { accountClaims, hasAccount } from "./state/account";
 import { address, link, type Params } from "./state/address";
 import { showsUtc } from "./state/clock";
+import { failingReadCount, isPaused } from "./state/live";
 import { isMapped } from "./state/mapping";
 import { caller, hasScope, may } from "./state/session";
 import { useStore } from "./state/store";
@@ -42,16 +44,36 @@ const pages = new Map<string, ComponentType<PageProps>>(Object.entries({
 
 const Start = isMapped ? MappedStart : SignIn;
 
+const sessionCheckMs = 3_000;
+
 export const App = () => (useStore(caller) ? <Console /> : <Start />);
+
+/** Notices the end of the session, also during a pause, and then removes what is outside of the pages. */
+function watchSession(): () => void {
+  let isAsking = false;
+  const timer = setInterval(async () => {
+    if (!isPaused.value || document.hidden || isAsking) return;
+    isAsking = true;
+    await ok(rest.GET("/whoami")).catch((error: unknown) => console.warn("The session was not checked.", error));
+    isAsking = false;
+  }, sessionCheckMs);
+  return () => {
+    clearInterval(timer);
+    open(null);
+    setTitle();
+  };
+}
 
 function Console() {
   const { page, params } = useStore(address);
   const isUtc = useStore(showsUtc);
+  const isOutdated = useStore(failingReadCount) > 0;
   const databases = useDatabases(params.db);
   const main = useRef<HTMLElement>(null);
   const section = sections.find(({ name }) => name === page || name === `${page}s`);
   const subject = JSON.stringify([page, params.db, params.id, params.id && params.collection]);
 
+  useEffect(watchSession, []);
   useEffect(() => {
     setTitle(params.id ?? section?.title, params.db);
     main.current!.focus({ preventScroll: true });
@@ -61,7 +83,7 @@ function Console() {
     <>
       <button class="skip" onClick={() => main.current!.focus()}>Skip to the page</button>
       <Header section={section?.name} db={params.db} databases={databases.names ?? []} />
-      <main ref={main} tabIndex={-1}>
+      <main ref={main} tabIndex={-1} class={isOutdated ? "outdated" : undefined}>
         <Warnings />
         {(databases.names || params.db) && (
           <Page key={subject + isUtc} page={page} params={params} listError={databases.error} />

@@ -24,7 +24,8 @@ export function startApplication(port, settings = {}) {
   return start("dotnet", ["TimeMachine.ConsoleApplication.dll"], directory, url);
 }
 
-/** Serves an application under /shop/ in the usual way, which decodes paths and buffers responses. */
+/** Serves an application under /shop/ in the usual way, which decodes paths and buffers responses. Its console also
+ * has the name /tasks. */
 export function startNginx(port, target) {
   const directory = mkdtempSync(join(tmpdir(), "time-machine-nginx-"));
   const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
@@ -36,6 +37,7 @@ export function startNginx(port, target) {
         listen 127.0.0.1:${port};
         location / { return 404; }
         location /shop/ { proxy_pass ${target}/; proxy_set_header Host $http_host; }
+        location /tasks { proxy_pass ${target}/admin/jobs; proxy_set_header Host $http_host; }
       }
     }`);
   return start("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], directory, `http://127.0.0.1:${port}`);
@@ -43,14 +45,18 @@ export function startNginx(port, target) {
 
 function start(program, args, directory, url) {
   const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
-  const child = spawn(program, args, { cwd: directory, env, stdio: ["ignore", "inherit", "inherit"] });
-  const exit = once(child, "exit");
-  const stop = async () => {
-    child.kill();
-    await exit;
-    rmSync(directory, { recursive: true });
+  let child, exit;
+  const begin = () => {
+    child = spawn(program, args, { cwd: directory, env, stdio: ["ignore", "inherit", "inherit"] });
+    exit = once(child, "exit");
+    return waitUntilListening(child, url);
   };
-  return { url, directory, stop, ready: waitUntilListening(child, url) };
+  const end = () => {
+    child.kill();
+    return exit;
+  };
+  const stop = () => end().then(() => rmSync(directory, { recursive: true }));
+  return { url, directory, stop, restart: () => end().then(begin), ready: begin() };
 }
 
 async function waitUntilListening(child, url) {

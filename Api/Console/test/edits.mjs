@@ -164,11 +164,11 @@ scenario("A schedule whose route was deleted needs attention until it is saved a
   await cluster.send("PUT", "/schedule/orphaned/reports/a", schedule);
   await cluster.send("DELETE", "/route/orphaned/hook?force=true");
   await show(page, "schedule", { db: "orphaned", collection: "reports", id: "a" });
-  await page.getByText("skipped, because its route was deleted").waitFor();
+  await page.getByText("Its route was deleted, so it skips all its times.").waitFor();
   await cluster.send("PUT", "/route/orphaned/hook", { webhook_url: `${recipient.url}/adopted` });
   await show(page, "now", { db: "orphaned" });
 
-  await link(page, "reports: schedule a is failing").click();
+  await link(page, "reports: schedule a is cut off").click();
   await button(page, "Edit").click();
   await confirm(page, "Save");
 

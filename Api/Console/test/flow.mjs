@@ -272,7 +272,7 @@ scenario("The charts include schedules, and the forecast warns of a rate and mar
   await day.getByText("311", { exact: true }).waitFor();
   await day.getByText(/^(9|10) from schedules$/).waitFor();
   assert.match(await region(page, "Expected delays by tomorrow").textContent(),
-    /estimates.*Route slow will exceed its rate.*up to (4 min 5\d s|5 min( \d s)?) late.*will start at/);
+    /estimates.*Route slow will exceed its rate.*longest wait is (4 min 5\d s|5 min( \d s)?)\..*would then start at/);
   await screenshot(page, "forecast");
 
   await alter(page, /\/count\/ahead\/forecast/, (forecast) => ({ ...forecast, exact: false }));

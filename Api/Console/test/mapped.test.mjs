@@ -87,6 +87,7 @@ visit("A read-only user sees a failed job, but cannot run it again, also with cu
 
 visit("A stranger and a customer see only the application's own pages", async ({ page }) => {
   await page.goto(`${local.url}/admin/jobs`);
+  await page.waitForURL(/\/sign-in\?/);
   await page.screenshot({ path: join(root, "artifacts/console/mapped-stranger.png") });
 
   assert.equal(await page.locator("body").innerText(), "Please sign in.");

@@ -54,7 +54,8 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
 
         call.IsAudited = !operation.IsDryRun;
         var mayBeDirect = http.Request.Headers[DirectHeader] == "true";
-        operation = operation with { StartedBy = call.Caller.StarterName, MayBeDirect = mayBeDirect };
+        var starter = StarterOf(http.Request, call.Caller.StarterName);
+        operation = operation with { StartedBy = starter, MayBeDirect = mayBeDirect };
         var reply = await grains.Bulk(db).StartAsync(operation, call.Options);
         call.AuditedId = reply.Operation?.Id;
         return ResultOf(reply);
@@ -82,6 +83,14 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     {
         call.IsAudited = true;
         return ResultOf(await grains.Bulk(db).StopAsync(id));
+    }
+
+    /// <summary>A mapped console names its user. The node cannot check that, so the name of the key stays.</summary>
+    private static string? StarterOf(HttpRequest request, string? key)
+    {
+        var user = Uri.UnescapeDataString(request.Headers["Time-Machine-User"].ToString());
+        var name = key is null ? user : $"{user} via {key}";
+        return user.Length > 0 && NameRules.Check("name", name) is null ? name : key;
     }
 
     private static ApiResult<OperationResponse> ResultOf(BulkReply reply) =>

@@ -22,9 +22,9 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     [AllowedValues("active", "paused", "finished")]
     public string State => WordOf(schedule.State);
 
-    /// <summary>Why an active schedule creates no jobs now: the <c>clock</c> was set back, its <c>route</c> is paused,
-    /// or an earlier <c>job</c> is unfinished. Otherwise absent.</summary>
-    [AllowedValues("clock", "route", "job")]
+    /// <summary>Why an active schedule runs no jobs now: the <c>clock</c> was set back, its <c>route</c> is paused, an
+    /// earlier <c>job</c> is unfinished, or <c>route_deleted</c>. Otherwise absent.</summary>
+    [AllowedValues("clock", "route", "job", "route_deleted")]
     public string? WaitingFor => schedule.WaitingFor;
 
     /// <summary>The version. It rises with each change of the definition, each pause and each resume.</summary>
@@ -145,7 +145,8 @@ internal readonly struct ScheduleResponse(CollectionName name, Schedule schedule
     /// <summary>When the schedule was created, in milliseconds since 1970.</summary>
     public long CreatedAt => schedule.CreatedAtMs;
 
-    /// <summary>The next times without a job: ten, or one in a list. Empty during a pause.</summary>
+    /// <summary>The next times without a job: ten, or one in a list. Empty during a pause, or without a route.
+    /// </summary>
     public IEnumerable<ScheduleTimeResponse> Next => schedule.Next.Select(ScheduleTimeResponse.Of);
 
     /// <summary>The number of jobs that it has created, without runs and backfills.</summary>

@@ -77,6 +77,10 @@ public sealed record NodeReport
     /// <summary>The number of other dead and unknown jobs in those vnodes. Version 0.5.0 does not report it.</summary>
     public long DeadJobCount { get; init; }
 
+    /// <summary>The number of active schedules in those vnodes whose route was deleted. Version 0.5.0 does not report
+    /// it.</summary>
+    public long CutOffScheduleCount { get; init; }
+
     /// <summary>Returns the replica id that combines the tag of the node's disk with a serial number.</summary>
     public ReplicaId Replica(uint serial) => new(((ulong)Tag << 32) | serial);
 
@@ -112,6 +116,7 @@ public sealed record NodeReport
         writer.VarI64(InDoubtCount);
         writer.U8((byte)SlowDisks);
         writer.VarI64(DeadJobCount);
+        writer.VarI64(CutOffScheduleCount);
         return writer.Written.ToArray();
     }
 
@@ -153,6 +158,7 @@ public sealed record NodeReport
                 InDoubtCount = reader.VarI64(),
                 SlowDisks = (DiskKinds)reader.U8(),
                 DeadJobCount = reader.Remaining > 0 ? reader.VarI64() : 0,
+                CutOffScheduleCount = reader.Remaining > 0 ? reader.VarI64() : 0,
             };
         }
 

@@ -37,6 +37,7 @@ public static class NodeReports
             SlowDisks = core.Fitness.SlowDisks,
             InDoubtCount = led.Sum(static vnode => vnode.InDoubtCount),
             DeadJobCount = led.Sum(static vnode => vnode.DeadCount),
+            CutOffScheduleCount = core.CountCutOffSchedules(),
             Disputed = core.ListDisputed(),
             Damaged = [.. loop.Stopped.Keys, .. engine.Groups.Where(raft => raft.LacksRows).Select(raft => raft.Group)],
         };

@@ -29,6 +29,7 @@ public sealed partial class NodeCore
     private readonly MemoryWaits _memoryWaits;
     private readonly BlockedLanes _blockedLanes;
     private readonly Comparisons _comparisons;
+    private readonly Schedules _schedules;
     private readonly VNodeCalls _vnodeCalls;
     private readonly SystemCalls _systemCalls;
 
@@ -57,6 +58,7 @@ public sealed partial class NodeCore
         _memoryWaits = new MemoryWaits(_node);
         _blockedLanes = new BlockedLanes(_node);
         _comparisons = new Comparisons(_node);
+        _schedules = new Schedules(_node);
         var waitRewinds = new WaitRewinds(_node);
         _vnodeCalls = new VNodeCalls(_node, routeWaits, limitedWrites, _leases, _memoryWaits, waitRewinds);
         _tenants = new TenantMemory(_node);
@@ -65,7 +67,7 @@ public sealed partial class NodeCore
 
         // The duties get each event in this order.
         _duties.Start(
-            new Schedules(_node),
+            _schedules,
             new LaneRounds(_node),
             waitRewinds,
             _blockedLanes,
@@ -231,6 +233,9 @@ public sealed partial class NodeCore
 
     /// <inheritdoc cref="SystemLeader.SilentMs"/>
     public long SilentMs(NodeId node, MonoMs now) => _systemLeader.SilentMs(node, now);
+
+    /// <inheritdoc cref="Schedules.CutOffCount"/>
+    public long CountCutOffSchedules() => _schedules.CutOffCount;
 
     /// <inheritdoc cref="Comparisons.ListDisputed"/>
     public List<GroupId> ListDisputed() => _comparisons.ListDisputed();

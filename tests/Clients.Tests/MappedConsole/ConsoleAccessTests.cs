@@ -14,7 +14,8 @@ public sealed class ConsoleAccessTests
     public async Task A_user_who_does_not_meet_the_policy_gets_nothing(string? user, int status)
     {
         await using var app = await StartAsync();
-        string[] paths = ["", "/", "/console.js", "/api/whoami", "/api/job/shop", "/api/event/shop", "/x"];
+        string[] paths =
+            ["", "/", "?file=console.js", "/console.js", "/api/whoami", "/api/job/shop", "/api/event/shop", "/x"];
 
         foreach (var path in paths)
         {
@@ -177,8 +178,10 @@ public sealed class ConsoleAccessTests
         var page = await app.SendAsync(Viewer, "GET " + arrivingPath);
 
         var script = page.Body.Split("src=\"")[1].Split('"')[0];
-        var found = new Uri(new Uri(app.Url + browserPath), script).AbsolutePath;
-        Assert.Equal(browserPath.TrimEnd('/') + "/console.js", found);
+        var found = new Uri(new Uri(app.Url + browserPath), script).PathAndQuery;
+        Assert.Equal(browserPath + "?file=console.js", found);
+        var file = await app.SendAsync(Viewer, $"GET {arrivingPath}{script}");
+        Assert.Contains("text/javascript", file.Headers, StringComparison.Ordinal);
         Assert.Contains("data-mapped", page.Body, StringComparison.Ordinal);
         Assert.Equal(200, (await app.SendAsync(Viewer, $"GET {arrivingPath.TrimEnd('/')}/console.js")).Status);
     }

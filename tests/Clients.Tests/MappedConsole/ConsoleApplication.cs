@@ -32,9 +32,11 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddRouting().AddLogging().AddCors();
+        builder.Services.AddOutputCache(cache => cache.AddBasePolicy(policy => policy.Cache()));
         NamedUsers.AddTo(builder.Services);
         builder.Services.AddAuthorizationBuilder()
             .AddPolicy("staff", policy => policy.RequireRole(Operator, Viewer))
+            .AddPolicy("anybody", policy => policy.RequireAssertion(_ => true))
             .AddPolicy("operators", policy => policy.RequireRole(Operator));
         builder.Services.AddTimeMachine(options =>
         {

@@ -18,7 +18,7 @@ public sealed class ConsoleReachTests
         .. OfCluster, "getDatabase", "getActivity", "getHistory", "getLinks", "listWorkers", "streamEvents",
         "countJobs", "listCollections", "countDueJobs", "getForecast", "listLanes", "countByReason", "countByRoute",
         "searchJobs", "getJob", "listOperations", "getOperation", "listAllSchedules", "getSchedule", "previewSchedule",
-        "listRoutes", "getRoute", "listAllLanes", "getLane",
+        "listRoutes", "getRoute", "listAllLanes", "getLane", "listApplications",
     ];
 
     private static readonly string[] Changes =

@@ -241,7 +241,7 @@ public sealed class ScheduleChangeTests : IAsyncLifetime
         await _cluster.Client.Routes().ResumeAsync("hook");
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(3));
 
-        Assert.Equal((ScheduleState.Active, isOn ? "route" : null), (during!.State, during.WaitingFor));
+        Assert.Equal((ScheduleState.Active, "route"), (during!.State, during.WaitingFor));
         Assert.Equal((count + 3, 12 - count), (Sent.Count, (await SkippedAsync())?.Count ?? 0));
     }
 

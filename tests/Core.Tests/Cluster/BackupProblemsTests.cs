@@ -22,10 +22,10 @@ public sealed class BackupProblemsTests
     }
 
     [Fact]
-    public void A_report_of_the_last_release_lacks_the_last_field()
+    public void A_report_of_the_last_release_lacks_the_last_fields()
     {
         var bytes = new NodeReport { Level = FeatureLevel.Floor }.Encode();
 
-        Assert.Equal(0, NodeReport.Decode(bytes.AsSpan()[..^1])?.DeadJobCount);
+        Assert.Equal(0, NodeReport.Decode(bytes.AsSpan()[..^2])?.DeadJobCount);
     }
 }

@@ -38,12 +38,16 @@ internal sealed class ConsoleAccess(string openPolicy, TimeMachineConsoleOptions
 
     /// <summary>Returns whether the user meets the console's policy. Otherwise it responds as the application would.
     /// </summary>
-    /// <remarks>The middleware has usually checked this. But it skips the policy in a group with <c>AllowAnonymous</c>,
-    /// and it checks another endpoint if the path is rewritten after it.</remarks>
-    public async Task<bool> AdmitAsync(HttpContext http)
+    /// <remarks>The middleware has usually checked this. But it skips the policy for the page and in a group with
+    /// <c>AllowAnonymous</c>, and it checks another endpoint if the path is rewritten after it.</remarks>
+    public async Task<bool> AdmitAsync(HttpContext http, bool isPage)
     {
         var (policy, result) = await EvaluateAsync(http, openPolicy).ConfigureAwait(false);
-        if (!result.Succeeded)
+        if (result.Challenged && isPage && ConsoleSession.WouldLoseFragment(http.Request))
+        {
+            await ConsoleSession.CarryFragmentAsync(http.Response).ConfigureAwait(false);
+        }
+        else if (!result.Succeeded)
         {
             await http.RequestServices.GetRequiredService<IAuthorizationMiddlewareResultHandler>()
                 .HandleAsync(RefuseAsync, http, policy, result).ConfigureAwait(false);

@@ -14,21 +14,30 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
 
     private const string ApiPrefix = "api/";
 
+    /// <summary>The page names its files in the query, so that a proxy may give its path any name. A missing slash
+    /// causes no redirect, because some applications redirect the other way.</summary>
+    private static readonly Lazy<ConsoleFile> Page = new(static () => ConsoleFile.Find(ConsoleFile.PageName)!
+        .Replace("href=\"", "href=\"?file=")
+        .Replace("src=\"", "src=\"?file=")
+        .Replace("id=\"console\"", "id=\"console\" data-mapped"));
+
     private readonly ILogger _log = services.GetRequiredService<ILogger<ConsoleEndpoint>>();
 
     private TimeMachineClient Client => field ??= services.GetRequiredService<TimeMachineClient>();
 
     public async Task HandleAsync(HttpContext http)
     {
-        if (!await access.AdmitAsync(http).ConfigureAwait(false))
+        var path = (string?)http.Request.RouteValues[PathValue] ?? "";
+        if (!await access.AdmitAsync(http, isPage: path.Length == 0).ConfigureAwait(false))
         {
             return;
         }
 
-        var path = (string?)http.Request.RouteValues[PathValue] ?? "";
+        ConsoleSession.KeepCookiesIfUnattended(http);
         if (!path.StartsWith(ApiPrefix, StringComparison.Ordinal))
         {
-            await WriteFileAsync(http, path).ConfigureAwait(false);
+            var name = path.Length > 0 ? path : http.Request.Query["file"].ToString();
+            await WriteFileAsync(http, name).ConfigureAwait(false);
         }
         else if (await CallAsync(http, path[ApiPrefix.Length..]).ConfigureAwait(false) is { } reply)
         {
@@ -40,7 +49,7 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
     {
         var file = name switch
         {
-            "" => PageFor(http.Request),
+            "" => Page.Value,
             ConsoleFile.PageName => null,
             _ => ConsoleFile.Find(name),
         };
@@ -48,18 +57,6 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
             ? file.WriteAsync(http, issuerAddresses: [])
             : ConsoleReply.Refusal(StatusCodes.Status404NotFound, "E026", "The console has no such file.")
                 .WriteAsync(http.Response);
-    }
-
-    /// <summary>All addresses are relative, so that a proxy may add any prefix. A missing slash causes no redirect,
-    /// because some applications redirect the other way.</summary>
-    private static ConsoleFile PageFor(HttpRequest request)
-    {
-        var lastSegment = request.PathBase.Add(request.Path).Value!.Split('/')[^1];
-        var folder = lastSegment.Length == 0 ? "" : Uri.EscapeDataString(lastSegment) + "/";
-        return ConsoleFile.Find(ConsoleFile.PageName)!
-            .Replace("href=\"", "href=\"" + folder)
-            .Replace("src=\"", "src=\"" + folder)
-            .Replace("id=\"console\"", "id=\"console\" data-mapped");
     }
 
     private static string NameOf(ClaimsPrincipal user) => user.Identity?.Name
@@ -102,6 +99,7 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
         {
             var user = NameOf(http.User);
             LogChange(_log, user, operation.Method, request.Path);
+            request = request with { User = operation == ConsoleOperation.BulkStart ? user : null };
         }
 
         try

@@ -20,6 +20,9 @@ internal sealed record ConsoleOperation(string Method, string Template)
 
     public static ConsoleOperation Events { get; } = new("GET", "event/{db}");
 
+    /// <summary>The only operation for which a node gets the user's name.</summary>
+    public static ConsoleOperation BulkStart { get; } = new("POST", "operation/{db}") { IsSlow = true };
+
     public static ConsoleOperation ErrorPage { get; } = new("GET", "errors/{code}");
 
     /// <summary>Whether a read-only user is refused.</summary>
@@ -38,6 +41,7 @@ internal sealed record ConsoleOperation(string Method, string Template)
         Events,
         ErrorPage,
         new("GET", "database/{db}"),
+        new("GET", "application/{db}"),
         new("GET", "activity/{db}"),
         new("GET", "activity/{db}/history"),
         new("GET", "activity/{db}/links"),
@@ -66,7 +70,7 @@ internal sealed record ConsoleOperation(string Method, string Template)
         new("DELETE", "lane/{db}/{collection}/{key}"),
 
         new("GET", "operation/{db}"),
-        new("POST", "operation/{db}") { IsSlow = true },
+        BulkStart,
         new("GET", "operation/{db}/{id}"),
         new("POST", "operation/{db}/{id}/stop"),
 

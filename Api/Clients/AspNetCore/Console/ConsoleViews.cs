@@ -13,6 +13,7 @@ internal static partial class ConsoleViews
     [
         "vnodes_leaderless", "system_group_leaderless", "nodes_down", "vnodes_under_replicated",
         "system_group_under_replicated", "too_few_nodes", "storage_full", "replicas_damaged", "links_down", "disk_slow",
+        "schedules_cut_off",
     ];
 
     /// <summary>Describes the user, with those scopes for the database that both the user and the key have.</summary>

@@ -49,7 +49,13 @@ public static class TimeMachineConsoleExtensions
         }
 
         RequestDelegate handle = new ConsoleEndpoint(new ConsoleAccess(policy, options), services).HandleAsync;
-        return endpoints.MapGroup(pattern).Map($"{{**{ConsoleEndpoint.PathValue}}}", handle)
-            .RequireAuthorization(policy).ExcludeFromDescription();
+        var group = endpoints.MapGroup(pattern);
+        group.Map($"{{**{ConsoleEndpoint.PathValue}}}", handle).RequireAuthorization(policy);
+
+        // The page checks the policy itself, because it must act before the sign-in. This replaces a fallback policy.
+        group.MapGet("", handle).RequireAuthorization(static any => any.RequireAssertion(static _ => true));
+
+        // The output cache ignores the header Cache-Control.
+        return group.CacheOutput(static cache => cache.NoCache()).ExcludeFromDescription();
     }
 }

@@ -231,6 +231,7 @@ internal sealed class RestConnection : IDisposable
         Add("Time-Machine-Direct", request.MayBeDirect ? "true" : null);
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
+        Add("Time-Machine-User", request.User is { } user ? Uri.EscapeDataString(user) : null);
         Add("Time-Machine-Worker-Busy", request.IsOfBusyWorker ? "true" : null);
         Add("Time-Machine-Worker-Version", request.WorkerVersion);
         return message;

@@ -42,6 +42,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// <summary>Whether a pull offers receipts, or an extend is one.</summary>
     internal bool UsesReceipts { get; init; }
 
+    /// <summary>The user of a mapped console who makes the change.</summary>
+    internal string? User { get; init; }
+
     /// <summary>The version of the worker that sends a pull or an extend.</summary>
     internal string? WorkerVersion { get; init; }
 

@@ -2026,9 +2026,9 @@ class Schedule(TypedDict):
     """The collection of the schedule and its jobs."""
     state: 'Literal["active", "paused", "finished"]'
     """`finished` means that no time is left."""
-    waiting_for: NotRequired['Literal["clock", "route", "job"] | None']
-    """Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier
-    `job` is unfinished. Otherwise absent."""
+    waiting_for: NotRequired['Literal["clock", "route", "job", "route_deleted"] | None']
+    """Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is
+    unfinished, or `route_deleted`. Otherwise absent."""
     version: 'int'
     """The version. It rises with each change of the definition, each pause and each resume."""
     description: NotRequired['str | None']
@@ -2101,7 +2101,7 @@ class Schedule(TypedDict):
     created_at: 'int'
     """When the schedule was created, in milliseconds since 1970."""
     next: 'list[ScheduleTime]'
-    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    """The next times without a job: ten, or one in a list. Empty during a pause, or without a route."""
     created_count: 'int'
     """The number of jobs that it has created, without runs and backfills."""
     skipped_count: 'int'
@@ -2136,9 +2136,9 @@ class ScheduleChange(TypedDict):
     """The collection of the schedule and its jobs."""
     state: 'Literal["active", "paused", "finished"]'
     """`finished` means that no time is left."""
-    waiting_for: NotRequired['Literal["clock", "route", "job"] | None']
-    """Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier
-    `job` is unfinished. Otherwise absent."""
+    waiting_for: NotRequired['Literal["clock", "route", "job", "route_deleted"] | None']
+    """Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is
+    unfinished, or `route_deleted`. Otherwise absent."""
     version: 'int'
     """The version. It rises with each change of the definition, each pause and each resume."""
     description: NotRequired['str | None']
@@ -2211,7 +2211,7 @@ class ScheduleChange(TypedDict):
     created_at: NotRequired['int']
     """When the schedule was created, in milliseconds since 1970."""
     next: NotRequired['list[ScheduleTime]']
-    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    """The next times without a job: ten, or one in a list. Empty during a pause, or without a route."""
     created_count: NotRequired['int']
     """The number of jobs that it has created, without runs and backfills."""
     skipped_count: NotRequired['int']
@@ -2655,9 +2655,9 @@ class WrittenSchedule(TypedDict):
     """The collection of the schedule and its jobs."""
     state: 'Literal["active", "paused", "finished"]'
     """`finished` means that no time is left."""
-    waiting_for: NotRequired['Literal["clock", "route", "job"] | None']
-    """Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier
-    `job` is unfinished. Otherwise absent."""
+    waiting_for: NotRequired['Literal["clock", "route", "job", "route_deleted"] | None']
+    """Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is
+    unfinished, or `route_deleted`. Otherwise absent."""
     version: 'int'
     """The version. It rises with each change of the definition, each pause and each resume."""
     description: NotRequired['str | None']
@@ -2730,7 +2730,7 @@ class WrittenSchedule(TypedDict):
     created_at: NotRequired['int']
     """When the schedule was created, in milliseconds since 1970."""
     next: 'list[ScheduleTime]'
-    """The next times without a job: ten, or one in a list. Empty during a pause."""
+    """The next times without a job: ten, or one in a list. Empty during a pause, or without a route."""
     created_count: NotRequired['int']
     """The number of jobs that it has created, without runs and backfills."""
     skipped_count: NotRequired['int']

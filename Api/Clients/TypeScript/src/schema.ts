@@ -4610,10 +4610,10 @@ export interface components {
              */
             state: "active" | "paused" | "finished";
             /**
-             * @description Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier `job` is unfinished. Otherwise absent.
+             * @description Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is unfinished, or `route_deleted`. Otherwise absent.
              * @enum {string|null}
              */
-            waiting_for?: "clock" | "route" | "job" | null;
+            waiting_for?: "clock" | "route" | "job" | "route_deleted" | null;
             /**
              * Format: int64
              * @description The version. It rises with each change of the definition, each pause and each resume.
@@ -4759,7 +4759,7 @@ export interface components {
              * @description When the schedule was created, in milliseconds since 1970.
              */
             created_at: number;
-            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause, or without a route. */
             next: components["schemas"]["ScheduleTime"][];
             /**
              * Format: int64
@@ -4819,10 +4819,10 @@ export interface components {
              */
             state: "active" | "paused" | "finished";
             /**
-             * @description Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier `job` is unfinished. Otherwise absent.
+             * @description Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is unfinished, or `route_deleted`. Otherwise absent.
              * @enum {string|null}
              */
-            waiting_for?: "clock" | "route" | "job" | null;
+            waiting_for?: "clock" | "route" | "job" | "route_deleted" | null;
             /**
              * Format: int64
              * @description The version. It rises with each change of the definition, each pause and each resume.
@@ -4968,7 +4968,7 @@ export interface components {
              * @description When the schedule was created, in milliseconds since 1970.
              */
             created_at?: number;
-            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause, or without a route. */
             next?: components["schemas"]["ScheduleTime"][];
             /**
              * Format: int64
@@ -5632,10 +5632,10 @@ export interface components {
              */
             state: "active" | "paused" | "finished";
             /**
-             * @description Why an active schedule creates no jobs now: the `clock` was set back, its `route` is paused, or an earlier `job` is unfinished. Otherwise absent.
+             * @description Why an active schedule runs no jobs now: the `clock` was set back, its `route` is paused, an earlier `job` is unfinished, or `route_deleted`. Otherwise absent.
              * @enum {string|null}
              */
-            waiting_for?: "clock" | "route" | "job" | null;
+            waiting_for?: "clock" | "route" | "job" | "route_deleted" | null;
             /**
              * Format: int64
              * @description The version. It rises with each change of the definition, each pause and each resume.
@@ -5781,7 +5781,7 @@ export interface components {
              * @description When the schedule was created, in milliseconds since 1970.
              */
             created_at?: number;
-            /** @description The next times without a job: ten, or one in a list. Empty during a pause. */
+            /** @description The next times without a job: ten, or one in a list. Empty during a pause, or without a route. */
             next: components["schemas"]["ScheduleTime"][];
             /**
              * Format: int64

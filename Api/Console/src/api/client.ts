@@ -1,5 +1,6 @@
 import createClient from "openapi-fetch";
 import { accessToken, hasAccount, mayRenew } from "../state/account";
+import { unattendedMs } from "../state/attention";
 import { followClock } from "../state/clock";
 import { folderUrl, isMapped } from "../state/mapping";
 import { apiKey, endSession, refuseKey } from "../state/session";
@@ -14,6 +15,9 @@ export const baseUrl = new URL(isMapped ? "api" : "..", folderUrl).href.replace(
 /** A request fails if its response is not complete after this time. A node takes up to a minute for a change. */
 const readWaitMs = 40_000;
 const changeWaitMs = 70_000;
+
+/** For so long after the user's input, requests may renew the application's session. */
+const attendedMs = 10_000;
 
 export class ApiError extends Error {
   constructor(message: string, readonly status: number, readonly problem?: Partial<Problem>) {
@@ -78,6 +82,7 @@ async function sendToApplication(request: Request): Promise<Response> {
 
   // With this header, ASP.NET Core responds with status 401 or 403 instead of a redirect to its sign-in.
   headers.set("X-Requested-With", "XMLHttpRequest");
+  if (unattendedMs() > attendedMs) headers.set("Time-Machine-Unattended", "true");
   return sendPatiently(new Request(url, { method, headers, body, signal, redirect: "manual" }));
 }
 

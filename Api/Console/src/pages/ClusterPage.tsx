@@ -24,7 +24,7 @@ export function ClusterPage({ params: { q } }: PageProps) {
         return (
           <>
             {concerns.length > 0 ? <Card title="Needs attention"><ConcernList concerns={concerns} /></Card>
-              : <Note tone="good">All nodes respond, and every vnode has a leader.</Note>}
+              : !live.error && <Note tone="good">All nodes respond, and every vnode has a leader.</Note>}
             <Nodes cluster={cluster} />
             <p class="muted">
               {plural(cluster.vnode_count, "vnode")}, planned with {plural(cluster.replica_target, "replica")} each.
@@ -62,9 +62,9 @@ function Nodes({ cluster }: { cluster: Cluster }) {
         cell: (node) => <><Name text={node.node_id} /><small>{node.rest_address ?? node.address}</small></>,
       },
       { title: "State", cell: stateOf },
-      { title: "Leads", kind: "number", cell: ({ leaders }) => count(leaders) },
+      { title: "Leads", kind: "number", cell: ({ alive, leaders }) => alive && count(leaders) },
       { title: "Replicas", kind: "number", cell: (node) => count(node.replicas) },
-      { title: "Entries behind", kind: "number", cell: (node) => count(lag(node)) },
+      { title: "Entries behind", kind: "number", cell: (node) => node.alive && count(lag(node)) },
       {
         title: "Clock ahead",
         kind: "number",

@@ -1,15 +1,12 @@
-import { ifMatch, ok, randomText, rest } from "../api/client";
-import { useKnownVersion } from "../api/conflicts";
-import { useIdempotencyKey } from "../api/idempotency";
 import { readExactSchedule, readSchedules } from "../api/reads";
 import type { Schedule } from "../api/types";
 import type { PageProps } from "../App";
 import { Badge, Card, Code, Empty, Facts, Heading, Loaded, Name, Note, Pager, StateBadge, Time } from "../parts/basics";
-import { Dialog, open } from "../parts/Dialog";
+import { open } from "../parts/Dialog";
 import { ScheduleName, typeLink } from "../parts/JobName";
 import { ListFilter, matches } from "../parts/ListFilter";
 import { type Column, Table } from "../parts/Table";
-import { go, jobLink, link, routeLink, scheduleLink } from "../state/address";
+import { jobLink, link, routeLink, scheduleLink } from "../state/address";
 import { shownZone } from "../state/clock";
 import { useLive } from "../state/live";
 import { may } from "../state/session";
@@ -22,8 +19,8 @@ import { absolute, exactDuration } from "../text/times";
 import { ResponseText } from "./routes/Keeping";
 import { overdueText } from "./schedules/alert";
 import { BackfillDialog } from "./schedules/BackfillDialog";
-import { type CheckedSchedule, checkSchedules } from "./schedules/failures";
-import { scheduleTextsOf } from "./schedules/fields";
+import { DeleteDialog, PauseDialog, RunDialog } from "./schedules/ChangeDialogs";
+import { type CheckedSchedule, checkSchedules, failureWord, waitText } from "./schedules/failures";
 import { localText } from "./schedules/Preview";
 import { hasName, isReminder, keyOf, readCandidates, reminderLabel, withoutReminders } from "./schedules/reminders";
 import { ScheduleDialog } from "./schedules/ScheduleDialog";
@@ -40,14 +37,17 @@ const timing = ({ cron, dialect, description }: Schedule) =>
 
 const waits = { clock: "the clock", route: "its route", job: "a job" };
 
-const stateBadge = ({ state, waiting_for, failure, overdue }: CheckedSchedule) => (
-  <span class="badges">
-    {waiting_for ? <Badge tone="warn">waits for {waits[waiting_for]}</Badge>
-      : !((failure || overdue) && state === "active") && <Badge tone={tones[state]}>{state}</Badge>}{" "}
-    {failure && <Badge tone="bad">failing</Badge>}
-    {overdue && <Badge tone="bad">overdue</Badge>}
-  </span>
-);
+function stateBadge(schedule: CheckedSchedule) {
+  const { state, waiting_for, failure, overdue } = schedule;
+  return (
+    <span class="badges">
+      {waiting_for && waiting_for !== "route_deleted" ? <Badge tone="warn">waits for {waits[waiting_for]}</Badge>
+        : !((failure || overdue) && state === "active") && <Badge tone={tones[state]}>{state}</Badge>}{" "}
+      {failure && <Badge tone="bad">{failureWord(schedule)}</Badge>}
+      {overdue && <Badge tone="bad">overdue</Badge>}
+    </span>
+  );
+}
 
 const rankOf = ({ failure, overdue }: CheckedSchedule) => (failure || overdue ? 0 : 1);
 
@@ -146,6 +146,7 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
       <Loaded live={live}>{({ schedule, meta }) => (
         <>
           {schedule.overdue && <Note tone="bad"><strong>It is overdue.</strong> {overdueText(schedule)}</Note>}
+          {schedule.waiting_for === "route" && <Note tone="warn">{waitText(schedule)}</Note>}
           <FailureNote schedule={schedule} />
           <div class="columns">
             <Card title="Settings"><Settings schedule={schedule} /></Card>
@@ -162,9 +163,10 @@ export function SchedulePage({ db, params: { collection = "", id = "" } }: PageP
 const ScheduleButtons = ({ schedule, meta }: { schedule: Schedule; meta?: string }) => (
   <>
     <button onClick={() => open(<ScheduleDialog db={schedule.db} schedule={schedule} meta={meta} />)}>Edit</button>
-    {(["run", schedule.state === "paused" ? "resume" : "pause"] as const).map((change) => (
-      <button onClick={() => confirm(change, schedule)}>{changes[change].verb}</button>
-    ))}
+    <button onClick={() => open(<RunDialog schedule={schedule} />)}>Run now</button>
+    <button onClick={() => open(<PauseDialog schedule={schedule} />)}>
+      {schedule.state === "paused" ? "Resume" : "Pause"}
+    </button>
     <button onClick={() => open(<BackfillDialog schedule={schedule} />)}>Backfill</button>
     <button class="destroys" onClick={() => open(<DeleteDialog schedule={schedule} meta={meta} />)}>Delete</button>
   </>
@@ -178,58 +180,6 @@ function FailureNote({ schedule: { db, route, failure } }: { schedule: CheckedSc
       {failure.job && <a href={jobLink(failure.job)}>Show the job</a>}
       <ResponseText db={db} route={route} outcome={last} />
     </Note>
-  );
-}
-
-function DeleteDialog({ schedule, meta }: { schedule: Schedule; meta?: string }) {
-  const { db, collection, id } = schedule;
-  const keyOf = useIdempotencyKey();
-  const change = useKnownVersion({ schedule, meta }, () => readExactSchedule(db, collection, id), scheduleTextsOf);
-  const submit = () => change(async ({ schedule: { version } }) => {
-    const params = { path: { db, collection, id }, header: { ...ifMatch(version), ...keyOf(String(version)) } };
-    await ok(rest.DELETE("/schedule/{db}/{collection}/{id}", { params }));
-    go(link("schedules", { db }));
-    return "The schedule is deleted.";
-  });
-  return (
-    <Dialog title={`Delete the schedule ${scheduleText(schedule)}`} confirm="Delete" isDangerous onSubmit={submit}>
-      <p>{changes.pause.effect} Its finished jobs stay readable. This cannot be undone.</p>
-    </Dialog>
-  );
-}
-
-const changes = {
-  run: { verb: "Run now", effect: "One extra job is created, and runs now.", result: "The job is created." },
-  pause: {
-    verb: "Pause",
-    effect: "The schedule creates no further jobs. Jobs that are already due still run, and are retried.",
-    result: "The schedule is paused.",
-  },
-  resume: { verb: "Resume", effect: "The schedule creates jobs again.", result: "The schedule is resumed." },
-};
-
-const afterPause = {
-  latest: "If it has missed times during the pause, the latest one gets a job, which runs now.",
-  all: "Each time that it has missed within its window (a day by default) gets a job, which runs now.",
-  none: "The times that it has missed during the pause are skipped.",
-};
-
-function confirm(change: keyof typeof changes, schedule: Schedule) {
-  const { db, collection, id, missed } = schedule;
-  const { verb, effect, result } = changes[change];
-  const isForced = change === "run" && schedule.overlap !== "allow" && schedule.open_jobs.length > 0;
-  const params = { path: { db, collection, id }, header: { "Idempotency-Key": randomText() } };
-  const submit = async () => {
-    await ok<unknown>(isForced
-      ? rest.POST("/schedule/{db}/{collection}/{id}/run", { params: { ...params, query: { if_idle: false } } })
-      : rest.POST(`/schedule/{db}/{collection}/{id}/${change}`, { params }));
-    return result;
-  };
-  open(
-    <Dialog title={`${verb}: ${scheduleText(schedule)}`} confirm={isForced ? "Run beside it" : verb} onSubmit={submit}>
-      <p>{effect} {change === "resume" && afterPause[missed]}</p>
-      {isForced && <p>A job of this schedule is unfinished, and the schedule allows no overlap.</p>}
-    </Dialog>,
   );
 }
 
@@ -279,12 +229,13 @@ const Settings = ({ schedule }: { schedule: Schedule }) => (
   }} />
 );
 
-function History({ schedule: { collection, open_jobs, finished_jobs, skipped } }: { schedule: Schedule }) {
+function History({ schedule }: { schedule: Schedule }) {
+  const { collection, open_jobs, finished_jobs, skipped, created_count } = schedule;
   const jobs = [...finished_jobs, ...open_jobs.map((id) => ({ id, state: undefined }))].reverse();
   return (
     <div class="columns">
       <Card title="Newest jobs">
-        {jobs.length === 0 ? <Empty>It has created no job yet.</Empty> : (
+        {jobs.length === 0 ? <Empty>It has no job{created_count > 0 ? " any more" : " yet"}.</Empty> : (
           <Table label="Newest jobs" rows={jobs} keyOf={({ id }) => id} columns={[
             {
               title: "Job",

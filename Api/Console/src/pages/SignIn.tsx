@@ -2,11 +2,11 @@ import { useEffect } from "preact/hooks";
 import { ApiError, ok, okIfSupported, rest } from "../api/client";
 import type { Caller } from "../api/types";
 import { Failure } from "../parts/basics";
-import { Check, Field, open, valuesOf } from "../parts/Dialog";
+import { Check, Field, valuesOf } from "../parts/Dialog";
 import { TokenFacts } from "../parts/TokenFacts";
 import { accountClaims, connectIssuer, goToIssuer, hasAccount, offersAccounts } from "../state/account";
 import { claimsOf, refusedClaims } from "../state/claims";
-import { apiKey, caller, saveKey, signInError, signOut, tryKey } from "../state/session";
+import { caller, saveKey, signInError, signOut, tryKey } from "../state/session";
 import { useStore } from "../state/store";
 
 const isRefusal = (error: unknown) => error instanceof ApiError && error.status === 401;
@@ -17,11 +17,12 @@ const setError = (error?: Error) => signInError.set(error);
 async function resume() {
   // A key must work even if the sign-in does not.
   await okIfSupported(rest.GET("/sign-in")).then((issuer) => issuer && connectIssuer(issuer)).catch(setError);
-  const hadKey = apiKey() !== "" || hasAccount();
+  const hadAccount = hasAccount();
   try {
     admit(await ok(rest.GET("/whoami")));
   } catch (failure) {
-    if (hadKey || !isRefusal(failure)) setError(failure as Error);
+    // The refusal of a key already has its text.
+    if (hadAccount || !isRefusal(failure)) setError(failure as Error);
     caller.set(null);
   }
 }
@@ -51,7 +52,6 @@ export function SignIn() {
   const claims = useStore(refusedClaims);
 
   useEffect(() => {
-    open(null);
     if (isAsking) void resume();
   }, []);
 
@@ -66,7 +66,7 @@ export function SignIn() {
       saveKey(remember !== undefined);
       admit(found);
     } catch (failure) {
-      setError(failure as Error);
+      if (claimsOf(text) || !isRefusal(failure)) setError(failure as Error);
       refusedClaims.set(claimsOf(text) ?? undefined);
     }
   };

@@ -9,6 +9,7 @@ import { FieldError, type FormValues } from "../text/forms";
 import { hiddenCodes } from "../text/visible";
 import { announce } from "./Announcements";
 import { Failure, type Parent } from "./basics";
+import { DeclaredMark } from "./Declared";
 import { FormError, placeError, useFieldError } from "./problems";
 import { Suggestions } from "./Suggestions";
 
@@ -131,6 +132,7 @@ export function Field({ label, hint, ...input }: FieldProps) {
       <input id={id} aria-describedby={hint ? `${id}-hint` : undefined} autocomplete="off" autocapitalize="off"
         spellcheck={false} aria-invalid={error && true} {...(input as object)} />
       <Problem name={input.name} />
+      <DeclaredMark name={input.name} />
       {hint && <small id={`${id}-hint`}>{hint}</small>}
       <HiddenCharacters text={input.value ?? typed} />
     </div>
@@ -179,6 +181,7 @@ export function MetaField({ initial = "{}", rows }: { initial?: string; rows: nu
       <textarea id={id} name="meta" rows={rows} required spellcheck={false} defaultValue={initial}
         onInput={(event) => setTyped(event.currentTarget.value)} />
       <Problem name="meta" />
+      <DeclaredMark name="meta" />
       <HiddenCharacters text={typed} />
     </div>
   );
@@ -199,10 +202,13 @@ export function Choice({ label, name, options, titles, initial, onChange }: Reco
         {options.map((option) => <option value={option}>{titles?.[option] ?? option}</option>)}
       </select>
       <Problem name={name} />
+      <DeclaredMark name={name} />
     </div>
   );
 }
 
 export const Check = ({ name, isOn, children }: Parent & { name: string; isOn?: boolean | null }) => (
-  <label class="check"><input type="checkbox" name={name} defaultChecked={!!isOn} /> <span>{children}</span></label>
+  <label class="check">
+    <input type="checkbox" name={name} defaultChecked={!!isOn} /> <span>{children}<DeclaredMark name={name} /></span>
+  </label>
 );

@@ -6,7 +6,7 @@ import { baseUrl } from "../api/client";
 import { hasAccount } from "../state/account";
 import { go, link } from "../state/address";
 import { browserZone, showsUtc } from "../state/clock";
-import { isPaused, refresh } from "../state/live";
+import { failingReadCount, isPaused, refresh } from "../state/live";
 import { folderUrl, isMapped } from "../state/mapping";
 import { apiKey, caller, hasScope, may, signOut } from "../state/session";
 import { useStore } from "../state/store";
@@ -30,6 +30,7 @@ export const sections = [
 export function Header({ section, db, databases }: { section?: string; db?: string; databases: string[] }) {
   const search = useRef<HTMLInputElement>(null);
   const paused = useStore(isPaused);
+  const isOutdated = useStore(failingReadCount) > 0;
   const isReadOnly = db && !may("write", db) && !may("admin", db) && !hasScope("cluster:admin");
   useEffect(() => listenToKeys(search.current!), []);
   const find = (event: SubmitEvent) => {
@@ -54,8 +55,10 @@ export function Header({ section, db, databases }: { section?: string; db?: stri
       </form>
       <div class="buttons">
         {isReadOnly && <Badge tone="plain">read-only</Badge>}
-        <button class={paused ? "live warn" : "live good"} onClick={() => isPaused.set(!paused)}
-          title={paused ? "Resume the updates" : "Pause the updates"}>{paused ? "Updates paused" : "Live"}</button>
+        <button class={paused || isOutdated ? "live warn" : "live good"} onClick={() => isPaused.set(!paused)}
+          title={paused ? "Resume the updates" : "Pause the updates"}>
+          {paused ? "Updates paused" : isOutdated ? "Not up to date" : "Live"}
+        </button>
         <button onClick={() => showsUtc.set(!showsUtc.value)} title="Switch between your time zone and UTC">
           <Globe />{showsUtc.value ? "UTC" : browserZone}
         </button>

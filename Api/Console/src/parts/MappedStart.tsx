@@ -5,12 +5,10 @@ import { useLive } from "../state/live";
 import { caller, signInError } from "../state/session";
 import { useStore } from "../state/store";
 import { Failure } from "./basics";
-import { open } from "./Dialog";
 
 /** Replaces the sign-in page in a mapped console, until the application has named the user, and after their session. */
 export function MappedStart() {
   const lockout = useStore(signInError);
-  useEffect(() => open(null), []);
   return lockout ? <Notice error={lockout} action="Sign in again" /> : <Connecting />;
 }
 

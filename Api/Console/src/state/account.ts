@@ -2,6 +2,7 @@
 import { ErrorResponse, OidcClient, type SigninResponse, WebStorageStateStore } from "oidc-client-ts";
 import type { Issuer } from "../api/types";
 import { replace } from "./address";
+import { unattendedMs } from "./attention";
 import { acceptedIssuers, type Claims, claimsOf, refusedClaims } from "./claims";
 import { itemName } from "./storage";
 
@@ -12,6 +13,9 @@ const tokensItem = itemName("tokens");
 const home = new URL(".", location.href).href;
 const waitSecondsMax = 10;
 const renewAheadSeconds = 5;
+
+/** After this time without input, the session ends with its token. Each renewal would extend it at the issuer. */
+const unattendedMsMax = 30 * 60_000;
 const passingErrors = ["server_error", "temporarily_unavailable"];
 
 /**
@@ -114,6 +118,7 @@ export async function goToIssuer() {
 
 /** Returns the access token, or "". It is renewed first if it is about to expire, or if a node has refused it. */
 export async function accessToken(refused?: string): Promise<string> {
+  if (tokens?.refresh_token && unattendedMs() > unattendedMsMax) keep({ ...tokens, refresh_token: undefined });
   const isOld = (tokens?.expires_at ?? Infinity) - Date.now() / 1000 < renewAheadSeconds;
   if (tokens?.refresh_token && (isOld || tokens.access_token === refused)) {
     // An issuer may end the session if a refresh token is used twice.

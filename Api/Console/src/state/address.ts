@@ -4,6 +4,10 @@ import { Store } from "./store";
 export type Params = Record<string, string | undefined>;
 type Values = Record<string, string | number | null | undefined>;
 
+// A mapped console's fragment passes the application's sign-in in the query.
+const carried = new URLSearchParams(location.search).get("at");
+if (carried !== null) history.replaceState(null, "", `${location.href.split("?")[0]}#${carried}`);
+
 export const address = new Store(parse());
 addEventListener("hashchange", () => address.set(parse()));
 

@@ -3,11 +3,19 @@ import { isPermanent } from "../api/client";
 import { now } from "./clock";
 import { Store } from "./store";
 
-/** The pause after a read is at least this many times its duration. This limits the load from slow counts. */
+/** The pause after a read is at least this many times the shorter of its last two durations. This limits the load from
+ * slow counts, whereas one slow read has usually waited for a restart. */
 const restFactor = 5;
 const restMsMax = 60_000;
 const retryMs = 3_000;
 const typingPauseMs = 200;
+
+/** A value counts as old once its next read has been open for this long. */
+const overdueMs = 10_000;
+const overdue = new Error("The response is taking long.");
+
+/** The number of values on the page that could not be read again. */
+export const failingReadCount = new Store(0);
 
 export const isPaused = new Store(false);
 
@@ -44,15 +52,21 @@ export function useLive<T>(
   useEffect(() => {
     let reading: AbortController | undefined;
     let dueAt = 0;
+    let lastMs = 0;
     const run = async () => {
       reading?.abort();
       const { signal } = (reading = new AbortController());
       const begun = performance.now();
       dueAt = Infinity;
+      const markOld = () => setState((old) => (old.key === key && !signal.aborted ? { error: overdue, ...old } : old));
+      const patience = setTimeout(markOld, overdueMs);
       const result = await attempt(() => latest.current.read(signal));
+      clearTimeout(patience);
       if (signal.aborted) return;
       setState((old) => ({ ...(result.error && old.key === key ? old : {}), ...result, key }));
-      const restMs = Math.min(restFactor * (performance.now() - begun), restMsMax);
+      const tookMs = result.error ? 0 : performance.now() - begun;
+      const restMs = Math.min(restFactor * Math.min(tookMs, lastMs), restMsMax);
+      lastMs = tookMs;
       const pace = latest.current.everyMs;
       const waitMs = result.error ? (isPermanent(result.error) ? Infinity : retryMs)
         : typeof pace === "number" ? pace : pace(result.value!);
@@ -67,7 +81,15 @@ export function useLive<T>(
       unsubscribe();
     };
   }, [key]);
-  return state.key === key ? state : {};
+  const live = state.key === key ? state : {};
+  useEffect(() => (live.error && live.readAt ? countAsFailing() : undefined), [Boolean(live.error && live.readAt)]);
+  return live;
+}
+
+/** Returns the function that ends it. */
+function countAsFailing(): () => void {
+  failingReadCount.set(failingReadCount.value + 1);
+  return () => failingReadCount.set(failingReadCount.value - 1);
 }
 
 /** Reads a value once `keys` have stopped changing. The previous result stays until then, so nothing flickers. */

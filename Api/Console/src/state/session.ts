@@ -12,6 +12,10 @@ export const caller = new Store<Caller | null | undefined>(undefined);
 /** The error that the sign-in page shows. */
 export const signInError = new Store<Error | undefined>(undefined);
 
+/** Each tab has its own copy of the key or the tokens. */
+const signOuts = new BroadcastChannel(itemName("sign-out"));
+signOuts.onmessage = forgetSession;
+
 let key = sessionStorage.getItem(keyItem) ?? localStorage.getItem(keyItem) ?? "";
 
 export const apiKey = () => key;
@@ -34,6 +38,7 @@ export function refuseKey(refused: string) {
     forgetTokens();
     forgetKey();
   } else if (refused === key && !hasAccount()) {
+    if (key) signInError.set(new Error("The node does not accept this key. It is wrong, revoked or expired."));
     forgetKey();
   }
 }
@@ -46,9 +51,14 @@ export function endSession(reason: Error): Error {
 }
 
 export function signOut() {
+  signOuts.postMessage(null);
+  if (hasAccount()) leaveIssuer().catch((failure: Error) => signInError.set(failure));
+  forgetSession();
+}
+
+function forgetSession() {
   signInError.set(undefined);
   refusedClaims.set(undefined);
-  if (hasAccount()) leaveIssuer().catch((failure: Error) => signInError.set(failure));
   forgetTokens();
   forgetKey();
 }

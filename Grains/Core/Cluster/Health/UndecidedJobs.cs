@@ -2,7 +2,8 @@ using System.Linq;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>Counts the jobs that wait for a person: those in doubt, and the other dead and unknown ones.</summary>
+/// <summary>Counts the jobs that wait for a person: those in doubt, and the other dead and unknown ones. It also
+/// counts the schedules that do.</summary>
 internal static class UndecidedJobs
 {
     private const string FindDatabases = "Find their databases with 'tm database list --undecided'";
@@ -15,6 +16,15 @@ internal static class UndecidedJobs
                 "jobs_in_doubt",
                 $"{SubjectOf(inDoubtCount)} in doubt after a loss of data. {FindDatabases}, list them with "
                     + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/in-doubt.md.");
+        }
+
+        if (reports.All.Sum(static report => report.CutOffScheduleCount) is > 0 and var cutOffCount)
+        {
+            yield return new(
+                "schedules_cut_off",
+                $"{cutOffCount} {(cutOffCount == 1 ? "schedule" : "schedules")} cannot run, because of a deleted "
+                    + "route. 'tm schedule list DATABASE' shows route_deleted for each. Create the route and save the "
+                    + "schedule again, or pause or delete it.");
         }
 
         // One tenant's failed job must not stop a script that waits for a green cluster, as in a rolling upgrade.

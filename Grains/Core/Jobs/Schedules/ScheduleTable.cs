@@ -53,6 +53,10 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
     public ScheduleTags Tags { get; } = new();
 
+    /// <summary>Rises when a schedule is paused, resumed, deleted or finished, or gets a newer route. It is not
+    /// replicated.</summary>
+    public long EditCount { get; private set; }
+
     public UInt128 Hash { get; private set; }
 
     /// <summary>No schedule needs the leader before this time; null if none ever does.</summary>
@@ -92,6 +96,9 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
         if (old is not null)
         {
             Add(key, old, sign: -1);
+            var isSame = old.State == next?.State && old.RouteRevision == next.RouteRevision
+                && (old.Next == default) == (next.Next == default);
+            EditCount += isSame ? 0 : 1;
         }
 
         if (next is null)

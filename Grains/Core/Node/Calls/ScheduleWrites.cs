@@ -79,7 +79,7 @@ internal sealed class ScheduleWrites(
             return found.Code == ErrorCode.ScheduleNotFound ? ErrorCode.None : found.Code;
         }
 
-        if (!ScheduleRounds.IsRouteDeleted(node.Routes, row))
+        if (!CutOffSchedules.IsRouteDeleted(node.Routes, row))
         {
             return ErrorCode.None;
         }

@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
@@ -38,6 +39,9 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>The revision of the routes at which a whole pass has found no schedule to plan again.</summary>
     private CommandNumber? _checkedRevision;
 
+    /// <summary>The schedules without a route that the passes have found.</summary>
+    public CutOffSchedules CutOff { get; } = new(vnode, routes);
+
     /// <summary>The number of commands whose results are unknown.</summary>
     public int OpenCount { get; private set; }
 
@@ -57,18 +61,13 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     public bool AreRoutesUnproven { get; set; }
 
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
-    public bool HasNews => OpenCount == 0 && vnode.NextWake is { } wake && !(_wakeSeen <= wake);
+    public bool HasNews => OpenCount == 0 && ((vnode.NextWake is { } wake && !(_wakeSeen <= wake)) || CutOff.IsOld);
 
     private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition)
-        || (DependsOnRoutes && _checkedRevision != routes.Revision);
+        || (DependsOnRoutes && _checkedRevision != routes.Revision) || CutOff.IsOld;
 
-    private bool DependsOnRoutes => vnode.Schedules.HasSuspended || vnode.Schedules.FollowingHoursCount > 0;
-
-    /// <summary>Returns whether a route table proves that a schedule's route was deleted. A newer route with the same
-    /// name is a different route.</summary>
-    public static bool IsRouteDeleted(RouteTable routes, ScheduleRow row) =>
-        routes.Revision >= row.RouteRevision
-        && (!routes.TryGet(row.Definition.Content.Route, out var route) || route.Created > row.RouteRevision);
+    private bool DependsOnRoutes =>
+        vnode.Schedules.HasSuspended || vnode.Schedules.FollowingHoursCount > 0 || vnode.Fences.HasSeenDeletion;
 
     /// <summary>Returns whether the vnode needs no timer, because a round is open or nothing is left to plan. In that
     /// case, any wake time sets <see cref="HasNews"/> from now on.</summary>
@@ -131,7 +130,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
             var command = planner.Plan(keys[i], row, time, IsRoutePaused(row)) with
             {
-                IsRouteDeleted = IsRouteDeleted(routes, row),
+                IsRouteDeleted = CutOffSchedules.IsRouteDeleted(routes, row),
                 Closed = _hours.Of(row, time),
                 AwaitedSince = row.Watch.AwaitedSince,
             };
@@ -188,11 +187,14 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         if (_retimedUpTo == default)
         {
             _passRevision = routes.Revision;
+            CutOff.BeginPass();
         }
 
         _retimedUpTo = isCut ? keys[^1] : default;
-        var outdated = keys.FindAll(key => vnode.GetSchedule(key)?.Row is { } row
-            && (HasOldTimes(row) || _hours.IsOutdated(row, time)));
+        var views = keys.Select(vnode.GetSchedule).OfType<ScheduleView>().ToList();
+        views.ForEach(CutOff.Visit);
+        var outdated = views.FindAll(view => HasOldTimes(view.Row) || _hours.IsOutdated(view.Row, time))
+            .ConvertAll(static view => view.Key);
 
         // A command may be lost, so another pass follows.
         if (outdated.Count > 0)
@@ -203,6 +205,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         if (_retimedUpTo == default)
         {
             _checkedRevision = _passRevision;
+            CutOff.EndPass();
         }
 
         return outdated;

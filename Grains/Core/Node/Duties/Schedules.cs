@@ -1,3 +1,4 @@
+using System.Linq;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Triggering;
@@ -31,6 +32,9 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
     private int _firstPlanned;
     private int _schedulesLeft;
     private CommandNumber _routesSeen;
+
+    /// <summary>The number of active schedules whose route was deleted, in the vnodes that this node leads.</summary>
+    public long CutOffCount => Led.Values.Sum(static led => led.Rounds.CutOff.Count);
 
     /// <summary>A change of the routes may resume suspended schedules.</summary>
     public override bool HasWork(MonoMs now) =>

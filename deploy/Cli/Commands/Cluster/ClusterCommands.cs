@@ -87,7 +87,7 @@ internal sealed partial class ClusterCommands(Session session)
         var health = await session.SendAsync(new(HttpMethod.Get, "/cluster/health"));
         foreach (var problem in health.GetProperty("problems").EnumerateArray())
         {
-            if (problem.GetProperty("code").GetString() is "jobs_dead" or "jobs_in_doubt")
+            if (problem.GetProperty("code").GetString() is "jobs_dead" or "jobs_in_doubt" or "schedules_cut_off")
             {
                 session.Note($"{problem.GetProperty("message")}");
             }

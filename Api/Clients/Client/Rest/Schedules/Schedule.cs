@@ -52,8 +52,8 @@ public sealed record Schedule : ScheduleSpec
     /// <summary>Why the times may not be the intended ones, and what to do; otherwise null.</summary>
     public string? Warning { get; init; }
 
-    /// <summary>Why an active schedule creates no jobs now: <c>clock</c>, <c>route</c> or <c>job</c>. Otherwise null.
-    /// </summary>
+    /// <summary>Why an active schedule runs no jobs now: <c>clock</c>, <c>route</c>, <c>job</c> or
+    /// <c>route_deleted</c>. Otherwise null.</summary>
     public string? WaitingFor { get; init; }
 
     /// <summary>When the job of its newest successful time ended. Without <see cref="Recurrence.Alert"/>, it is

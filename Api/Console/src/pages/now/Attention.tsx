@@ -87,8 +87,13 @@ export function Attention({ db, activity, states }: Props) {
     async (signal) => (hasSeveral ? countDeadByReason(db, signal) : null), [db, hasSeveral], 15_000);
   const areDeadNamed = deadRouteCount > 0 && ofRoutes.filter(({ deadHref }) => deadHref).length === deadRouteCount;
   const blocked = (lanes.value ?? []).map(({ lane, front }) => laneConcern(lane, front, trouble));
+
+  // The database's own entries say more than the cluster's totals.
+  const hasCutOff = schedules.value?.items.some(({ waiting_for }) => waiting_for === "route_deleted");
+  const problems = health.value?.problems
+    .filter(({ code }) => code !== "jobs_in_doubt" && !(code === "schedules_cut_off" && hasCutOff)) ?? [];
   const concerns: Concern[] = [
-    ...(health.value ? clusterConcerns(health.value, cluster.value) : []),
+    ...(health.value ? clusterConcerns({ ...health.value, problems }, cluster.value) : []),
     ...groupByCause([
       ...ofRoutes,
       ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
@@ -110,9 +115,13 @@ export function Attention({ db, activity, states }: Props) {
     doubts, reasons,
   ];
   const error = checks.find((check) => check.error)?.error;
+  const failure = error && <Failure error={error}> Some checks failed, so this may be old or incomplete.</Failure>;
+
+  // An outage is the cause of the failed checks, so it comes before them.
+  const isOutage = health.value?.status === "red" && !health.error;
   return (
     <>
-      {error && <Failure error={error}> Some checks failed, so problems may be missing here.</Failure>}
+      {!isOutage && failure}
       {concerns.length > 0 ? <Card title="Needs attention"><ConcernList concerns={concerns} /></Card>
         : error ? null
         : checks.some((check) => check.value === undefined) ? <div class="note plain loading">Checking…</div>
@@ -123,6 +132,7 @@ export function Attention({ db, activity, states }: Props) {
         ) : (
           <Note tone="good">Nothing needs attention: no route or schedule is failing, and no job is dead or late.</Note>
         )}
+      {isOutage && failure}
       {schedules.value?.isPartial && (
         <Note tone="plain">
           Only some of the <a href={link("schedules")}>schedules</a> were checked, so others may be failing.

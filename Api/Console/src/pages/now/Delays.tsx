@@ -12,7 +12,7 @@ import type { Due } from "./due";
 export function Delays({ span, due: { routes, routes_omitted, exact } }: { span: string; due: Due }) {
   const delayed = routes
     .filter(({ paused, estimate }) => !paused && (estimate.over_rate_from != null || estimate.outside_hours > 0))
-    .sort((a, b) => latenessOf(b) - latenessOf(a));
+    .sort((a, b) => waitOf(b) - waitOf(a));
   return delayed.length === 0 ? null : (
     <Card title={`Expected delays ${span}`}>
       <small>
@@ -24,19 +24,32 @@ export function Delays({ span, due: { routes, routes_omitted, exact } }: { span:
   );
 }
 
-const latenessOf = ({ estimate }: RouteForecast) => estimate.lateness_max_ms ?? Number.MAX_SAFE_INTEGER;
+const waitOf = ({ estimate }: RouteForecast) => estimate.wait_max_ms ?? Number.MAX_SAFE_INTEGER;
+
+const leftOutNames: Record<string, string> = {
+  lanes: "the limits and gaps of lanes",
+  recipient: "the speed of the recipient",
+  workers: "the speed of the workers",
+  concurrency: "the route's concurrency",
+  claims_max: "the database's limit of running jobs",
+  prefer_new: "that the newest jobs start first",
+  expiry: "the expiry of jobs",
+  overlap: "the overlap of schedules",
+  new_jobs: "jobs that are created later",
+};
 
 function concernOf({ id, rate_per_s, estimate }: RouteForecast): Concern {
-  const { over_rate_from, outside_hours, outside_hours_from, lateness_max_ms, wait_max_ms, backlog_ends_at } = estimate;
+  const { over_rate_from, outside_hours, outside_hours_from, wait_max_ms, backlog_ends_at, left_out } = estimate;
   const rate = count(rate_per_s ?? 0);
+  const leftOut = new Intl.ListFormat("en-GB").format((left_out ?? []).map((cause) => leftOutNames[cause] ?? cause));
   const sentences = [
     over_rate_from && `From ${absolute(over_rate_from)}, jobs will wait for its limit of ${rate} a second.`,
-    over_rate_from && lateness_max_ms && `They will be up to ${duration(lateness_max_ms)} late.`,
     outside_hours_from
       && `From ${absolute(outside_hours_from)}, ${plural(outside_hours, "job")} will wait for an opening.`,
-    outside_hours_from && wait_max_ms && `The longest wait is ${duration(wait_max_ms)}.`,
-    backlog_ends_at && `The last delayed job will start at ${absolute(backlog_ends_at)}.`,
+    wait_max_ms && `By its rate and hours alone, the longest wait is ${duration(wait_max_ms)}.`,
+    backlog_ends_at && `The last delayed job would then start at ${absolute(backlog_ends_at)}.`,
     wait_max_ms == null && "The route needs more than a year for its jobs.",
+    leftOut && `Jobs may wait longer or expire, because this leaves out ${leftOut}.`,
   ];
   return {
     tone: "warn",

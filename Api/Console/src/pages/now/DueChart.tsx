@@ -20,7 +20,7 @@ export function DueChart({ title, due, route, children }: Props) {
     <Card title={title} aside={<>{children}{due.value && <Total {...due.value} href={storedLink(due.value)} />}</>}>
       <Loaded live={due}>{(value) => (
         <>
-          <Bars label={title} empty={value.exact ? "No job is due." : ""} unit="count"
+          <Bars label={title} empty={value.exact ? "No job becomes due." : ""} unit="count"
             from={value.from} stepMs={value.step_ms} linkOf={linkOf} series={seriesOf(value)} />
           <Legend {...value} href={storedLink(value)} />
         </>

@@ -13,7 +13,7 @@ import { inDoubt } from "../jobs/doubts";
 import { isPaced, limitsText } from "../lanes/lanes";
 import { healthOf, lacksWorker, type RouteRow } from "../routes/health";
 import { overdueText } from "../schedules/alert";
-import type { CheckedSchedule } from "../schedules/failures";
+import { type CheckedSchedule, failureWord } from "../schedules/failures";
 import { blockedLanes, type Cause, causeOf, noWorker, pacedLanes, paused, scheduleCause } from "./causes";
 import type { CommonFailure } from "./failures";
 
@@ -136,18 +136,33 @@ export function scheduleConcerns(checked: CheckedSchedule[], overdue: Schedule[]
     failing.delete(scheduleLink(schedule));
     return scheduleConcern({ ...schedule, failure }, true, trouble);
   });
-  return [...missed, ...[...failing.values()].map((schedule) => scheduleConcern(schedule, false, trouble))];
+  return [
+    ...missed,
+    ...[...failing.values()].map((schedule) => scheduleConcern(schedule, false, trouble)),
+    ...checked.filter(({ waiting_for, failure, overdue }) => waiting_for === "route" && !failure && !overdue)
+      .map(pausedRouteConcern),
+  ];
+}
+
+function pausedRouteConcern(schedule: Schedule): Concern {
+  const { type } = scheduleNaming(schedule);
+  const title = `${scheduleSubject(schedule)} waits for its paused route`;
+  return { tone: "warn", title, cause: paused, type, href: scheduleLink(schedule) };
+}
+
+function scheduleSubject(schedule: Schedule): string {
+  const { type, label } = scheduleNaming(schedule);
+  return `${shortened(type)}: ${label ? `schedule ${shortened(label)}` : "its schedule"}`;
 }
 
 function scheduleConcern(schedule: CheckedSchedule, isOverdue: boolean, trouble: RouteTrouble): Concern {
   const { failure, route } = schedule;
-  const { type, label } = scheduleNaming(schedule);
-  const name = label ? `schedule ${shortened(label)}` : "its schedule";
+  const { type } = scheduleNaming(schedule);
   const ofRoute = failure?.isSkip ? undefined : trouble.causes.get(route);
   const cause = failure?.job ? causeOfJob(failure.job, trouble) : ofRoute;
   return {
     tone: "bad",
-    title: `${shortened(type)}: ${name} is ${isOverdue ? "overdue" : "failing"}`,
+    title: `${scheduleSubject(schedule)} is ${isOverdue ? "overdue" : failureWord(schedule)}`,
     detail: [isOverdue && overdueText(schedule), failure?.text].filter(Boolean).join(" "),
     cause: cause ?? (failure && scheduleCause(failure.text)),
     type,
@@ -192,30 +207,35 @@ export const limitConcerns = ({ usage, effective }: Database): Concern[] => ([
   href: link("jobs"),
 }));
 
-/** Without the right to read the cluster, only its outages are shown. A mapped console shows all problems. */
+/** Without the right to read the cluster, only its outages are shown. A mapped console shows all problems. The nodes
+ * come first, because they are the cause of the rest. */
 export function clusterConcerns(health: ClusterHealth, cluster?: Cluster | null): Concern[] {
   const planned = cluster?.nodes.filter((node) => node.planned) ?? [];
-
-  // Dead jobs and those in doubt are counted for each database.
-  const problems = health.problems.filter(({ code }) => code !== "jobs_dead" && code !== "jobs_in_doubt");
+  const isOutage = health.status === "red";
+  const hasStopped = health.problems.some(({ code }) => code === "vnodes_leaderless");
 
   // Each node has its own concerns, and one node alone is a deliberate choice.
   const hidden = ["nodes_down", "storage_full", ...(planned.length === 1 ? ["too_few_nodes"] : [])];
+  const problems = health.problems.filter(({ status }) => status !== "green")
+    .sort((a, b) => Number(b.code === "nodes_down") - Number(a.code === "nodes_down"));
   return [
-    ...problems.flatMap(({ code, status, message }) => when(
-      status === "red" || (cluster ? !hidden.includes(code) : isMapped && code !== "too_few_nodes"),
-      { tone: status === "red" ? "bad" : "warn", title: message, href: link("cluster") })),
-    ...planned.flatMap(nodeConcerns),
+    ...planned.flatMap((node) => nodeConcerns(node, hasStopped)),
+    ...problems.flatMap(({ code, status, message }) => {
+      const isBad = status === "red" || (isOutage && code === "nodes_down");
+      const isShown = cluster ? !hidden.includes(code) : isBad || (isMapped && code !== "too_few_nodes");
+      return when(isShown, { tone: isBad ? "bad" : "warn", title: message, href: link("cluster") });
+    }),
   ];
 }
 
-function nodeConcerns(node: ClusterNode): Concern[] {
+function nodeConcerns(node: ClusterNode, hasStopped: boolean): Concern[] {
   const about = (tone: Concern["tone"], text: string, detail: string) =>
     ({ tone, title: `Node ${node.node_id} ${text}`, detail, href: link("cluster") });
   const skewMs = Math.abs(node.clock_skew_ms ?? 0);
   const low = node.disks.find((disk) => disk.free_bytes < freeShareMin * disk.size_bytes);
+  const effect = hasStopped ? "Jobs have stopped." : "The other nodes run its jobs.";
   return [
-    ...when(!node.alive, about("bad", "does not respond", "Start it again. A second failure would delay jobs.")),
+    ...when(!node.alive, about("bad", "does not respond", `${effect} Start it again.`)),
     ...when(node.alive && !node.ready, about("warn", "is not ready", "Its /readyz has the reason.")),
     ...when(node.storage_full, about("bad", "accepts no new jobs", "Its storage is full. Make room, or add a node.")),
     ...when(low, about("warn", "is low on disk space", `The ${low?.name} disk has ${bytes(low?.free_bytes ?? 0)}.`)),

@@ -4,6 +4,7 @@ import { useKnownVersion } from "../../api/conflicts";
 import { readRoute } from "../../api/reads";
 import type { Route } from "../../api/types";
 import { Note } from "../../parts/basics";
+import { DeclaredNote, useDeclaration } from "../../parts/Declared";
 import { Check, Dialog, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { routeTextsOf } from "./fields";
@@ -13,6 +14,7 @@ export function DeleteRouteDialog({ route }: { route: Route }) {
   const { db, id } = route;
   const [isInUse, setIsInUse] = useState(false);
   const change = useKnownVersion(route, () => readRoute(db, id), routeTextsOf);
+  const declaration = useDeclaration({ db, id });
   const submit = (values: FormValues) => change(async ({ version }) => {
     const params = { path: { db, id }, query: { force: "force" in values }, header: ifMatch(version) };
     try {
@@ -27,6 +29,9 @@ export function DeleteRouteDialog({ route }: { route: Route }) {
   });
   return (
     <Dialog title={`Delete the route ${id}`} confirm="Delete" isDangerous onSubmit={submit}>
+      <DeclaredNote live={declaration}>
+        Its next start creates the route again. To stop its jobs, pause the route instead.
+      </DeclaredNote>
       <p>The route is removed with its headers and secrets, and new jobs for it are refused. This cannot be undone.</p>
       {isInUse && (
         <Note tone="warn">

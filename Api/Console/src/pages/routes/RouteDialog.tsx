@@ -4,6 +4,7 @@ import { useKnownVersion } from "../../api/conflicts";
 import { useIdempotencyKey } from "../../api/idempotency";
 import { readRoute } from "../../api/reads";
 import type { Route } from "../../api/types";
+import { DeclaredFields } from "../../parts/Declared";
 import { Check, Choice, Dialog, Field, type FormValues } from "../../parts/Dialog";
 import { go, link } from "../../state/address";
 import { changesOf, headersOf, noLimitText, numbersOf, routeTextsOf, secretsOf, textOf } from "./fields";
@@ -28,41 +29,43 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
   });
   return (
     <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
-      {!route && <Field label="Id" name="id" required />}
-      {!route && (
-        <Choice label="Type" name="type" options={["REST", "pull"]} initial="REST"
-          onChange={(type) => setIsPull(type === "pull")} />
-      )}
-      {isPull ? <p class="muted">Workers fetch the jobs of a pull route.</p> : (
-        <Field label="Address" name="webhook_url" type="url" required defaultValue={route?.webhook_url}
-          placeholder="https://shop.example/hooks/timeout" />
-      )}
-      <div class="fields">
-        {!isPull && (
-          <Choice label="Method" name="method" options={["POST", "PUT", "PATCH"]} initial={route?.method ?? "POST"} />
+      <DeclaredFields subject={route}>
+        {!route && <Field label="Id" name="id" required />}
+        {!route && (
+          <Choice label="Type" name="type" options={["REST", "pull"]} initial="REST"
+            onChange={(type) => setIsPull(type === "pull")} />
         )}
-        <Choice label="Mode" name="mode" options={["at_least_once", "at_most_once"]}
-          initial={route?.mode ?? "at_least_once"} />
-        {numbersOf(isPull).map(({ name, label, empty }) => (
-          <Field key={name} label={label} name={name} defaultValue={textOf(name, route?.[name])} placeholder={empty}
-            hint={isPull && name === "timeout_ms" && `Type ${noLimitText} for no time limit.`} />
-        ))}
-        <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
-          defaultValue={route?.on_dead ?? ""} />
-      </div>
-      <HoursFields hours={route?.hours} />
-      <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, start the newest jobs first</Check>
-      {!isPull && (
-        <Check name="keep_responses" isOn={route?.keep_responses}>
-          Keep failed responses
-          <small>Everyone who can read jobs sees their first 1 KiB, which can reveal internal details.</small>
+        {isPull ? <p class="muted">Workers fetch the jobs of a pull route.</p> : (
+          <Field label="Address" name="webhook_url" type="url" required defaultValue={route?.webhook_url}
+            placeholder="https://shop.example/hooks/timeout" />
+        )}
+        <div class="fields">
+          {!isPull && (
+            <Choice label="Method" name="method" options={["POST", "PUT", "PATCH"]} initial={route?.method ?? "POST"} />
+          )}
+          <Choice label="Mode" name="mode" options={["at_least_once", "at_most_once"]}
+            initial={route?.mode ?? "at_least_once"} />
+          {numbersOf(isPull).map(({ name, label, empty }) => (
+            <Field key={name} label={label} name={name} defaultValue={textOf(name, route?.[name])} placeholder={empty}
+              hint={isPull && name === "timeout_ms" && `Type ${noLimitText} for no time limit.`} />
+          ))}
+          <Field label="Route to notify of dead jobs" name="on_dead" placeholder="none"
+            defaultValue={route?.on_dead ?? ""} />
+        </div>
+        <HoursFields hours={route?.hours} />
+        <Check name="prefer_new" isOn={route?.prefer_new}>After an interruption, start the newest jobs first</Check>
+        {!isPull && (
+          <Check name="keep_responses" isOn={route?.keep_responses}>
+            Keep failed responses
+            <small>Everyone who can read jobs sees their first 1 KiB, which can reveal internal details.</small>
+          </Check>
+        )}
+        <Check name="keep_delivered" isOn={route?.keep_delivered}>
+          Keep succeeded jobs (keep_delivered)
+          <small>Their data and attempts stay until their retention ends, and you can replay them.</small>
         </Check>
-      )}
-      <Check name="keep_delivered" isOn={route?.keep_delivered}>
-        Keep succeeded jobs (keep_delivered)
-        <small>Their data and attempts stay until their retention ends, and you can replay them.</small>
-      </Check>
-      {!isPull && <Credentials route={route} />}
+        {!isPull && <Credentials route={route} />}
+      </DeclaredFields>
     </Dialog>
   );
 }

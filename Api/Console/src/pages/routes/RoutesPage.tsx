@@ -23,6 +23,9 @@ export function RoutesPage({ db, params: { q, cursor } }: PageProps) {
   const error = activity.error ?? counts.error;
   const rows = routeRows(routes.value?.routes, activity.value?.routes, counts.value)
     .filter(({ id, route }) => matches(q, id, route?.webhook_url));
+
+  // Without its attempts, a failing route would be called idle.
+  const columns = allColumns.filter(({ kind }) => kind !== "state" || activity.value);
   return (
     <>
       <Heading title="Routes">
@@ -70,7 +73,7 @@ function recipientOf({ route, activity }: RouteRow): string {
   return activity?.workers ? `Pull route with ${plural(activity.workers.length, "worker")}` : "Pull route";
 }
 
-const columns: Column<RouteRow>[] = [
+const allColumns: Column<RouteRow>[] = [
   {
     title: "Route",
     kind: "main",

@@ -4,6 +4,7 @@ import { useKnownVersion } from "../../api/conflicts";
 import { useIdempotencyKey } from "../../api/idempotency";
 import { readExactSchedule } from "../../api/reads";
 import type { Schedule } from "../../api/types";
+import { DeclaredFields } from "../../parts/Declared";
 import { Check, Choice, Dialog, Field, type FormValues, MetaField, NameField, ZoneField } from "../../parts/Dialog";
 import { TimeField } from "../../parts/TimeField";
 import { go, scheduleLink } from "../../state/address";
@@ -46,19 +47,21 @@ export function ScheduleDialog({ db, schedule, meta }: { db: string; schedule?: 
   return (
     <Dialog title={schedule ? `Edit the schedule ${scheduleText(schedule)}` : "New schedule"} confirm="Save"
       onSubmit={submit} onValues={setTyped}>
-      <div class="fields">
-        {!schedule && <><Field label="Id" name="id" required /><NameField db={db} name="collection" /></>}
-        <NameField db={db} name="route" initial={schedule?.route} />
-      </div>
-      <div class="fields">
-        <Choice label="Timing" name="kind" options={Object.keys(kindTitles)} titles={kindTitles} initial={kind}
-          onChange={(chosen) => setKind(chosen as Kind)} />
-        <ZoneField label="Time zone" name="time_zone" initial={schedule?.time_zone ?? shownZone()} />
-      </div>
-      <div class="fields" key={kind}><Timing kind={kind} schedule={schedule} /></div>
-      {typed && <Preview db={db} values={typed} schedule={schedule} />}
-      <MetaField initial={meta} rows={3} />
-      <Options schedule={schedule} countsFromStart={kind === "every_ms" && !typed?.anchor_at} />
+      <DeclaredFields subject={schedule}>
+        <div class="fields">
+          {!schedule && <><Field label="Id" name="id" required /><NameField db={db} name="collection" /></>}
+          <NameField db={db} name="route" initial={schedule?.route} />
+        </div>
+        <div class="fields">
+          <Choice label="Timing" name="kind" options={Object.keys(kindTitles)} titles={kindTitles} initial={kind}
+            onChange={(chosen) => setKind(chosen as Kind)} />
+          <ZoneField label="Time zone" name="time_zone" initial={schedule?.time_zone ?? shownZone()} />
+        </div>
+        <div class="fields" key={kind}><Timing kind={kind} schedule={schedule} /></div>
+        {typed && <Preview db={db} values={typed} schedule={schedule} />}
+        <MetaField initial={meta} rows={3} />
+        <Options schedule={schedule} countsFromStart={kind === "every_ms" && !typed?.anchor_at} />
+      </DeclaredFields>
     </Dialog>
   );
 }

@@ -17,9 +17,20 @@ export interface CheckedSchedule extends Schedule {
 }
 
 const skipCauses: Record<string, string> = {
-  route_deleted: "its route was deleted. Create the route, and then save the schedule again",
+  route_deleted: "its route was deleted",
   limit: "the database or the vnode was full",
 };
+
+const routeWaits: Record<string, string> = {
+  route: "Its route is paused, so none of its jobs runs.",
+  route_deleted: "Its route was deleted, so it skips all its times. Create the route, and save the schedule again.",
+};
+
+/** Returns why the schedule's route keeps it from running, or "". */
+export const waitText = ({ waiting_for }: Pick<Schedule, "waiting_for">): string => routeWaits[waiting_for ?? ""] ?? "";
+
+export const failureWord = ({ waiting_for }: Schedule): string =>
+  (waiting_for === "route_deleted" ? "cut off" : "failing");
 
 const isLost = (state: JobState) => state === "dead" || state === "unknown" || state === "expired";
 
@@ -40,7 +51,8 @@ export async function checkSchedules(schedules: Schedule[], signal: AbortSignal)
 }
 
 /** A skip that no policy has asked for is a failure, until that time or a later one gets a job. */
-function skipOf({ skipped, filled }: Schedule): Failure | undefined {
+function skipOf({ skipped, filled, waiting_for }: Schedule): Failure | undefined {
+  if (waiting_for === "route_deleted") return { text: waitText({ waiting_for }), isSkip: true };
   const skip = skipped.at(-1);
   const cause = skip && filled.every(({ last_at }) => last_at < skip.last_at) && skipCauses[skip.reason];
   if (!cause) return undefined;
