@@ -8,12 +8,11 @@ using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Memory;
 using TimeMachine.Grains.Offline;
 using TimeMachine.Silo.Configuration;
-using TimeMachine.Silo.Monitoring;
 using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <summary>Builds the part of a node's host that is the same with and without a silo: the log, telemetry and the HTTP
+/// <summary>Builds the part of a node's host that is the same with and without a silo: the log, metrics and the HTTP
 /// endpoints. It uses validated settings, and none of ASP.NET's default files and variables.</summary>
 internal sealed class ProcessHost
 {
@@ -30,7 +29,6 @@ internal sealed class ProcessHost
         AddLogging(Builder.Logging, settings.Console);
         Builder.Services.AddRoutingCore();
         Builder.Services.AddSingleton<MetricsEndpoint>();
-        Telemetry.Add(Builder, settings);
         NodeOptions = settings.NodeOptions with
         {
             RestAddress = settings.Api.Enabled ? settings.RestUrl : "",

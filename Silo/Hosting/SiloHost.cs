@@ -6,6 +6,7 @@ using TimeMachine.Api.Tls;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Silo.Configuration;
 using TimeMachine.Silo.Membership;
+using TimeMachine.Silo.Monitoring;
 using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
@@ -24,6 +25,7 @@ internal static class SiloHost
     {
         var (sql, secret, generation) = entry;
         var host = new ProcessHost(settings, cannotStart);
+        Telemetry.Add(host.Builder, settings);
         var options = host.NodeOptions with
         {
             ClusterIdentity = secret.Identity,

@@ -31,10 +31,7 @@ internal static class ProjectArrows
             ["TimeMachine.LocalGrains"] = (["TimeMachine.Core", "TimeMachine.Storage"], ["NodaTime"]),
             ["TimeMachine.LocalNode"] = (
                 ["TimeMachine.LocalGrains"],
-                [
-                    "Microsoft.Data.Sqlite", "Microsoft.IdentityModel.", "OpenTelemetry.",
-                    "Swashbuckle.AspNetCore.SwaggerUI",
-                ]),
+                ["Microsoft.Data.Sqlite", "Microsoft.IdentityModel.", "Swashbuckle.AspNetCore.SwaggerUI"]),
             ["TimeMachine.Client"] = ([], ["Microsoft.Extensions.", "System.IO.Hashing"]),
             ["TimeMachine.AspNetCore"] = (["TimeMachine.Client"], []),
             ["TimeMachine.MassTransit"] = (["TimeMachine.Client", "TimeMachine.AspNetCore"], ["MassTransit"]),
