@@ -99,7 +99,9 @@ public sealed class FailureTests(SharedNode node)
         run.Faults = request => request.Outcomes.Any(outcome => outcome != "release") ? Fault.Html(502) : null;
         await run.Jobs.CreateManyAsync("job", Count, "loud");
         var createdCount = Count;
-        var worker = run.Start(run.Usual with { Slots = Count });
+
+        // A worker stops pulling when it holds twice as many jobs as it has slots.
+        var worker = run.Start(run.Usual with { Slots = Count / 2 });
         await run.WaitAsync("a job to begin", HasBegunAsync);
         await run.WaitForLastPullAsync();
 
