@@ -212,6 +212,44 @@ for (const [name, { path, content, theirs: [method, body], mine, change, result 
   });
 }
 
+visit("A second click does not cancel a selected job that was replaced", "unseen", async (page, db) => {
+  await create(db, { id: "a" }, { id: "b" });
+  await show(page, "jobs", { db });
+  await page.getByLabel("Select all on this page").check();
+  await bulk(page, "Cancel 2 selected");
+  await send("PUT", `/job/${db}/c/a`, { route: "idle", delay_ms: day, meta: 2 });
+  assert.match(await refusalOf(page, "Cancel 2 jobs"), /^The jobs above were not changed/);
+
+  const second = page.waitForResponse((response) => response.request().method() === "DELETE");
+  await button(page.getByRole("dialog"), "Cancel 1 job").click();
+  await second;
+
+  assert.equal((await read(db, "a")).state, "scheduled");
+});
+
+visit("The conflict of an action shows the job's new data with all digits", "digits", async (page, db) => {
+  await create(db, { id: "a" });
+  await showJob(page, db, "a");
+  await button(page, "Cancel").click();
+  await send("PUT", `/job/${db}/c/a`, `{"route":"idle","delay_ms":${day},"meta":9007199254740993}`);
+
+  assert.match(await refusalOf(page, "Cancel 1 job"), /"data" was 1, and is now 9007199254740993\./);
+});
+
+visit("After a conflict, a relative move counts from the second click", "anew", async (page, db) => {
+  await create(db, { id: "a" });
+  await showJob(page, db, "a");
+  await button(page, "Move").click();
+  await field(page, /^New time/).fill("+1h");
+  await send("PUT", `/job/${db}/c/a`, { route: "idle", delay_ms: day, meta: 2 });
+  const first = page.waitForRequest("**/move");
+  await refusalOf(page, "Move 1 job");
+
+  await confirm(page, "Move 1 job");
+
+  assert.notEqual((await read(db, "a")).trigger_time, (await first).postDataJSON().trigger_time);
+});
+
 visit("An error stands at its field, in the form's words and units", "worded", async (page, db) => {
   await send("PUT", `/route/${db}/hook`, { webhook_url: recipient.url });
   await create(db, { id: "a" });

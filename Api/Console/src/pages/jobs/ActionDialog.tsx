@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { isRefusal } from "../../api/client";
 import { isConflict } from "../../api/conflicts";
 import { useIdempotencyKey } from "../../api/idempotency";
-import { readJob } from "../../api/reads";
+import { readExactJob } from "../../api/reads";
 import type { Action, Job, States } from "../../api/types";
 import { Name } from "../../parts/basics";
 import { Dialog } from "../../parts/Dialog";
@@ -19,16 +19,25 @@ import { LeftOut, MoveByField, MovedRetries } from "./notes";
 
 const namedCountMax = 5;
 
+interface Props {
+  action: Action;
+  chosen: Job[];
+  /** The exact text of a single job's meta, if the page has it. */
+  meta?: string;
+  onDone?: () => void;
+}
+
 /** Confirms an action on those of the chosen jobs that it fits, and sends one request for each. */
-export function ActionDialog({ action, chosen, onDone }: { action: Action; chosen: Job[]; onDone?: () => void }) {
+export function ActionDialog({ action, chosen, meta, onDone }: Props) {
   const { verb, effect, isDangerous, destroys } = rules[action];
   const jobs = chosen.filter((job) => fits(action, job));
   const shownTime = absolute(movedTimeOf(jobs[0]!));
   const keyOf = useIdempotencyKey();
   const [typed, setTyped] = useState<FormValues>({});
 
-  // After a failure, a second try leaves out the jobs that were changed, and has the same time for a text like +1h.
+  // A second try leaves out the jobs that were changed. After a lost response, a text like +1h has the same time.
   const [left, setLeft] = useState(jobs);
+  const [shownMeta, setShownMeta] = useState(meta);
   const [{ outcomes, times }] = useState({ outcomes: [] as Outcome[], times: new Map<string, number | undefined>() });
   const submit = async (values: FormValues) => {
     const { time = "" } = values;
@@ -41,8 +50,17 @@ export function ActionDialog({ action, chosen, onDone }: { action: Action; chose
     const failures = results.filter((result) => typeof result !== "string");
     outcomes.push(...results.filter((result) => typeof result === "string"));
     if (failures.length > 0) {
+      if (failures.every(isDefinite)) times.clear();
       setLeft(failures.map(({ job }) => job));
-      throw jobs.length === 1 ? failures[0]!.error : new Error(`${failureText(failures)} ${countsOf(outcomes)}`);
+      if (jobs.length > 1) throw new Error(`${failureText(failures)} ${countsOf(outcomes)}`);
+
+      // Only a single job's difference is shown, so only its next try is for the new version.
+      const { job, error, current } = failures[0]!;
+      if (!current) throw error;
+      const currentMeta = shownMeta && current.meta;
+      setLeft([current.job]);
+      setShownMeta(currentMeta);
+      throw new Conflict(textsOf(job, shownMeta), textsOf(current.job, currentMeta));
     }
     onDone?.();
     return jobs.length === 1 ? sentenceOf(outcomes[0]!) : countsOf(outcomes);
@@ -71,10 +89,15 @@ export function ActionDialog({ action, chosen, onDone }: { action: Action; chose
 }
 
 interface Failure {
-  /** The version for the next try. */
   job: Job;
   error: Error;
+  /** The version that has caused a conflict. */
+  current?: { job: Job; meta?: string };
 }
+
+const isDefinite = ({ error }: Failure) => isRefusal(error);
+
+const textsOf = (job: Job, meta?: string) => ({ ...jobTextsOf({ job }), data: meta ?? JSON.stringify(job.meta) ?? "" });
 
 async function tryOn(
   job: Job, action: Action, keyOf: Parameters<typeof act>[2], triggerTime: number,
@@ -83,18 +106,21 @@ async function tryOn(
     return await act(action, job, keyOf, triggerTime);
   } catch (error) {
     // If this read fails too, the conflict is shown without its details.
-    const current = isConflict(error) && await readJob(job.db, job.collection, job.id).catch(() => null);
+    const current = isConflict(error) && await readExactJob(job.db, job.collection, job.id).catch(() => null);
     if (!current) return { job, error: error as Error };
 
     // A node may have forgotten the key of a move whose response was lost.
-    if (action === "move" && (current.successor ?? current).trigger_time === triggerTime) return "moved";
-    return { job: current, error: new Conflict(jobTextsOf({ job }), jobTextsOf({ job: current })) };
+    if (action === "move" && (current.job.successor ?? current.job).trigger_time === triggerTime) return "moved";
+    return { job, error: error as Error, current };
   }
 }
 
 function failureText(failures: Failure[]): string {
-  const isKnown = failures.every(({ error }) => error instanceof Conflict || isRefusal(error));
-  return isKnown ? `The jobs above were not changed. The first reason: ${failures[0]!.error.message}`
+  const { error } = failures[0]!;
+  const reason = isConflict(error)
+    ? "Somebody else has made a change meanwhile. Close this dialog, check the jobs, and select them again."
+    : error.message;
+  return failures.every(isDefinite) ? `The jobs above were not changed. The first reason: ${reason}`
     : "No result has arrived for the jobs above. Confirm again to get it: no job is changed twice.";
 }
 

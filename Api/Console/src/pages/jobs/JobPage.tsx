@@ -70,7 +70,9 @@ const JobButtons = ({ job, meta }: Found) => (
     )}
     {actions.filter((action) => fits(action, job)).map((action) => (
       <button key={action} class={rules[action].destroys ? "destroys" : undefined}
-        onClick={() => open(<ActionDialog action={action} chosen={[job]} />)}>{rules[action].verb}</button>
+        onClick={() => open(<ActionDialog action={action} chosen={[job]} meta={meta} />)}>
+        {rules[action].verb}
+      </button>
     ))}
   </>
 );
