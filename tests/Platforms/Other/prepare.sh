@@ -24,7 +24,8 @@ prepare_musl() {
     # libstdc++ asks for a file of this name.
     quietly musl-gcc -shared -fPIC -O1 -o lib/ld-linux-x86-64.so.2 "$root/tests/Platforms/Other/glibc.c"
     # Microsoft's images of Alpine have no ICU either, and set this variable.
-    program=(env "LD_LIBRARY_PATH=$PWD/lib" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true ./Hello)
+    program=(env "LD_LIBRARY_PATH=$PWD/lib" "LD_PRELOAD=$PWD/lib/ld-linux-x86-64.so.2"
+        DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=true ./Hello)
 }
 
 prepare_arm64() {
