@@ -63,6 +63,8 @@ use_packages "TimeMachine.Local/$version"
 expect '' 'linux-x64 portable'
 diff -r "cache/timemachine.local/$version/tools/linux-x64/native" out/time-machine-node/linux-x64/native ||
     fail 'the native node is missing'
+[[ $(stat -c %a out/time-machine-node/linux-x64/native/TimeMachine.LocalNode) == 7?[57] ]] ||
+    fail 'another user cannot run the native node'
 expect linux-musl-x64 linux-x64
 [[ ! -e out/time-machine-node/linux-x64/native ]] || fail 'musl gets the native node'
 expect win-x64 portable

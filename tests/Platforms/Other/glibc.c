@@ -1,6 +1,7 @@
 /* Debian's libstdc++ and OpenSSL need these functions of glibc, which musl lacks. Alpine's own libraries do not. */
 #define _GNU_SOURCE
 #include <link.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,6 @@
 FAILS(getcontext) FAILS(setcontext) FAILS(makecontext) FAILS(__syslog_chk) FAILS(__fprintf_chk) FAILS(__vfprintf_chk)
 FAILS(__cpu_indicator_init)
 char __libc_single_threaded, __cpu_model[64];
-int __cxa_thread_atexit_impl() { return 0; }
 long __fdelt_chk(long descriptor) { return descriptor / 64; }
 void *__memcpy_chk(void *to, void *from, size_t bytes) { return memcpy(to, from, bytes); }
 void *__memset_chk(void *to, int value, size_t bytes) { return memset(to, value, bytes); }
@@ -22,6 +22,19 @@ int __sprintf_chk(char *to, int flag, size_t max, char *format, ...) {
     va_list values;
     va_start(values, format);
     return vsnprintf(to, max, format, values);
+}
+
+/* The runtime forgets a thread in the destructor of a thread-local object. */
+struct ending { void (*destroy)(void *); void *object; struct ending *next; };
+static pthread_key_t endings;
+static void end_thread(void *first) {
+    for (struct ending *one = first; one; one = one->next) one->destroy(one->object);
+}
+__attribute__((constructor)) static void begin(void) { pthread_key_create(&endings, end_thread); }
+int __cxa_thread_atexit_impl(void (*destroy)(void *), void *object) {
+    struct ending *one = malloc(sizeof *one);
+    *one = (struct ending) { destroy, object, pthread_getspecific(endings) };
+    return pthread_setspecific(endings, one);
 }
 
 /* C++ exceptions need the unwind table of the library that contains an address. */

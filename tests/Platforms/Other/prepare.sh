@@ -13,7 +13,8 @@ prepare_wine() {
     wineserver --wait
 
     # The application runs from the drive Z:, where Windows programs also see /proc.
-    program=(env SCANNED_FOLDER=data wine Hello.exe)
+    # Wine's debugger would end a crashed program with status 0.
+    program=(env SCANNED_FOLDER=data WINEDLLOVERRIDES=winedbg.exe=d wine Hello.exe)
 }
 
 prepare_musl() {

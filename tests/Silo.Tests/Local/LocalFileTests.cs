@@ -113,6 +113,26 @@ public sealed class LocalFileTests : IDisposable
         Assert.Contains("Ada", output);
     }
 
+    [Theory]
+    [InlineData("755", "status 77")]
+    [InlineData("644", "Ada")]
+    public async Task The_native_node_is_started_only_if_it_may_be_executed(string mode, string expected)
+    {
+        const string Script = """
+            set -e
+            mkdir "$0" && cd "$0"
+            cp -rs "$1/." . && cp --remove-destination "$1/TimeMachine.Cli.dll" .
+            rm -rf native && mkdir native
+            printf '#!/bin/sh\nexit 77\n' > native/TimeMachine.LocalNode && chmod "$3" native/TimeMachine.LocalNode
+            dotnet TimeMachine.Cli.dll job get default greeting ada --local "$2" --retry-for 5m 2>&1 || true
+            """;
+        var programs = Path.GetDirectoryName(Programs.Built("TimeMachine.Cli"))!;
+
+        var output = await RunAsync("bash", "-c", Script, $"{_tm.Directory}/deployed", programs, Data, mode);
+
+        Assert.Contains(expected, output);
+    }
+
     [Fact]
     public async Task A_new_store_is_logged_once()
     {

@@ -41,9 +41,9 @@ internal static class NodeProgram
 
         var ownRuntime = Path.Combine(PackageFolder, "runtime");
         var native = Path.Combine(folder, "native", name + Suffix);
-        if (File.Exists(native) && NativePlatform.IsSupported())
+        if (NativePlatform.CanRun(native))
         {
-            start.FileName = MakeExecutable(native);
+            start.FileName = native;
         }
         else if (Directory.Exists(ownRuntime))
         {
