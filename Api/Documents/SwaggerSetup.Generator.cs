@@ -4,7 +4,6 @@ using Swashbuckle.AspNetCore.Swagger;
 using Swashbuckle.AspNetCore.SwaggerGen;
 using TimeMachine.Api.Endpoints;
 using TimeMachine.Api.Endpoints.Routes;
-using TimeMachine.Api.Http;
 using TimeMachine.Api.Json;
 
 namespace TimeMachine.Api.Documents;

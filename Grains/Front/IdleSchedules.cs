@@ -20,6 +20,7 @@ internal sealed class IdleSchedules
     /// <summary>For each create, the reads of its schedules.</summary>
     private readonly List<Task<JobAnswer[]>> _reads;
 
+#pragma warning disable VSTHRD002, VSTHRD003, VSTHRD103 // The class starts these tasks, and reads only completed ones.
     private IdleSchedules(IVNodes vnodes, List<Write> writes)
     {
         _vnodes = vnodes;
@@ -60,7 +61,6 @@ internal sealed class IdleSchedules
 
     private static bool HasRun(JobAnswer read) => read.Body is ScheduleView { Row.Open.IsEmpty: false };
 
-#pragma warning disable VSTHRD003, VSTHRD103 // This class has started the tasks, and reads only completed ones.
     private async Task<Dictionary<int, Task<JobAnswer>>> SendReadyAsync(TimeProvider time)
     {
         await ((Task)Task.WhenAll(_reads)).WaitAsync(Patience, time)
@@ -84,7 +84,7 @@ internal sealed class IdleSchedules
             ? Array.Find(reads, HasFailed)
             : await new KeptLimits(_vnodes).AskEach([WriteOf(item, reads)])[0];
     }
-#pragma warning restore VSTHRD003, VSTHRD103
+#pragma warning restore VSTHRD002, VSTHRD003, VSTHRD103
 
     private Write WriteOf(int item, JobAnswer[] reads) =>
         Array.Exists(reads, HasRun) ? (OnlyAsRepeat(_writes[item].Request), _writes[item].Lane) : _writes[item];

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from pages import SiteError, write
 
-OPENAPI = "tests/Api.Tests/Documents/openapi.golden.json"
+OPENAPI = "Api/Documents/openapi.golden.json"
 SWAGGER_FILES = ("swagger-ui.css", "swagger-ui-bundle.js", "swagger-ui-bundle.js.LICENSE.txt", "LICENSE", "NOTICE")
 REST_INTRODUCTION = """# REST reference
 

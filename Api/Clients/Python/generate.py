@@ -7,7 +7,7 @@ import textwrap
 from pathlib import Path
 
 HOME = Path(__file__).resolve().parent
-DOCUMENT = HOME.parents[2] / "tests/Api.Tests/Documents/openapi.golden.json"
+DOCUMENT = HOME.parents[2] / "Api/Documents/openapi.golden.json"
 TARGET = HOME / "time_machine_client/api.py"
 SCALARS = {"string": "str", "integer": "int", "number": "float", "boolean": "bool", "object": "dict[str, Any]"}
 HEAD = '''"""The types and operations of the REST interface. Written by generate.py: do not edit."""

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 /** @typedef {{ $ref?: string, properties?: object, allOf?: Schema[], oneOf?: Schema[] }} Schema */
 /** @typedef {{ responses: Record<string, { content: Record<string, { schema: Schema }> }> }} Operation */
 
-const source = '../../../tests/Api.Tests/Documents/openapi.golden.json';
+const source = '../../../Api/Documents/openapi.golden.json';
 const target = 'src/marks.ts';
 const options = process.argv.slice(2);
 

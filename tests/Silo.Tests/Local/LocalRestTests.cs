@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using TimeMachine.Api.Tests.Documents;
-using TimeMachine.Silo.Tests.Hosting;
 
 namespace TimeMachine.Silo.Tests.Local;
 

@@ -80,7 +80,7 @@ internal sealed class ExclusiveGroup
 
     /// <summary>Asks the caller that has entered to leave after its job.</summary>
     /// <returns>A task that completes when it has left; null if the group is open.</returns>
-    public Task? RequestExit()
+    public Task? RequestExitAsync()
     {
         var running = Volatile.Read(ref _running);
         if (running is not null)

@@ -51,7 +51,7 @@ internal sealed class ExclusiveWorker(
         await FreeKeptAsync().ConfigureAwait(false);
         try
         {
-            await (group.RequestExit()?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
+            await (group.RequestExitAsync()?.WaitAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
             await WaitForLockAsync(stop).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -75,7 +75,7 @@ internal sealed class ExclusiveWorker(
     /// would count against the job. It never throws.</summary>
     public async Task<bool> IsBusyAsync(CancellationToken stop)
     {
-        if (group.RequestExit() is not null)
+        if (group.RequestExitAsync() is not null)
         {
             return true;
         }
