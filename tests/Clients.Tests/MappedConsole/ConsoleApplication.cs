@@ -25,7 +25,8 @@ internal sealed class ConsoleApplication : IAsyncDisposable
 
     private readonly FaultyNetwork _network = new();
 
-    private ConsoleApplication(TimeMachineTestServer cluster, Action<TimeMachineOptions>? configure)
+    private ConsoleApplication(
+        TimeMachineTestServer cluster, Action<TimeMachineOptions>? configure, Action<IServiceCollection>? addServices)
     {
         Cluster = cluster;
         _network.Before = NoteAsync;
@@ -48,6 +49,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
             options.TryTimeout = TimeSpan.FromMinutes(5);
             configure?.Invoke(options);
         });
+        addServices?.Invoke(builder.Services);
         App = builder.Build();
     }
 
@@ -71,8 +73,9 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         return application;
     }
 
-    public static async Task<ConsoleApplication> CreateAsync(Action<TimeMachineOptions>? configure = null) =>
-        new(await TimeMachineTestServer.StartAsync(), configure);
+    public static async Task<ConsoleApplication> CreateAsync(
+        Action<TimeMachineOptions>? configure = null, Action<IServiceCollection>? addServices = null) =>
+        new(await TimeMachineTestServer.StartAsync(), configure, addServices);
 
     /// <summary>Returns a request whose path is sent exactly as it is written.</summary>
     public HttpRequestMessage RequestOf(string? user, string method, string path, string? json = null)

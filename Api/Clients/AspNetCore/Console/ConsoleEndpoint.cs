@@ -33,7 +33,6 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
             return;
         }
 
-        ConsoleSession.KeepCookiesIfUnattended(http);
         if (!path.StartsWith(ApiPrefix, StringComparison.Ordinal))
         {
             var name = path.Length > 0 ? path : http.Request.Query["file"].ToString();

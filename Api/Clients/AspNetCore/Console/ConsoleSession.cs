@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace TimeMachine.AspNetCore;
 
-/// <summary>Fits a mapped console to the sign-in and the idle timeout of its application.</summary>
+/// <summary>Fits a mapped console to the sign-in of its application.</summary>
 internal static class ConsoleSession
 {
     /// <summary>The console's state/address.ts turns the parameter back into the fragment.</summary>
@@ -23,17 +22,5 @@ internal static class ConsoleSession
         response.Headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'sha256-{hash}'; frame-ancestors 'none'";
         return response.WriteAsync($"<!doctype html><script>{Script}</script>", response.HttpContext.RequestAborted);
-    }
-
-    /// <summary>Discards the new cookies of a response that no user has asked for. They would renew the session.
-    /// </summary>
-    /// <remarks>The authentication sets its cookie only when the response starts, after each callback of ours.
-    /// </remarks>
-    public static void KeepCookiesIfUnattended(HttpContext http)
-    {
-        if (http.Request.Headers.ContainsKey("Time-Machine-Unattended"))
-        {
-            http.Features.Set<IResponseCookiesFeature>(new ResponseCookiesFeature(new DefaultHttpContext().Features));
-        }
     }
 }

@@ -48,6 +48,7 @@ public static class TimeMachineConsoleExtensions
             ConsoleAccess.RequirePolicy(services, writePolicy);
         }
 
+        UnattendedCookieEvents.AddTo(services);
         RequestDelegate handle = new ConsoleEndpoint(new ConsoleAccess(policy, options), services).HandleAsync;
         var group = endpoints.MapGroup(pattern);
         group.Map($"{{**{ConsoleEndpoint.PathValue}}}", handle).RequireAuthorization(policy);
