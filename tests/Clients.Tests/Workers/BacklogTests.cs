@@ -89,7 +89,7 @@ public sealed class BacklogTests
         {
             begun.Enqueue(context.JobId);
             return Task.CompletedTask;
-        });
+        }, new KeepingClock());
         await CreateAsync(server, "scan", JobCount);
 
         await host.StartAsync();
@@ -99,6 +99,21 @@ public sealed class BacklogTests
         Assert.Equal(JobCount, begun.Distinct().Count());
         Assert.Equal(JobCount + 1, requests.Methods.Count(method => method != HttpMethod.Get));
         Assert.Equal(2, requests.Methods.Count(method => method == HttpMethod.Get));
+    }
+
+    [Fact]
+    public async Task An_exclusive_worker_that_cannot_report_frees_its_lock()
+    {
+        await using var server = await TimeMachineTestServer.StartAsync();
+        using var requests = new LockRequests { HoldsReports = true };
+        using var host = await BuildHostAsync(server, requests, _ => Task.CompletedTask);
+        await CreateAsync(server, "scan", count: 5);
+
+        await host.StartAsync();
+        await requests.Freed.Task.WaitAsync(AnsweredNodes.Patience);
+        await host.StopAsync();
+
+        Assert.Contains(HttpMethod.Delete, requests.Methods);
     }
 
     [Fact]
@@ -139,7 +154,8 @@ public sealed class BacklogTests
     }
 
     private static async Task<IHost> BuildHostAsync(
-        TimeMachineTestServer server, HttpMessageHandler handler, Func<AttemptContext, Task> work)
+        TimeMachineTestServer server, HttpMessageHandler handler, Func<AttemptContext, Task> work,
+        TimeProvider? clock = null)
     {
         await server.Client.Routes().PutAsync("scan", RouteSpec.ForWorkers);
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -147,6 +163,7 @@ public sealed class BacklogTests
         {
             options.Urls.Add(server.Url);
             options.Handler = handler;
+            options.RetryClock = clock ?? options.RetryClock;
         });
         jobs.AddJobType<Scan>(work, new() { Name = "scan", Exclusive = "library" });
         jobs.AddJobType<Cleanup>(work, new() { Name = "cleanup", Exclusive = "library" });
@@ -157,15 +174,31 @@ public sealed class BacklogTests
 
     private sealed record Cleanup;
 
+    /// <summary>A kept lock never expires, so a slow machine causes no further writes.</summary>
+    private sealed class KeepingClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(
+                callback, state, dueTime == ExclusiveWorker.KeepMax ? Timeout.InfiniteTimeSpan : dueTime, period);
+    }
+
     private sealed class LockRequests() : DelegatingHandler(new SocketsHttpHandler())
     {
         public ConcurrentQueue<HttpMethod> Methods { get; } = [];
 
         public TaskCompletionSource Freed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        protected override Task<HttpResponseMessage> SendAsync(
+        /// <summary>Whether reports wait until the lock is freed.</summary>
+        public bool HoldsReports { get; init; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
+            if (HoldsReports && request.RequestUri!.Segments[^1] == "settle")
+            {
+                await Freed.Task.WaitAsync(cancellationToken);
+            }
+
             if (request.RequestUri!.AbsolutePath.Split('/') is [_, "job", _, ClusterLock.Home, ..])
             {
                 Methods.Enqueue(request.Method);
@@ -175,7 +208,7 @@ public sealed class BacklogTests
                 }
             }
 
-            return base.SendAsync(request, cancellationToken);
+            return await base.SendAsync(request, cancellationToken);
         }
     }
 }

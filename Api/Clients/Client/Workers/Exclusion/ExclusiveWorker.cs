@@ -4,10 +4,14 @@ namespace TimeMachine.Client;
 /// <remarks>The worker does not pull while the group is busy, and releases a job that it has pulled nevertheless. So
 /// the job waits in the cluster, and uses up neither its attempts, nor its timeout, nor a slot.
 /// <para>In a backlog, the worker stays in the group for one more pull, and passes the lock on with one write. A lock
-/// that it keeps blocks no other instance, because its holder has been reported.</para></remarks>
+/// that it keeps blocks other instances until its holder has been reported.</para></remarks>
 internal sealed class ExclusiveWorker(
     ExclusiveGroup group, TimeMachineClient client, WorkerLog log, RepeatedFailure failures)
 {
+    /// <summary>A kept lock is freed after this time, whatever delays the next job, such as reports that fail.
+    /// </summary>
+    public static readonly TimeSpan KeepMax = TimeSpan.FromMilliseconds(750);
+
     /// <summary>The pauses between the reads of another instance's lock double, so a short job costs a short wait.
     /// </summary>
     private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(25);
@@ -137,12 +141,22 @@ internal sealed class ExclusiveWorker(
             // A handler that was told to stop may have been abandoned, and its worker then waits for the group.
             if (version is { } own && _isPulling && !token.IsCancellationRequested && group.MayStay(client.Time))
             {
-                Volatile.Write(ref _kept, new KeptLock(own));
+                _ = KeepAsync(new KeptLock(own));
             }
             else
             {
                 await ExitAsync(version, isReported: false).ConfigureAwait(false);
             }
+        }
+    }
+
+    private async Task KeepAsync(KeptLock kept)
+    {
+        Volatile.Write(ref _kept, kept);
+        await Task.Delay(KeepMax, client.Time).ConfigureAwait(false);
+        if (ReferenceEquals(Interlocked.CompareExchange(ref _kept, null, kept), kept))
+        {
+            await ExitAsync(kept.Version, isReported: true).ConfigureAwait(false);
         }
     }
 
