@@ -9,6 +9,9 @@ internal sealed class OutboxJobs(TimeMachineClient client, JobTypes? types)
 {
     public bool Gathers => client.Connection.Gatherer is not null;
 
+    /// <summary>The clock for timeouts. A test that advances the application's time must not end requests.</summary>
+    public TimeProvider RetryClock => client.Time;
+
     /// <summary>Begins the work of each entry. The creates with which it begins share their requests.</summary>
     public List<T> BeginTogether<T>(List<OutboxEntry> entries, Converter<OutboxEntry, T> begin) =>
         entries.Count > 1 && client.Connection.Gatherer is { } gatherer

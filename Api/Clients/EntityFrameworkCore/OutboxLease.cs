@@ -4,6 +4,9 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <remarks>A lease only saves work. The rules of <see cref="OutboxSender"/> hold even if two relays have it.</remarks>
 internal sealed class OutboxLease(OutboxTable table, TenantRules tenants, long nowMs)
 {
+    /// <summary>The requests of a page end after this time, so that its results are stored within the lease.</summary>
+    public static readonly TimeSpan SendWithin = TimeSpan.FromSeconds(45);
+
     /// <summary>The table has no column for an owner. So a relay knows its entries by the random end of their lease.
     /// </summary>
     private readonly long _endMs = nowMs + Random.Shared.Next(50_000, 60_000);

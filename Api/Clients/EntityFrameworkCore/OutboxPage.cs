@@ -11,6 +11,9 @@ internal sealed class OutboxPage(
 
     private const long BackoffMaxMs = 60_000;
 
+    /// <summary>A sent entry does not wait longer for the rest of its page. A restart would send it again.</summary>
+    private static readonly TimeSpan SettleEvery = TimeSpan.FromSeconds(1);
+
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <param name="ids">The entries. No two have the same job or lane.</param>
@@ -19,28 +22,65 @@ internal sealed class OutboxPage(
     /// <returns>The ids of the entries that were sent or dropped.</returns>
     public async Task<List<long>> SendAsync(List<long> ids, HashSet<long> firstIds, CancellationToken token)
     {
-        var entries = await database
+        using var overdue = new CancellationTokenSource(OutboxLease.SendWithin, cluster.RetryClock);
+        using var sending = CancellationTokenSource.CreateLinkedTokenSource(token, overdue.Token);
+        var taken = await database
             .UseAsync(table => new OutboxLease(table, tenants, NowMs).TakeAsync(ids, firstIds, token))
             .ConfigureAwait(false);
-        using var turns = new SemaphoreSlim(SinglesMax);
-        var tries = cluster.BeginTogether(entries, entry => TryChangeAsync(entry, turns, token));
-        Task all = Task.WhenAll(tries);
 
-        // An entry that throws, or the application's stop, must not leave the others leased.
-        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var goneIds = await database.UseAsync(table => SettleAsync(table, entries, tries)).ConfigureAwait(false);
-        await all.ConfigureAwait(false);
+        // In a fixed order, the same slow entries would use up the time of each lease.
+        List<OutboxEntry> entries = [.. taken.OrderBy(static entry => entry.TryCount == 0 ? 0 : Random.Shared.Next())];
+        using var turns = new SemaphoreSlim(SinglesMax);
+        var tries = cluster.BeginTogether(entries, entry => TryChangeAsync(entry, turns, sending.Token, token));
+        Task all = Task.WhenAll(tries);
+        try
+        {
+            // An entry that throws, or the application's stop, must not leave the others leased.
+            var goneIds = await SettleAllAsync([.. entries.Zip(tries)], all).ConfigureAwait(false);
+            await all.ConfigureAwait(false);
+            return goneIds;
+        }
+        finally
+        {
+            // If the database has failed, no further result can be stored.
+            await sending.CancelAsync().ConfigureAwait(false);
+            await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<List<long>> SettleAllAsync(List<(OutboxEntry Entry, Task<Failure?> Try)> open, Task all)
+    {
+        var goneIds = new List<long>();
+        while (open.Count > 0)
+        {
+            await all.WaitAsync(SettleEvery, cluster.RetryClock, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var ended = open.FindAll(static one => one.Try.IsCompleted);
+            if (ended.Count > 0)
+            {
+                open = [.. open.Except(ended)];
+                goneIds.AddRange(await database.UseAsync(table => SettleAsync(table, ended)).ConfigureAwait(false));
+            }
+        }
+
         return goneIds;
     }
 
-    private async Task<Failure?> TryChangeAsync(OutboxEntry entry, SemaphoreSlim turns, CancellationToken token)
+    private async Task<Failure?> TryChangeAsync(
+        OutboxEntry entry, SemaphoreSlim turns, CancellationToken sending, CancellationToken flush)
     {
         try
         {
+            sending.ThrowIfCancellationRequested();
             var change = new OutboxChange(entry, database, tenants, cluster, log);
-            return await change.TryMakeAsync(turns, token).ConfigureAwait(false) is { } reason
+            return await change.TryMakeAsync(turns, sending).ConfigureAwait(false) is { } reason
                 ? new Failure(reason, LogLevel.Error, IsRefusal: tenants.KnowsTenantOf(entry.JobId))
                 : null;
+        }
+        catch (OperationCanceledException) when (sending.IsCancellationRequested && !flush.IsCancellationRequested)
+        {
+            var reason = $"The cluster has not confirmed the change within {OutboxLease.SendWithin.TotalSeconds} s.";
+            return new Failure(reason, LogLevel.Warning, IsRefusal: false);
         }
         catch (TimeMachineException failure)
         {
@@ -54,11 +94,11 @@ internal sealed class OutboxPage(
     }
 
     /// <summary>Stores the result of each try. An entry that has thrown keeps its lease.</summary>
-    private async Task<List<long>> SettleAsync(OutboxTable table, List<OutboxEntry> entries, List<Task<Failure?>> tries)
+    private async Task<List<long>> SettleAsync(OutboxTable table, List<(OutboxEntry Entry, Task<Failure?> Try)> tries)
     {
         var goneIds = new List<long>();
         var stoppedIds = new List<long>();
-        foreach (var (entry, ended) in entries.Zip(tries).Where(static one => !one.Second.IsFaulted))
+        foreach (var (entry, ended) in tries.Where(static one => !one.Try.IsFaulted))
         {
             if (ended.IsCanceled)
             {
