@@ -28,6 +28,9 @@ public sealed class RouteTable
     /// <summary>The number of the command that last changed a route, database or key; initially none.</summary>
     public CommandNumber Revision => _copy.Revision;
 
+    /// <summary>No route was removed, or replaced by another with its name, after this revision.</summary>
+    public CommandNumber RemovalRevision => _copy.RemovalRevision;
+
     public int Count => _copy.Routes.Count;
 
     /// <summary>The memory of all routes, databases and keys; see <see cref="CatalogMemory"/>.</summary>
@@ -75,7 +78,10 @@ public sealed class RouteTable
         Databases.Count(route.Key, old, route);
         var changes = copy.Changes.AddRange(RouteChange.Between(old, route));
         changes = changes.RemoveRange(0, Math.Max(0, changes.Count - RecentChangesMax));
-        _copy = new Copy(copy.Routes.SetItem(route.Key, route), copy.Order.Add(route.Key), route.Revision, changes);
+        _copy = new Copy(copy.Routes.SetItem(route.Key, route), copy.Order.Add(route.Key), route.Revision, changes)
+        {
+            RemovalRevision = old is not null && old.Created != route.Created ? route.Revision : copy.RemovalRevision,
+        };
     }
 
     /// <summary>Removes a route, and advances the table to the revision of the removal.</summary>
@@ -134,5 +140,8 @@ public sealed class RouteTable
         ImmutableDictionary<RouteKey, Route> Routes,
         ImmutableSortedSet<RouteKey> Order,
         CommandNumber Revision,
-        ImmutableList<RouteChange> Changes);
+        ImmutableList<RouteChange> Changes)
+    {
+        public CommandNumber RemovalRevision { get; init; } = Revision;
+    }
 }

@@ -8,7 +8,7 @@ using TimeMachine.Core.Timetables;
 namespace TimeMachine.Core.Tests.Jobs;
 
 /// <summary>Updates that race with the leader's steps, and suspended schedules. The time begins at 08:00.</summary>
-public sealed class ScheduleSwitchTests
+public sealed partial class ScheduleSwitchTests
 {
     private const int HourMs = 3_600_000;
     private static readonly JobKey Key = AVnode.Key("s");

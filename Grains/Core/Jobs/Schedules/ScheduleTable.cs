@@ -53,9 +53,12 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
 
     public ScheduleTags Tags { get; } = new();
 
-    /// <summary>Rises when a schedule is paused, resumed, deleted or finished, or gets a newer route. It is not
-    /// replicated.</summary>
+    /// <summary>Rises when a watched schedule is paused, resumed, deleted or finished, or gets a newer route. It is
+    /// not replicated.</summary>
     public long EditCount { get; private set; }
+
+    /// <summary>The leader selects the schedules for <see cref="EditCount"/>, by their rows before the edit.</summary>
+    public Func<ScheduleRow, bool> IsWatched { get; set; } = static _ => false;
 
     public UInt128 Hash { get; private set; }
 
@@ -98,7 +101,7 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
             Add(key, old, sign: -1);
             var isSame = old.State == next?.State && old.RouteRevision == next.RouteRevision
                 && (old.Next == default) == (next.Next == default);
-            EditCount += isSame ? 0 : 1;
+            EditCount += !isSame && IsWatched(old) ? 1 : 0;
         }
 
         if (next is null)

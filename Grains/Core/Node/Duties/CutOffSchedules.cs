@@ -16,7 +16,11 @@ public sealed class CutOffSchedules
     private Pass _open;
     private Pass _last;
 
-    internal CutOffSchedules(JobStateMachine vnode, RouteTable routes) => (_vnode, _routes) = (vnode, routes);
+    internal CutOffSchedules(JobStateMachine vnode, RouteTable routes)
+    {
+        (_vnode, _routes) = (vnode, routes);
+        vnode.Schedules.IsWatched = row => IsRouteDeleted(routes, row);
+    }
 
     /// <summary>The number of those that are neither paused nor finished, as of the last pass.</summary>
     internal long Count => _last.ActiveCount;

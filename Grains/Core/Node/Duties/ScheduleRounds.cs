@@ -27,6 +27,10 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <see cref="ScheduleRow.LeadMs"/>.</summary>
     private const int PassingMs = 2 * StepMs;
     private readonly AlertHours _hours = new(routes);
+
+    /// <summary>The pass waits for its pages apart from the rounds, so that it delays no schedule that is awake.
+    /// </summary>
+    private readonly RowWait _passRows = new(FetchPriority.Due);
     private JobKey _retimedUpTo;
     private MonoMs _nextRetime;
     private MonoMs _retryAt;
@@ -47,6 +51,12 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
 
     public RowWait Rows { get; } = new(FetchPriority.Due);
 
+    /// <summary>The vnode's group, for <see cref="PassFetch"/>.</summary>
+    public GroupId Group { get; init; }
+
+    /// <summary>The page that the last call of <see cref="Plan"/> has missed. The caller must fetch it.</summary>
+    public RowFetch? PassFetch { get; private set; }
+
     /// <summary>Whether the last round was full, so that more schedules are probably awake.</summary>
     public bool HasHerd { get; private set; }
 
@@ -63,11 +73,12 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <summary>Whether a schedule now needs the leader earlier than the last round expected.</summary>
     public bool HasNews => OpenCount == 0 && ((vnode.NextWake is { } wake && !(_wakeSeen <= wake)) || CutOff.IsOld);
 
-    private bool NeedsRetime => vnode.Schedules.HasOtherEdition(planner.Edition)
-        || (DependsOnRoutes && _checkedRevision != routes.Revision) || CutOff.IsOld;
+    private bool NeedsRetime => !_passRows.IsWaiting && (vnode.Schedules.HasOtherEdition(planner.Edition)
+        || (DependsOnRoutes && _checkedRevision != routes.Revision) || MayHaveLostRoute || CutOff.IsOld);
 
-    private bool DependsOnRoutes =>
-        vnode.Schedules.HasSuspended || vnode.Schedules.FollowingHoursCount > 0 || vnode.Fences.HasSeenDeletion;
+    private bool DependsOnRoutes => vnode.Schedules.HasSuspended || vnode.Schedules.FollowingHoursCount > 0;
+
+    private bool MayHaveLostRoute => vnode.Fences.HasSeenDeletion && !(_checkedRevision >= routes.RemovalRevision);
 
     /// <summary>Returns whether the vnode needs no timer, because a round is open or nothing is left to plan. In that
     /// case, any wake time sets <see cref="HasNews"/> from now on.</summary>
@@ -99,6 +110,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     /// <returns>The commands, each with the size of the job that it may create. None if the probe misses.</returns>
     public List<(AdvanceSchedule Command, DatabaseUse Growth)> Plan(MonoMs now, UnixMs time, int rowsMax = RowsMax)
     {
+        PassFetch = null;
         var isAwake = vnode.NextWake <= time;
         var keys = isAwake ? vnode.Schedules.FindAwake(time, rowsMax, passingMax: RowsMax, IsMemoryShort) : [];
         if (!vnode.Probe.HasMissed)
@@ -107,15 +119,14 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
         }
 
         keys.ForEach(key => vnode.VNode.Probe.HasSchedule(key));
-        if (NeedsRetime && now >= _nextRetime && FindOutdated(time) is { } outdated)
-        {
-            _nextRetime = now + StepMs;
-            keys.AddRange(outdated);
-        }
-
         if (vnode.Probe.HasMissed)
         {
             return [];
+        }
+
+        if (NeedsRetime && now >= _nextRetime)
+        {
+            keys.AddRange(ContinuePass(now, time));
         }
 
         var (commands, bytes) = (new List<(AdvanceSchedule, DatabaseUse)>(keys.Count), 0);
@@ -172,6 +183,17 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private bool IsRoutePaused(ScheduleRow row) => routes.Revision < row.RouteRevision
         ? row.IsSuspended
         : routes.TryGet(row.Definition.Content.Route, out var route) && route.IsPaused;
+
+    /// <summary>The round has all of its rows by now, so the pass can take over the probe.</summary>
+    private List<JobKey> ContinuePass(MonoMs now, UnixMs time)
+    {
+        vnode.Probe.End();
+        _passRows.Begin(vnode.Probe);
+        var outdated = FindOutdated(time);
+        PassFetch = _passRows.End(vnode.Probe, Group);
+        _nextRetime = outdated is null ? now : now + StepMs;
+        return outdated ?? [];
+    }
 
     /// <summary>New time-zone data may make a time earlier, new hours may move a deadline, and a suspended schedule has
     /// no wake time. So the leader passes through all schedules, instead of waiting until they wake.</summary>

@@ -98,7 +98,7 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
         }
 
         _nextRoundAt = now;
-        return new LedSchedules(replica, new ScheduleRounds(jobs, _planner, Node.Routes));
+        return new LedSchedules(replica, new ScheduleRounds(jobs, _planner, Node.Routes) { Group = replica.Group });
     }
 
     protected override void OnChanged(LedSchedules led, MonoMs now)
@@ -155,7 +155,13 @@ internal sealed class Schedules(NodeContext node) : VNodeDuty<Schedules.LedSched
         var rowsMax = rounds.MustHerdWait ? 1 : share;
         rounds.IsMemoryShort = Node.Replicas.Checkpoints.IsShort || led.Replica.Store.IsBehind;
         rounds.AreRoutesUnproven = Node.Gate.LatestConfirmedRequest() == 0;
-        if (!TryPlan(led, () => rounds.Plan(now, time, rowsMax), output, out var planned) || planned.Count == 0)
+        var isPlanned = TryPlan(led, () => rounds.Plan(now, time, rowsMax), output, out var planned);
+        if (rounds.PassFetch is { } fetch)
+        {
+            output.Fetches.Add(fetch with { Resume = (at, _) => OnFetched(led, at) });
+        }
+
+        if (!isPlanned || planned.Count == 0)
         {
             return 0;
         }
