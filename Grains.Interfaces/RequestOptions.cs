@@ -47,7 +47,7 @@ public sealed record RequestOptions
 
     /// <summary>If true, <see cref="IJobsGrain.CreateAsync"/> is refused with <see cref="ErrorCodes.VersionMismatch"/>
     /// during an unfinished run of a related schedule of the collection. Its id is the collection's name, the key of
-    /// the job's lane, or the job's id without that key. Other calls ignore it.</summary>
+    /// the job's lane, or the job's id without that key. Other calls ignore it, and so do nodes of 0.5.0.</summary>
     [Id(8)]
     public bool IfSchedulesIdle { get; init; }
 }

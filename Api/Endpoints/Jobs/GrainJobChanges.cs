@@ -2,16 +2,20 @@ namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>Used outside a node, or if the host has registered its own <see cref="IJobCalls"/>. Passes creates, puts
 /// and cancels to that service, and all other changes to the grains.</summary>
-internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains) : IJobChanges
+internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains, TimeProvider time) : IJobChanges
 {
+    private readonly IdleScheduleGate _gate = new(grains, time);
+
     public static IJobChanges For(IServiceProvider services)
     {
         var calls = services.GetRequiredService<IJobCalls>();
-        return calls as IJobChanges ?? new GrainJobChanges(calls, services.GetRequiredService<IGrainFactory>());
+        return calls as IJobChanges ?? new GrainJobChanges(
+            calls, services.GetRequiredService<IGrainFactory>(), services.GetRequiredService<TimeProvider>());
     }
 
     public Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => change.Kind switch
     {
+        JobCallKind.Create when change.Options is { IfSchedulesIdle: true } => CreateIfIdleAsync(name, change),
         JobCallKind.Create => calls.CreateAsync(name, change.Job!, change.Options),
         JobCallKind.Put => calls.PutAsync(name, change.Job!, change.Options),
         JobCallKind.Debounce => Of(name).DebounceAsync(change.Job!, change.WaitMaxMs, change.Options),
@@ -23,6 +27,11 @@ internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains) : I
         JobCallKind.GiveUp => Of(name).GiveUpAsync(change.Id!, change.Options),
         _ => throw new ArgumentOutOfRangeException(nameof(change), change.Kind, "The kind of the call is unknown."),
     };
+
+    private async Task<JobReply> CreateIfIdleAsync(CollectionName name, JobCall change) =>
+        await _gate.CheckAsync() is { } refusal
+            ? new JobReply { Error = refusal, Id = change.Job!.Id ?? "" }
+            : await calls.CreateAsync(name, change.Job!, change.Options);
 
     private IJobsGrain Of(CollectionName name) => grains.Jobs(name.Database, name.Collection);
 }

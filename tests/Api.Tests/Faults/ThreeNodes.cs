@@ -19,6 +19,8 @@ internal sealed class ThreeNodes : IClusterGrain
     /// <summary>The node that leads the system group; null for none.</summary>
     public string? SystemLeader { get; set; } = "node1";
 
+    public int Level { get; set; } = FeatureLevel.Newest.Value;
+
     public List<(string Node, TimeSpan Duration)> Drains { get; } = [];
 
     public Task<ClusterView> DescribeAsync() => Task.FromResult(new ClusterView
@@ -26,6 +28,7 @@ internal sealed class ThreeNodes : IClusterGrain
         VNodeCount = _plan.VNodeCount,
         ReplicaTarget = _plan.ReplicaTarget,
         SystemLeader = SystemLeader,
+        FeatureLevel = Level,
         Nodes = [.. _plan.Nodes.Select(node => new Node
         {
             Id = node.Id,

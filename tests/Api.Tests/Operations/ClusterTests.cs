@@ -100,6 +100,21 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_condition_that_an_older_node_would_ignore_is_refused_until_the_level_has_risen()
+    {
+        const string Path = ApiHost.Collection + "?if_schedules_idle=true";
+        const string Job = """{"id":"a","route":"hook","delay_ms":60000,"meta":1}""";
+        _host.Cluster.Plan.Level = 6;
+
+        var refused = await _host.SendAsync("POST", Path, Job);
+        _host.Cluster.Plan.Level = 7;
+        _host.Clock.Advance(TimeSpan.FromSeconds(5));
+        var created = await _host.SendAsync("POST", Path, Job);
+
+        Assert.Equal((ErrorCodes.InvalidRequest, 201), ((string?)refused.Json["code"], created.Status));
+    }
+
+    [Fact]
     public async Task Probes_ask_the_cluster_no_more_than_twice_a_second()
     {
         for (var i = 0; i < 5; i++)
