@@ -21,16 +21,19 @@ public sealed class DoubtHealthTests
         Assert.Equal(text, string.Concat(problems.Select(static problem => problem.Message.Split(" after")[0])));
     }
 
-    [Fact]
-    public void Dead_jobs_are_listed_but_leave_the_cluster_green()
+    [Theory]
+    [InlineData(2, 0, "6 jobs are dead")]
+    [InlineData(0, 2, "6 schedules cannot run")]
+    public void A_tenants_problems_are_listed_but_leave_the_cluster_green(long deadCount, long cutOffCount, string text)
     {
         var cluster = new ReportedCluster(3);
-        var sent = cluster.Reports.All.Select(report => report with { Level = FeatureLevel.Newest, DeadJobCount = 2 });
+        var sent = cluster.Reports.All.Select(report =>
+            report with { Level = FeatureLevel.Newest, DeadJobCount = deadCount, CutOffScheduleCount = cutOffCount });
 
         var received = new ClusterReports([.. sent.Select(report => NodeReport.Decode(report.Encode())!)]);
 
         var health = ClusterHealth.Of(cluster.Plan, received);
-        Assert.StartsWith("6 jobs are dead", Assert.Single(health.Problems).Message, StringComparison.Ordinal);
+        Assert.StartsWith(text, Assert.Single(health.Problems).Message, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Green, health.Status);
     }
 }

@@ -18,16 +18,17 @@ internal static class UndecidedJobs
                     + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/in-doubt.md.");
         }
 
+        // One tenant's schedule or job must not stop a script that waits for a green cluster, as in a rolling upgrade.
         if (reports.All.Sum(static report => report.CutOffScheduleCount) is > 0 and var cutOffCount)
         {
             yield return new(
                 "schedules_cut_off",
                 $"{cutOffCount} {(cutOffCount == 1 ? "schedule" : "schedules")} cannot run, because of a deleted "
                     + "route. 'tm schedule list DATABASE' shows route_deleted for each. Create the route and save the "
-                    + "schedule again, or pause or delete it.");
+                    + "schedule again, or pause or delete it.",
+                HealthStatus.Green);
         }
 
-        // One tenant's failed job must not stop a script that waits for a green cluster, as in a rolling upgrade.
         if (reports.All.Sum(static report => report.DeadJobCount) is > 0 and var deadCount)
         {
             yield return new(
