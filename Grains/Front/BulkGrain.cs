@@ -88,7 +88,9 @@ internal sealed class BulkGrain(Searches searches, IVNodes vnodes, TimeProvider 
             if (!await jobs.TryCancelAsync(isDirect))
             {
                 var reply = WithWarning(await StoreAsync(search, spec, warnings), jobs.Warning);
-                return reply.Error is not null && jobs.HasBegun ? Refusal(ErrorCode.OutcomeUnknown) : reply;
+                return !jobs.HasBegun ? reply
+                    : reply.Error is null ? WithWarning(reply, TaggedJobs.NotCounted)
+                    : Refusal(ErrorCode.OutcomeUnknown);
             }
         }
         catch (QueryRefusedException) when (jobs.HasBegun)

@@ -11,6 +11,9 @@ namespace TimeMachine.Grains.Front;
 /// can cancel a few waiting jobs by their versions, which writes only to their own vnodes.</summary>
 internal sealed class TaggedJobs(VNodeSearch search, IVNodes vnodes, OperationSpec spec)
 {
+    public const string NotCounted = "The counts may be too low: some jobs may have been cancelled directly, "
+        + "before this operation was stored.";
+
     /// <summary>More jobs need a stored operation.</summary>
     private const int JobsMax = 64;
 
@@ -93,14 +96,14 @@ internal sealed class TaggedJobs(VNodeSearch search, IVNodes vnodes, OperationSp
         HasBegun = true;
         var answers = await vnodes.AskAllAsync(jobs.ConvertAll(static job => new JobRequest
         {
-            Kind = JobRequestKind.Cancel,
+            Kind = JobRequestKind.CancelUnfinished,
             Key = job.Key,
             IfMatch = job.Version,
             RequestId = RequestIds.Draw(),
         }));
         var endedCount = answers.Count(
             static one => one.IsOk || one.Code is ErrorCode.Finished or ErrorCode.JobNotFound);
-        var changedCount = answers.Count(static one => one is { IsOk: true, Cancel: not CancelResult.Erased });
+        var changedCount = answers.Count(static one => one.IsOk);
         ChangedCount += changedCount;
         SkippedCount += endedCount - changedCount;
         return endedCount == jobs.Count;

@@ -239,7 +239,11 @@ class ClientTests(unittest.TestCase):
     def test_a_cancel_by_tag_is_direct_until_a_try_may_have_taken_effect(self):
         client = self.connect(refuses(503, "E017"), (200, {"action": "cancel", "state": "done", "changed": 5}))
         self.assertEqual(client.cancel_all("customer", "7")["changed"], 5)
-        self.assertEqual([request["headers"]["Time-Machine-Direct"] for request in self.seen], ["true", None])
+        self.assertEqual([request["headers"]["Time-Machine-Direct"] for request in self.seen], ["true", "repeat"])
+
+    def test_a_cancel_by_tag_keeps_the_warning_of_its_start(self):
+        client = self.connect((201, {"id": "a", "state": "running", "warning": "low"}), (200, {"id": "a", "state": "done"}))
+        self.assertEqual(client.cancel_all("customer", "7").get("warning"), "low")
 
     def test_a_cancel_by_tag_fails_if_its_operation_is_stopped(self):
         client = self.connect((200, {"id": "a", "action": "cancel", "state": "stopped"}))

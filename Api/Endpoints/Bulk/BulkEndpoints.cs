@@ -8,7 +8,9 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
     public const string DirectHeader = "Time-Machine-Direct";
 
     public const string DirectDescription = "`true`: a `cancel` by `tags` may end up to 64 waiting jobs at once. Such "
-        + "an operation is `done`, has no `id`, and is not stored. Repeat a request without this header.";
+        + "an operation is `done`, has no `id`, and is not stored. Repeat a request with the value `repeat`.";
+
+    private const string NotCounted = "The counts may be too low: an earlier try may have cancelled jobs directly.";
 
     private const string All = "/operation/{db}";
 
@@ -53,11 +55,17 @@ internal sealed class BulkEndpoints(IGrainFactory grains)
         }
 
         call.IsAudited = !operation.IsDryRun;
-        var mayBeDirect = http.Request.Headers[DirectHeader] == "true";
+        var direct = http.Request.Headers[DirectHeader];
         var starter = StarterOf(http.Request, call.Caller.StarterName);
-        operation = operation with { StartedBy = starter, MayBeDirect = mayBeDirect };
+        operation = operation with { StartedBy = starter, MayBeDirect = direct == "true" };
         var reply = await grains.Bulk(db).StartAsync(operation, call.Options);
         call.AuditedId = reply.Operation?.Id;
+        if (direct == "repeat"
+            && reply.Operation is { Id: not null, Action: BulkKind.Cancel, Selector.Tags.Count: > 0 } stored)
+        {
+            reply = reply with { Operation = stored with { Warning = $"{NotCounted} {stored.Warning}".TrimEnd() } };
+        }
+
         return ResultOf(reply);
     }
 

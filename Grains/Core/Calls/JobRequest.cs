@@ -27,6 +27,8 @@ public enum JobRequestKind : byte
     GiveUp = 10,
 
     Debounce = 11,
+
+    CancelUnfinished = 12,
 }
 
 /// <summary>Changes a job. The result has no body.</summary>
@@ -48,6 +50,9 @@ public sealed record JobRequest : KeyedCall
 
     /// <inheritdoc cref="DebounceJob.WaitMaxMs"/>
     public long? WaitMaxMs { get; init; }
+
+    public override FeatureLevel LevelNeeded =>
+        FeatureLevel.Floor.With(FeatureLevel.TaggedQueries, Kind == JobRequestKind.CancelUnfinished);
 
     public override int PayloadBytes => Content.Meta.Length + Content.TraceState.Length;
 
@@ -79,6 +84,8 @@ public sealed record JobRequest : KeyedCall
             JobRequestKind.Upsert => ToWrite<UpsertJob>(head, salt, routeRevision),
             JobRequestKind.Edit => ToWrite<EditJob>(head, salt, routeRevision),
             JobRequestKind.Cancel => new CancelJob { Head = head, Key = Key, IfMatch = IfMatch },
+            JobRequestKind.CancelUnfinished =>
+                new CancelJob { Head = head, Key = Key, IfMatch = IfMatch, IfUnfinished = true },
             JobRequestKind.RunNow => ToReschedule<RunJobNow>(head, salt, routeRevision),
             JobRequestKind.Redrive => new RedriveJob { Head = head, Key = Key, IfMatch = IfMatch },
             JobRequestKind.Move => ToReschedule<MoveJob>(head, salt, routeRevision),

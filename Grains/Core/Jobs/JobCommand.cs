@@ -48,6 +48,7 @@ public enum JobCommandKind : byte
     RewindWaits = 40,
     FillLoss = 41,
     ForgetLeftovers = 42,
+    CancelUnfinished = 43,
 }
 
 /// <summary>A change of a vnode's state. Each kind has a file in <c>Commands</c> with its data, its encoding and its
@@ -96,6 +97,7 @@ public abstract record JobCommand
             JobCommandKind.Create => WriteJob.Read<CreateJob>(head, payload, ref reader),
             JobCommandKind.Upsert => WriteJob.Read<UpsertJob>(head, payload, ref reader),
             JobCommandKind.Cancel => CancelJob.Read(head, ref reader),
+            JobCommandKind.CancelUnfinished => CancelJob.Read(head, ref reader) with { IfUnfinished = true },
             JobCommandKind.RunNow => RescheduleJob.Read<RunJobNow>(head, ref reader),
             JobCommandKind.Redrive => RedriveJob.Read(head, ref reader),
             JobCommandKind.Claim => ClaimJob.Read(head, ref reader),

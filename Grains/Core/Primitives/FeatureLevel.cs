@@ -50,8 +50,8 @@ public readonly record struct FeatureLevel(ushort Value) : IComparable<FeatureLe
     /// </summary>
     public static readonly FeatureLevel SchedulePrefixes = new(7);
 
-    /// <summary>One query finds the few jobs and the schedules of a tag. Below this level each cancel is stored.
-    /// </summary>
+    /// <summary>One query finds the few jobs and the schedules of a tag, and a cancel can spare a finished job.
+    /// Below this level each cancel by tags is stored.</summary>
     public static readonly FeatureLevel TaggedQueries = new(7);
 
     /// <summary>The highest level that this version reads.</summary>

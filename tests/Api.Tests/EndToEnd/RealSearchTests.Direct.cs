@@ -35,6 +35,57 @@ public sealed partial class RealSearchTests
     }
 
     [Fact]
+    public async Task A_direct_cancel_keeps_a_job_that_dies_meanwhile()
+    {
+        await FillForAdaAsync("direct-dead", count: 0);
+        await cluster.OkAsync("PUT", "/route/direct-dead/gone", """{"type":"pull"}""");
+        await cluster.OkAsync(
+            "PUT", "/job/direct-dead/c/due", $$"""{"delay_ms":0,"route":"gone","meta":1,"tags":{{OfAda}}}""");
+
+        var (done, _) = await CancelDirectlyAsync("direct-dead", async () =>
+        {
+            await cluster.SendAsync("DELETE", "/route/direct-dead/gone?force=true");
+            using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            while (await cluster.FindAsync("direct-dead", "state=dead") != "due")
+            {
+                await Task.Delay(20, patience.Token);
+            }
+        });
+
+        Assert.Equal((1, 0, 1), CountsOf(done));
+        Assert.Equal("due", await cluster.FindAsync("direct-dead", "state=dead"));
+    }
+
+    [Fact]
+    public async Task A_direct_cancel_that_ends_as_a_stored_one_says_that_its_counts_are_incomplete()
+    {
+        await FillForAdaAsync("direct-grown", count: 2);
+
+        var (started, _) = await CancelDirectlyAsync("direct-grown", async () =>
+        {
+            await cluster.OkAsync("POST", "/job/direct-grown/c/1/move", """{"delay_ms":9000000}""");
+            await Task.WhenAll(
+                Enumerable.Range(2, 64).Select(i => cluster.PutAsync($"direct-grown/c/{i}", tags: OfAda)));
+        });
+
+        Assert.Equal(65, (int)started["expected"]!);
+        Assert.StartsWith("The counts may be too low", (string?)started["warning"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_repeat_of_a_direct_cancel_is_stored_and_says_that_its_counts_are_incomplete()
+    {
+        await FillForAdaAsync("direct-again", count: 2);
+        await CancelDirectlyAsync("direct-again");
+
+        var repeat = await cluster.SendAsync(
+            "POST", "/operation/direct-again", CancelAda, ("Time-Machine-Direct", "repeat"));
+
+        Assert.Single(await OperationsAsync("direct-again"));
+        Assert.StartsWith("The counts may be too low", (string?)repeat.Json["warning"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_direct_cancel_ends_the_holder_of_a_lane_last()
     {
         await cluster.CreateRoutesAsync("direct-lane");

@@ -181,7 +181,8 @@ public sealed class SearchTests
 
         await client.CancelAllAsync("customer", "7");
 
-        Assert.Equal([true, false], nodes.Seen.Select(request => request.Headers.ContainsKey("Time-Machine-Direct")));
+        Assert.Equal(
+            ["true", "repeat"], nodes.Seen.Select(request => request.Headers.GetValueOrDefault("Time-Machine-Direct")));
     }
 
     [Fact]

@@ -25,7 +25,8 @@ public sealed class CodecTests
             .Append(ReplayTests.Sample).Append(new EditJob()).Append(LeaseCodecTests.Noted)
             .Concat(Flow.FlowCodecTests.Samples).Concat(Flow.LaneCodecTests.Samples[..2])
             .Append(new RunSchedule { IfIdle = true }).Append(Clocks.WaitCodecTests.Sample)
-            .Append(Losses.LossCodecTests.Sample).Append(ForgetLeftoversTests.Sample);
+            .Append(Losses.LossCodecTests.Sample).Append(ForgetLeftoversTests.Sample)
+            .Append(new CancelJob { Key = AVnode.Key("a"), IfMatch = new(7), IfUnfinished = true });
         Assert.Equal(Enum.GetValues<JobCommandKind>(), all.Select(static command => command.Kind));
         Assert.Equal(CodecGolden.Batch, Convert.ToHexString(batch.Payload));
     }

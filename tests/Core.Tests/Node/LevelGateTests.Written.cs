@@ -30,7 +30,7 @@ public sealed partial class LevelGateTests
           ResumeSchedule RunSchedule BackfillSchedule RestoreSchedule AdvanceSchedule
           BuildIndex PutOperation AdvanceOperation BackfillRun Restart ExtendClaim SettleLease
           Replay Edit ExtendNotedClaim AdvanceLane GiveUp Debounce FixLane RewindLanes RunIdleSchedule
-          RewindWaits FillLoss ForgetLeftovers
+          RewindWaits FillLoss ForgetLeftovers CancelUnfinished=7
         JobCommand: Time RequestId Terms HasDelay
         KeyedCommand: Key
         ClientCommand: IfMatch
@@ -62,6 +62,7 @@ public sealed partial class LevelGateTests
         AdvanceFinishedFloor: Floor DeadFloor
         FenceRoute: Route RouteRevision IsForced RouteFloor
         RestoreJobs: Salt RouteRevision Block
+        CancelJob: IfUnfinished=7
         ForgetLeftovers: Operations RouteFloor
         FillLoss: Source Part Rows Limits NumbersFrom RouteRevision
         FillPart: Jobs Schedule Lane End
@@ -107,7 +108,7 @@ public sealed partial class LevelGateTests
         TraceContext: TraceId ParentId Flags
         DatabaseTerms: FinishedExtraMs DeadExtraMs Refusal
         KeyedCall: Key RequestId
-        JobRequestKind: Create Upsert Cancel RunNow Redrive Move Replay Edit GiveUp Debounce
+        JobRequestKind: Create Upsert Cancel RunNow Redrive Move Replay Edit GiveUp Debounce CancelUnfinished=7
         JobRequest: Kind TriggerTime DelayMs Content IfMatch WaitMaxMs
         CreateJobBlock: Jobs=7
         BlockAnswers: Answers

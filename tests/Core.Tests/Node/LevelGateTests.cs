@@ -11,11 +11,17 @@ public sealed partial class LevelGateTests
 {
     private const string Advice = " See docs/formats/README.md before you change LevelGateTests.Written.cs.";
 
+    private static readonly JobRequest CancelUnfinished =
+        new() { Kind = JobRequestKind.CancelUnfinished, Key = default };
+
     /// <summary>What the product says about each part above the floor.</summary>
     private static readonly Dictionary<string, FeatureLevel> Gates = new()
     {
+        ["CancelJob.IfUnfinished"] = CancelUnfinished.LevelNeeded,
         ["CreateJobBlock.Jobs"] = new CreateJobBlock { Key = default, Jobs = [] }.LevelNeeded,
         ["CreateKey.AllowsMany"] = new CreateKey { ApiKey = null!, AllowsMany = true }.LevelNeeded,
+        ["JobCommandKind.CancelUnfinished"] = CancelUnfinished.LevelNeeded,
+        ["JobRequestKind.CancelUnfinished"] = CancelUnfinished.LevelNeeded,
         ["ListSchedules.IdPrefix"] = new ListSchedules { Range = new("d", "c"), IdPrefix = "a" }.LevelNeeded,
         ["NodeMessageKind.LongOperations"] = LongOperations.LevelNeeded,
         ["QueryKind.Tagged"] = new SearchVNode(new(QueryKind.Tagged, new() { Database = "d" })).LevelNeeded,

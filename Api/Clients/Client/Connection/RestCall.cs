@@ -134,7 +134,7 @@ internal sealed class RestCall(RestConnection connection, RestRequest request)
     {
         if (error.MayHaveTakenEffect && request.IsChange)
         {
-            request = request with { MayBeDirect = false };
+            request = request with { IsUncertainRepeat = true };
             _uncertain ??= error;
             _safeUntil ??= request.IsRepeatable ? sentAt + KeyLifetime : TimeSpan.Zero;
         }

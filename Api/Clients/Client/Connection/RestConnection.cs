@@ -228,7 +228,7 @@ internal sealed class RestConnection : IDisposable
         Add("traceparent", trace.Parent);
         Add("tracestate", trace.State);
         Add(Leaders.Header, request.OnLeads is null ? null : "?");
-        Add("Time-Machine-Direct", request.MayBeDirect ? "true" : null);
+        Add("Time-Machine-Direct", !request.MayBeDirect ? null : request.IsUncertainRepeat ? "repeat" : "true");
         Add("Time-Machine-Path", RestPath.FragilePartOf(request.Path));
         Add("Time-Machine-Receipts", request.UsesReceipts ? "true" : null);
         Add("Time-Machine-User", request.User is { } user ? Uri.EscapeDataString(user) : null);

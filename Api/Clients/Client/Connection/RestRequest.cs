@@ -22,6 +22,9 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     /// taken effect, the operation is stored, so that its idempotency key makes that try harmless.</summary>
     public bool MayBeDirect { get; init; }
 
+    /// <summary>Whether an earlier try may have taken effect.</summary>
+    internal bool IsUncertainRepeat { get; init; }
+
     /// <summary>Finds an error inside a successful response, such as a refused job of a batch. Its second
     /// argument is whether an earlier try may have taken effect.</summary>
     internal Func<RestResponse, bool, RequestError?>? FindError { get; init; }

@@ -11,7 +11,8 @@ public sealed partial class TimeMachineClient
     /// done. A running attempt may still reach its recipient. Schedules continue to create jobs: if one has the
     /// tag, the result has a <see cref="BulkProgress.Warning"/>.</summary>
     /// <returns>The operation. <see cref="BulkProgress.Skipped"/> counts the jobs that finished first. A few
-    /// waiting jobs are cancelled directly: the operation is then not stored, and has no id.</returns>
+    /// waiting jobs are cancelled directly: the operation is then not stored, and has no id. If the counts may
+    /// lack such jobs, as after a lost response, the result has a warning.</returns>
     /// <exception cref="TimeMachineException">A request failed, or the operation ended before it was done.</exception>
     public Task<BulkProgress> CancelAllAsync(
         string tag,

@@ -219,12 +219,15 @@ class TimeMachine:
             return cast("Operation", started)
         id = started["id"]
         try:
-            return self.operations().wait(str(id), timeout)
+            ended = self.operations().wait(str(id), timeout)
         except TimeMachineError as error:
             if "operation" not in error.details:
                 error.args = (f"The operation {id} has started, but its progress cannot be read. {error}",)
                 error.may_have_taken_effect = True
             raise
+        if warning := started.get("warning"):
+            ended["warning"] = warning
+        return ended
 
     def search(self, filter: JobSearch | None = None) -> Iterator[Job]:
         """Finds jobs. Unfinished jobs come first, ordered by due time. Finished jobs follow, newest first."""

@@ -97,7 +97,8 @@ class Retries:
             except TimeMachineError as error:
                 if request.method != "GET" and error.may_have_taken_effect:
                     # The repeat of a direct cancel is stored, so that its key makes this try harmless.
-                    request.headers.pop("Time-Machine-Direct", None)
+                    if request.headers.get("Time-Machine-Direct"):
+                        request.headers["Time-Machine-Direct"] = "repeat"
                     safe_until = min(safe_until, sent_at + (KEY_LIFETIME if request.is_repeatable else 0))
                     lost = None if "Idempotency-Key" in request.headers else error
                 error.may_have_taken_effect = safe_until < math.inf and error.code not in CONCLUSIVE_CODES

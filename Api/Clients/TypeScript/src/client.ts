@@ -181,14 +181,15 @@ export class TimeMachine {
     const params = { path: { db: this.#db }, header: { 'Time-Machine-Direct': 'true' } };
     const started = await dataOf(this.api.POST('/operation/{db}', { params, body: operationOf({ action: 'cancel', filter }) }));
     if (started.state === 'done') return started as Schemas['Operation'];
-    const { id } = started;
-    return this.operations().wait(id!, signal).catch((error: unknown) => {
+    const { id, warning } = started;
+    const ended = await this.operations().wait(id!, signal).catch((error: unknown) => {
       if (error instanceof TimeMachineError && !error.details.operation) {
         error.message = `The operation ${id} has started, but its progress cannot be read. ${error.message}`;
         error.mayHaveTakenEffect = true;
       }
       throw error;
     });
+    return warning ? { ...ended, warning } : ended;
   }
 
   /** Finds jobs. Unfinished jobs come first, ordered by due time. Finished jobs follow, newest first. */

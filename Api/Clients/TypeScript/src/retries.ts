@@ -135,7 +135,9 @@ export class Retries {
 
       if (isChange && error.mayHaveTakenEffect) {
         // The repeat of a direct cancel is stored, so that its key makes this try harmless.
-        if (init.headers instanceof Headers) init.headers.delete('time-machine-direct');
+        if (init.headers instanceof Headers && init.headers.has('time-machine-direct')) {
+          init.headers.set('time-machine-direct', 'repeat');
+        }
         safeUntil = Math.min(safeUntil, rules.isRepeatable ? sentAt + keyLifetimeMs : 0);
         if (!new Headers(init.headers).has('idempotency-key')) lost ??= error;
       }

@@ -7672,7 +7672,7 @@ export interface operations {
             header?: {
                 /** @description Send the same key with each repeat of a request: the change is then made at most once. A key is remembered for at least a minute. */
                 "Idempotency-Key"?: string;
-                /** @description `true`: a `cancel` by `tags` may end up to 64 waiting jobs at once. Such an operation is `done`, has no `id`, and is not stored. Repeat a request without this header. */
+                /** @description `true`: a `cancel` by `tags` may end up to 64 waiting jobs at once. Such an operation is `done`, has no `id`, and is not stored. Repeat a request with the value `repeat`. */
                 "Time-Machine-Direct"?: string;
             };
             path: {

@@ -189,9 +189,14 @@ test('a bulk operation refuses a condition without a value', async (t) => {
 test('a cancel by tag is direct until a try may have taken effect, and needs no read once it is done', async (t) => {
   const direct = [];
   const script = [fails('ECONNREFUSED'), refuses(503, 'E017'), responds(200, { action: 'cancel', state: 'done', changed: 5 })];
-  const [client, seen] = connect(t, script.map((step) => () => (direct.push(seen.at(-1).headers.has('time-machine-direct')), step())));
+  const [client, seen] = connect(t, script.map((step) => () => (direct.push(seen.at(-1).headers.get('time-machine-direct')), step())));
   assert.equal((await client.cancelAll('customer', '7')).changed, 5);
-  assert.deepEqual(direct, [true, true, false]);
+  assert.deepEqual(direct, ['true', 'true', 'repeat']);
+});
+
+test('a cancel by tag keeps the warning of its start', async (t) => {
+  const [client] = connect(t, [responds(201, { id: 'a', state: 'running', warning: 'low' }), responds(200, { id: 'a', state: 'done' })]);
+  assert.equal((await client.cancelAll('customer', '7')).warning, 'low');
 });
 
 test('a cancel by tag fails if its operation is stopped', async (t) => {

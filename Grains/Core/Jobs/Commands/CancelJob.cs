@@ -5,7 +5,10 @@ namespace TimeMachine.Core.Jobs.Commands;
 /// <summary>Cancels a job. The answer has a <see cref="CancelResult"/>.</summary>
 public sealed record CancelJob : ClientCommand
 {
-    public override JobCommandKind Kind => JobCommandKind.Cancel;
+    public override JobCommandKind Kind => IfUnfinished ? JobCommandKind.CancelUnfinished : JobCommandKind.Cancel;
+
+    /// <summary>Whether a finished job is refused. Otherwise the meta that it has kept is erased.</summary>
+    public bool IfUnfinished { get; init; }
 
     /// <summary>Whether a bulk operation covers the job, but not its successor. It is not encoded.</summary>
     internal bool SparesSuccessor { get; init; }
@@ -28,7 +31,7 @@ public sealed record CancelJob : ClientCommand
             return answer;
         }
 
-        if (!row.IsUnfinished && !row.KeepsBody)
+        if (!row.IsUnfinished && (IfUnfinished || !row.KeepsBody))
         {
             return vnode.Refused(ErrorCode.Finished, Key, row);
         }

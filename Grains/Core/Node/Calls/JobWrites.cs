@@ -30,7 +30,8 @@ internal sealed class JobWrites(NodeContext node, KeyReads reads, RouteWaits rou
             return;
         }
 
-        var wakes = !isNewWork && request.Kind is not (JobRequestKind.Cancel or JobRequestKind.GiveUp);
+        var wakes = !isNewWork
+            && request.Kind is not (JobRequestKind.Cancel or JobRequestKind.CancelUnfinished or JobRequestKind.GiveUp);
         if (wakes && !MayWake(token, group, request, now, output))
         {
             return;
