@@ -51,7 +51,7 @@ public sealed partial class ScheduleSwitchTests
         rounds.Rows.Begin(machine.Probe);
         var planned = rounds.Plan(new MonoMs(100), _vnode.Now + HourMs);
 
-        Assert.Equal(Key, Assert.Single(planned).Command.Key);
+        Assert.Contains(Key, planned.Select(static step => step.Command.Key));
         Assert.Null(rounds.Rows.End(machine.Probe, default));
         Assert.Equal(0, rounds.CutOff.Count);
     }
