@@ -24,7 +24,8 @@ internal sealed class EventWriter(HttpResponse response, TimeProvider clock)
     {
         foreach (var change in page.Events)
         {
-            var data = JsonSerializer.Serialize(new JobEventResponse(change), ApiJson.Strict.GetTypeInfo<JobEventResponse>());
+            var data = JsonSerializer.Serialize(
+                new JobEventResponse(change), ApiJson.Strict.GetTypeInfo<JobEventResponse>());
             Write($"event: {(change.IsDeleted ? "deleted" : "job")}\ndata: {data}\nid: {change.Cursor}\n\n");
             await (_unflushedBytes >= FlushBytes ? FlushAsync(token) : Task.CompletedTask);
         }

@@ -11,6 +11,8 @@ public sealed class BacklogTests
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PullInterval = TimeSpan.FromMilliseconds(77);
 
+    private int _jobCount;
+
     [Theory]
     [InlineData(null, null, false)]
     [InlineData("customer", null, true)]
@@ -144,12 +146,12 @@ public sealed class BacklogTests
         Assert.True(scanCount >= 3);
     }
 
-    private static async Task CreateAsync(TimeMachineTestServer server, string route, int count)
+    private async Task CreateAsync(TimeMachineTestServer server, string route, int count)
     {
         for (var index = 0; index < count; index++)
         {
             await server.Client.Jobs(route).CreateAsync(
-                new() { Id = $"{route}-{Guid.NewGuid()}", Route = route, Meta = "{}", Delay = TimeSpan.Zero });
+                new() { Id = $"{route}-{++_jobCount}", Route = route, Meta = "{}", Delay = TimeSpan.Zero });
         }
     }
 
