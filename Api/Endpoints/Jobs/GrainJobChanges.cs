@@ -2,15 +2,19 @@ namespace TimeMachine.Api.Endpoints.Jobs;
 
 /// <summary>Used outside a node, or if the host has registered its own <see cref="IJobCalls"/>. Passes creates, puts
 /// and cancels to that service, and all other changes to the grains.</summary>
-internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains, TimeProvider time) : IJobChanges
+internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains, IdleScheduleGate gate) : IJobChanges
 {
-    private readonly IdleScheduleGate _gate = new(grains, time);
-
     public static IJobChanges For(IServiceProvider services)
     {
         var calls = services.GetRequiredService<IJobCalls>();
-        return calls as IJobChanges ?? new GrainJobChanges(
-            calls, services.GetRequiredService<IGrainFactory>(), services.GetRequiredService<TimeProvider>());
+        if (calls is IJobChanges ofNode)
+        {
+            return ofNode;
+        }
+
+        var grains = services.GetRequiredService<IGrainFactory>();
+        var gate = services.GetService<IdleScheduleGate>() ?? new(grains, services.GetRequiredService<TimeProvider>());
+        return new GrainJobChanges(calls, grains, gate);
     }
 
     public Task<JobReply> ChangeAsync(CollectionName name, JobCall change) => change.Kind switch
@@ -29,7 +33,7 @@ internal sealed class GrainJobChanges(IJobCalls calls, IGrainFactory grains, Tim
     };
 
     private async Task<JobReply> CreateIfIdleAsync(CollectionName name, JobCall change) =>
-        await _gate.CheckAsync() is { } refusal
+        await gate.CheckAsync() is { } refusal
             ? new JobReply { Error = refusal, Id = change.Job!.Id ?? "" }
             : await calls.CreateAsync(name, change.Job!, change.Options);
 

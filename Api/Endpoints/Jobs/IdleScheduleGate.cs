@@ -16,6 +16,9 @@ internal sealed class IdleScheduleGate(IGrainFactory grains, TimeProvider time)
     /// <summary>The level never falls.</summary>
     private volatile bool _isOpen;
 
+    /// <summary>Returns the gate of a host whose grains all run in its own process.</summary>
+    public static IdleScheduleGate Open(IGrainFactory grains) => new(grains, TimeProvider.System) { _isOpen = true };
+
     /// <returns>Null if all nodes know the condition.</returns>
     public async Task<ErrorReply?> CheckAsync()
     {

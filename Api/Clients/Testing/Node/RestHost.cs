@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using TimeMachine.Api;
+using TimeMachine.Api.Endpoints.Jobs;
 
 namespace TimeMachine.Testing.Node;
 
@@ -19,6 +20,7 @@ internal static class RestHost
         builder.WebHost.UseKestrelCore().ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddSingleton(grains).AddSingleton<TimeProvider>(new WallClockOnly(time))
             .AddSingleton<IReadiness, Stubs>().AddSingleton<IKeySource, Stubs>().AddSingleton<IHostLifetime, Stubs>()
+            .AddSingleton(static services => IdleScheduleGate.Open(services.GetRequiredService<IGrainFactory>()))
             .AddTimeMachineApi(new ApiOptions { AllowAnonymous = true, ServesSwagger = false });
         var app = builder.Build();
         app.Use(RefuseUnsupportedAsync);
