@@ -54,7 +54,7 @@ public sealed partial class ManualTests
     {
         var stopping = TestContext.Current.CancellationToken;
         var manual = await ReadAsync("jobs.md", "fields.md", "troubleshooting.md");
-        var golden = Path.Combine(Repository.Root, "tests", "Api.Tests", "Documents", "openapi.golden.json");
+        var golden = Path.Combine(Repository.Root, "Api", "Documents", "openapi.golden.json");
         var schemas = JsonNode.Parse(await File.ReadAllTextAsync(golden, stopping))!["components"]!["schemas"]!;
         string[] described = ["JobSpec", "Job", "Attempt", "RouteSpec"];
         var fields = described.SelectMany(

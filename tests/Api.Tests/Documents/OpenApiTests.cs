@@ -36,7 +36,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     {
         var answer = await _host.SendAsync("GET", DocumentPath);
 
-        var golden = Path.Combine(Repository.Root, "tests", "Api.Tests", "Documents", GoldenName);
+        var golden = Path.Combine(Repository.Root, "Api", "Documents", GoldenName);
         var actual = Path.Combine(AppContext.BaseDirectory, GoldenName);
         await File.WriteAllBytesAsync(actual, answer.Body, TestContext.Current.CancellationToken);
         var expected = await File.ReadAllTextAsync(golden, TestContext.Current.CancellationToken);

@@ -12,7 +12,7 @@ internal sealed class WritableFields
     private const string OfNodes = "cluster";
 
     private static readonly JsonNode Document = JsonNode.Parse(
-        File.ReadAllText(Path.Combine(Repository.Root, "tests", "Api.Tests", "Documents", "openapi.golden.json")))!;
+        File.ReadAllText(Path.Combine(Repository.Root, "Api", "Documents", "openapi.golden.json")))!;
 
     /// <summary>Operations that store no text of the request, and that need a real cluster.</summary>
     private static readonly string[] WithoutText = ["recordBackup"];

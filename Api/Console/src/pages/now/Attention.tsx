@@ -89,9 +89,7 @@ export function Attention({ db, activity, states }: Props) {
   const blocked = (lanes.value ?? []).map(({ lane, front }) => laneConcern(lane, front, trouble));
 
   // The database's own entries say more than the cluster's totals.
-  const hasCutOff = schedules.value?.items.some(({ waiting_for }) => waiting_for === "route_deleted");
-  const problems = health.value?.problems
-    .filter(({ code }) => code !== "jobs_in_doubt" && !(code === "schedules_cut_off" && hasCutOff)) ?? [];
+  const problems = health.value?.problems.filter(({ code }) => code !== "jobs_in_doubt") ?? [];
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns({ ...health.value, problems }, cluster.value) : []),
     ...groupByCause([
