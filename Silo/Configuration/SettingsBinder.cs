@@ -88,7 +88,7 @@ internal sealed class SettingsBinder(List<string> problems)
     {
         if (!string.IsNullOrEmpty(child.Value))
         {
-            problems.Add($"{child.Path} is a list, not a value.");
+            problems.Add($"{child.Path} is a list, not a value. Number its items, as in {child.Path}:0.");
         }
 
         foreach (var item in child.GetChildren())

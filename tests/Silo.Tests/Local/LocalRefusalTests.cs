@@ -21,6 +21,7 @@ public sealed class LocalRefusalTests : IDisposable
     [Theory]
     [InlineData("ApiKey=a-key-of-a-cluster", "an ApiKey, but no Urls")]
     [InlineData("LocalNode:Listen:Address=0.0.0.0", "LocalNode:Listen:Address cannot be set")]
+    [InlineData("LocalNode:BackupDirectory=backups", "LocalNode:BackupDirectory is not known")]
     [InlineData("LocalNode:api:allowanonymous=true", "cannot be set")]
     [InlineData("LocalNode:Node:DataDirectory=elsewhere", "cannot be set")]
     [InlineData("LocalNode:backup:directory=jobs/backups", "must not be inside the node's directory")]

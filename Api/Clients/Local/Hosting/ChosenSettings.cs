@@ -13,7 +13,8 @@ internal static class ChosenSettings
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="choice">The node's directory.</param>
     /// <param name="isTemporary">Whether the node is a test's, which must not add to the developer's backups.</param>
-    /// <exception cref="InvalidOperationException">A setting is fixed, or puts the backups beside the jobs.</exception>
+    /// <exception cref="InvalidOperationException">A setting is fixed or in no section, or puts the backups beside the
+    /// jobs.</exception>
     public static Dictionary<string, string> Read(
         IConfiguration? configuration, DirectoryChoice choice, bool isTemporary)
     {
@@ -27,6 +28,13 @@ internal static class ChosenSettings
             throw new InvalidOperationException(
                 $"{Section}:{name} cannot be set. A local node listens only on loopback, requires its own key, and "
                 + "keeps all data in its directory. For anything else, install a cluster.");
+        }
+
+        if (settings.FirstOrDefault(static one => one.Value.Length > 0 && !one.Key.Contains(':')).Key is { } unknown)
+        {
+            throw new InvalidOperationException(
+                $"{Section}:{unknown} is not known. Apart from {DirectoryChoice.Setting}, each setting of the node is "
+                + $"in a section, as in {Section}:{BackupDirectory}.");
         }
 
         if (settings.TryGetValue(BackupDirectory, out var backups) && !string.IsNullOrWhiteSpace(backups))
