@@ -19,8 +19,8 @@ public sealed class ReturningLeaderTests
         rig.Create("next", 2_500);
 
         // Node 1 loses the leadership before it commits its outcome, so it forwards the outcome to node 0.
-        rig.Elect(1);
         rig.Cancel("open");
+        LetNode1ProposeUnknown(rig);
         rig.Elect(0);
         rig.RunTo(12_000);
 
@@ -121,7 +121,8 @@ public sealed class ReturningLeaderTests
     }
 
     /// <summary>Node 0 does not notice the election, so it does not report its open request. Node 1 waits for that
-    /// report in vain, and proposes the outcome "unknown". The method returns before that is committed.</summary>
+    /// report in vain, and proposes the outcome "unknown", or "abandon" for a cancelled job. The method returns before
+    /// that is committed.</summary>
     private static void LetNode1ProposeUnknown(TriggerRig rig)
     {
         const int CommitMs = 50;

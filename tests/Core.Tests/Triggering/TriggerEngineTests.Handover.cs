@@ -24,6 +24,28 @@ public sealed partial class TriggerEngineTests
         Assert.Equal((JobState.Delivered, 1), (rig.View("a").State, rig.View("a").AttemptCount));
     }
 
+    [Theory]
+    [InlineData(DeliveryMode.AtLeastOnce, 2_000)]
+    [InlineData(DeliveryMode.AtLeastOnce, 3_000)]
+    [InlineData(DeliveryMode.AtMostOnce, 3_000)]
+    public void A_job_that_is_cancelled_after_a_change_of_leaders_ends_only_with_its_request(
+        DeliveryMode mode, long cancelAt)
+    {
+        var rig = ARig();
+        rig.Recipient = _ => (4_000, AttemptResult.Done(200, 4_000));
+        rig.Create("a", 1_000, change: job => job.With(mode: mode));
+        rig.At(2_000, () => rig.Elect(1));
+        rig.At(cancelAt, () => rig.Cancel("a"));
+
+        rig.RunTo(4_900);
+        Assert.Equal(JobState.Claimed, rig.View("a").State);
+
+        rig.RunTo(5_100);
+        Assert.Equal(JobState.Delivered, rig.View("a").State);
+        Assert.Single(rig.Arrivals);
+        AssertAllSlotsFree(rig);
+    }
+
     [Fact]
     public void A_change_of_leaders_beside_a_silent_recipient_delays_no_other_route()
     {

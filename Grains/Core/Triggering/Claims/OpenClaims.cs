@@ -154,8 +154,9 @@ internal sealed class OpenClaims
         {
             _outcomes.Release(claim);
         }
-        else if (claim.Stage == ClaimStage.Inherited)
+        else if (claim is { Stage: ClaimStage.Inherited, AwaitsRepeat: true })
         {
+            // Until then, the request may still be open on the old leader, so the wait for its report goes on.
             Inherited.Decide(claim);
         }
     }
