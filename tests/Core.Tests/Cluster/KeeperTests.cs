@@ -334,8 +334,11 @@ public sealed class KeeperTests
         Assert.Equal(report.Replicas[1], decoded.Replicas[1] with { Members = report.Replicas[1].Members });
         Assert.Equal(bytes, decoded.Encode());
         Assert.Equal([VNode], decoded.Kept);
-        Assert.All(
-            Enumerable.Range(0, bytes.Length - 1), count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
+
+        // The reports of version 0.5.0 end before the last two counts.
+        var oldLength = bytes.Length - 2;
+        Assert.Equal(bytes, NodeReport.Decode(bytes.AsSpan(0, oldLength))!.Encode());
+        Assert.All(Enumerable.Range(0, oldLength), count => Assert.Null(NodeReport.Decode(bytes.AsSpan(0, count))));
     }
 
     private static ReplicaId IdOf(GroupId group, int node) => new(((ulong)node << 32) + (ulong)group.Value + 1);
