@@ -8,7 +8,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <summary>The leases of a slower pull may have lapsed, so they are extended before their jobs begin.</summary>
     private static readonly TimeSpan PromptPullMax = Puller.Wait + TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan BlockedPause = TimeSpan.FromMilliseconds(250);
 
     private static readonly JobOutcome OtherSuspect =
         JobOutcome.Decline.Because("This process already runs another job whose last workers have died.");
@@ -22,6 +22,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private readonly SemaphoreSlim _room = new(2 * worker.Options.Slots);
 
     private readonly Settler _settler = new(worker);
+    private readonly OpenReports _reports = new(worker);
     private readonly LeaseKeeper _keeper = new(worker);
     private readonly Puller _puller = new(worker, stop.Begun, stop.PullOverdue);
     private readonly Receipts _receipts = new(worker);
@@ -70,6 +71,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     {
         await _busy.FollowAsync(_free.WaitAsync(stop.Begun), _busy.DescribeOwnSlots).ConfigureAwait(false);
         await _busy.FollowAsync(_room.WaitAsync(stop.Begun), _busy.DescribeOwnSlots).ConfigureAwait(false);
+        await _busy.FollowAsync(WaitForSlowReportsAsync(), _busy.DescribeOwnSlots).ConfigureAwait(false);
         if (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
             await WaitForAbandonedAsync().ConfigureAwait(false);
@@ -94,6 +96,16 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         return true;
     }
 
+    /// <summary>The caller has taken one free slot.</summary>
+    private async Task WaitForSlowReportsAsync()
+    {
+        while (!stop.HasBegun && _reports.ListSlow() is var slow && slow.Count > _free.CurrentCount)
+        {
+            await ((Task)Task.WhenAny(slow)).WaitAsync(BlockedPause, worker.Time, stop.Begun)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private async Task WaitForAbandonedAsync()
     {
         var text = $"The worker pulls no more jobs, because {WorkerHealth.AbandonedMax} abandoned handlers still run.";
@@ -110,7 +122,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     {
         while (worker.Health.IsFullOfAbandoned && !stop.HasBegun)
         {
-            await Task.Delay(AbandonedPause, worker.Time, stop.Begun)
+            await Task.Delay(BlockedPause, worker.Time, stop.Begun)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -118,7 +130,8 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     /// <returns>The number of jobs that may begin; 0 if the worker stops.</returns>
     private async Task<int> ReserveAsync(int jobsMax)
     {
-        var count = Math.Min(jobsMax, Math.Min(_free.CurrentCount, _room.CurrentCount));
+        var freeCount = Math.Max(0, _free.CurrentCount - _reports.ListSlow().Count);
+        var count = Math.Min(jobsMax, Math.Min(freeCount, _room.CurrentCount));
         if (count == 0 || worker.Share.Slots is not { } shared)
         {
             return count;
@@ -214,7 +227,7 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         {
             if (await RunInSlotAsync(job).ConfigureAwait(false) is { } settlement)
             {
-                await _settler.SettleAsync(job, settlement).ConfigureAwait(false);
+                await _reports.FollowAsync(_settler.SettleAsync(job, settlement)).ConfigureAwait(false);
             }
         }
         finally

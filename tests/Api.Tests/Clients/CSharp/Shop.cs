@@ -23,8 +23,8 @@ public static class Shop
         };
         var soon = new JobSpec { Route = "hook", Delay_ms = 60_000, Meta = "any JSON" };
 
-        var created = await client.CreateJobAsync("csharp", "orders", null, later);
-        var other = await client.CreateJobAsync("csharp", "orders", "a key", soon);
+        var created = await client.CreateJobAsync("csharp", "orders", null, null, later);
+        var other = await client.CreateJobAsync("csharp", "orders", null, "a key", soon);
         var job = await client.GetJobAsync("csharp", "orders", created.Id);
         var deleted = await client.DeleteJobAsync("csharp", "orders", job.Id, null, null, null);
         try

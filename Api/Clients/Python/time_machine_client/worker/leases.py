@@ -12,6 +12,7 @@ from .logs import Trouble, WorkerLog
 from .process import workers
 
 TICK = 0.1
+SLOW_REPORT = 0.5
 RENEW_EVERY_MAX = 5
 """A cancel reaches the handler within so many seconds."""
 STALL_MIN = 0.6
@@ -31,7 +32,7 @@ class LeaseKeeper:
         self._process = process
         self._trouble = Trouble(log.warn, "Leases are extended again.")
         self._held: set[HeldJob] = set()
-        self._reported: set[HeldJob] = set()
+        self._reported_at: dict[HeldJob, float] = {}
         self._changed = threading.Condition()
         self._tick_at = time.monotonic()
 
@@ -56,14 +57,19 @@ class LeaseKeeper:
         return jobs
 
     def free_count(self, slots: int) -> int:
-        """A job frees its slot when it is reported. A worker with more open reports than slots takes fewer jobs."""
+        """A job frees its slot when it is reported, unless the worker has more open reports than slots.
+
+        A slow report takes the slot again: its lease may lapse, and the worker would pull the job that it has finished.
+        """
+        slow_before = time.monotonic() - SLOW_REPORT
         with self._changed:
-            return slots - len(self._held) + min(len(self._reported), slots)
+            fresh_count = sum(at >= slow_before for at in self._reported_at.values())
+            return slots - len(self._held) + min(fresh_count, slots)
 
     def note_reported(self, held: HeldJob) -> None:
         with self._changed:
             if held in self._held:
-                self._reported.add(held)
+                self._reported_at[held] = time.monotonic()
                 self._changed.notify_all()
 
     def drop(self, jobs: list[HeldJob]) -> None:
@@ -73,9 +79,9 @@ class LeaseKeeper:
     def forget(self, jobs: list[HeldJob]) -> None:
         """Frees their slots, and the process's place for a suspect."""
         with self._changed:
-            self._reported.difference_update(jobs)
             self._held.difference_update(jobs)
             for held in jobs:
+                self._reported_at.pop(held, None)
                 if held.has_suspect_place and not held.is_dropped:
                     workers.suspect_place.release()
                 held.is_dropped = True

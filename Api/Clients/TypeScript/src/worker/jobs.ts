@@ -26,13 +26,15 @@ export interface JobOwner<Meta> {
   wake(): void;
 }
 
+const slowReportMs = 500;
+
 /** The jobs of a worker on the main thread. Each has a slot from its pull until its handler ends. */
 export class Jobs<Meta> {
   readonly #slots = new Map<string, Pulled<Meta>>();
   /** The cancelled jobs that keep their leases while their abandoned handlers run. */
   readonly #withoutSlot = new Set<string>();
   /** The jobs whose handlers have ended, until the cluster has their reports. */
-  readonly #reported = new Map<string, Ticket>();
+  readonly #reported = new Map<string, { ticket: Ticket; at: number }>();
   readonly #ready: { lease: string; wait: Wait }[] = [];
   readonly #running = new Map<string, Attempt<Meta>>();
   /** The handlers that were told to stop, and still run. */
@@ -42,14 +44,18 @@ export class Jobs<Meta> {
 
   constructor(private readonly owner: JobOwner<Meta>) {}
 
-  /** How many more jobs fit. A worker with as many open reports as slots takes fewer. */
+  /**
+   * How many more jobs fit. A worker with as many open reports as slots takes fewer. A slow report takes its slot
+   * again: its lease may lapse, and the worker would pull the job that it has finished.
+   */
   freeCountOf(slots: number): number {
-    return slots - this.#slots.size - Math.max(this.#reported.size - slots, 0);
+    const slowBefore = performance.now() - slowReportMs;
+    const freshCount = [...this.#reported.values()].filter(({ at }) => at >= slowBefore).length;
+    return slots - this.#slots.size - this.#reported.size + Math.min(freshCount, slots);
   }
 
   get holderNames(): string[] {
-    const tickets = [...this.#slots.values()].map(({ ticket }) => ticket);
-    return [...tickets, ...this.#reported.values()].map(({ name }) => name);
+    return [...this.#slots.values(), ...this.#reported.values()].map(({ ticket }) => ticket.name);
   }
 
   get unsettledCount(): number {
@@ -171,7 +177,7 @@ export class Jobs<Meta> {
     } else {
       this.#logEnding(attempt, ending, error);
       attempt.observation.end(ending);
-      if (this.#slots.delete(lease)) this.#reported.set(lease, ticket);
+      if (this.#slots.delete(lease)) this.#reported.set(lease, { ticket, at: performance.now() });
       // The handlers of one pull begin in consecutive turns. Those that end at once then share the next pull.
       if (this.#ready.length === 0) this.owner.wake();
     }

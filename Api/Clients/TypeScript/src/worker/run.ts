@@ -153,7 +153,7 @@ export class WorkerRun<Meta> {
       }
       this.#isPulling = true;
       this.#busy = undefined;
-      const max = Math.min(this.#freeCount, jobsOfPullMax);
+      const max = Math.min(Math.max(this.#freeCount, 1), jobsOfPullMax);
       this.#link.send({ kind: 'pull', max, mayBeginSolo: this.#solo.isOwnTurn });
       await this.#untilStopOr(() => !this.#isPulling);
       failureCount = this.#pullError ? failureCount + 1 : 0;
