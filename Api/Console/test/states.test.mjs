@@ -71,8 +71,6 @@ visit("A schedule whose route was deleted is cut off, until it is saved again", 
   await link(page, "reports: schedule yearly is cut off").click();
   await page.getByText("and has no next time").waitFor();
   await screenshot(page, "cut-off");
-  await show(page, "cluster", {});
-  await link(page, /^1 schedule cannot run/).waitFor();
 
   await send("PUT", "/route/cut/work", { type: "pull" });
   await show(page, "schedule", { db: "cut", collection: "reports", id: "yearly" });

@@ -19,8 +19,9 @@ internal sealed class GeneratedMembers : CSharpSyntaxRewriter
             $"public System.Text.Json.Serialization.Metadata.JsonTypeInfo<{one.Type}> {one.Type} => "
             + $"System.Text.Json.JsonSerializerOptions.Default.GetTypeInfo<{one.Type}>();");
         var name = node.Identifier;
-        return SyntaxFactory.ParseMemberDeclaration(
-            $"internal class {name} {{ public static {name} Default => new(); {string.Concat(contracts)} }}\n");
+        var options = $"public static implicit operator System.Text.Json.JsonSerializerOptions({name} _) => new();";
+        var members = $"public static {name} Default => new(); {options} {string.Concat(contracts)}";
+        return SyntaxFactory.ParseMemberDeclaration($"internal class {name} {{ {members} }}\n");
     }
 
     public override SyntaxNode? VisitMethodDeclaration(MethodDeclarationSyntax node) =>
@@ -31,7 +32,8 @@ internal sealed class GeneratedMembers : CSharpSyntaxRewriter
 
     private static MemberDeclarationSyntax Complete(MemberDeclarationSyntax member, string signature)
     {
-        if (!member.Modifiers.Any(SyntaxKind.PartialKeyword))
+        // A partial member without an attribute has a handwritten body.
+        if (!member.Modifiers.Any(SyntaxKind.PartialKeyword) || member.AttributeLists.Count == 0)
         {
             return member;
         }
