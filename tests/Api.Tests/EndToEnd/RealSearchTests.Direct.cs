@@ -48,7 +48,7 @@ public sealed partial class RealSearchTests
             using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
             while (await cluster.FindAsync("direct-dead", "state=dead") != "due")
             {
-                await Task.Delay(20, patience.Token);
+                patience.Token.ThrowIfCancellationRequested();
             }
         });
 
