@@ -242,12 +242,17 @@ visit("After a conflict, a relative move counts from the second click", "anew", 
   await button(page, "Move").click();
   await field(page, /^New time/).fill("+1h");
   await send("PUT", `/job/${db}/c/a`, { route: "idle", delay_ms: day, meta: 2 });
-  const first = page.waitForRequest("**/move");
+  const sent = [];
+  await page.route("**/move", (route) => {
+    sent.push(route.request().postDataJSON().trigger_time);
+    return route.fallback();
+  });
   await refusalOf(page, "Move 1 job");
 
   await confirm(page, "Move 1 job");
 
-  assert.notEqual((await read(db, "a")).trigger_time, (await first).postDataJSON().trigger_time);
+  assert.notEqual(sent[1], sent[0]);
+  assert.equal((await read(db, "a")).trigger_time, sent[1]);
 });
 
 visit("An error stands at its field, in the form's words and units", "worded", async (page, db) => {
