@@ -15,7 +15,7 @@ internal sealed class LoneRest(
 
     private static readonly TimeSpan SampleEvery = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Without a turn, a sample only keeps the keys trusted.</summary>
+    /// <summary>An idle node still takes a sample this often, so that its stored API keys stay trusted.</summary>
     private static readonly TimeSpan SampleAgeMax = TimeSpan.FromMilliseconds(ApiKeyLimits.TrustedMs / 2);
 
     private readonly long _begunAt = time.GetTimestamp();

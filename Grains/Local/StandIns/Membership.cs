@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Orleans.Runtime;
 
-/// <summary>The states that the code names, with their numbers in the SQL database.</summary>
+/// <summary>The state of a member. Each value has the number that Orleans stores in SQL.</summary>
 public enum SiloStatus
 {
     None = 0,

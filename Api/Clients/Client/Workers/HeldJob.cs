@@ -41,7 +41,7 @@ internal sealed class HeldJob
     /// <summary>Whether a lane or the route's concurrency holds other jobs back until its report.</summary>
     public bool IsAwaited { get; init; }
 
-    /// <summary>Set by its worker. <see cref="FreeSlot"/> calls it once.</summary>
+    /// <summary>Returns the job's slot to its worker. <see cref="FreeSlot"/> calls it once.</summary>
     public Action? OnSlotFreed { private get; init; }
 
     /// <summary>The collection and the id, for messages.</summary>

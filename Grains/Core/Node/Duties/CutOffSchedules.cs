@@ -22,7 +22,7 @@ public sealed class CutOffSchedules
         vnode.Schedules.IsWatched = row => IsRouteDeleted(routes, row);
     }
 
-    /// <summary>The number of those that are neither paused nor finished, as of the last pass.</summary>
+    /// <summary>The number of active schedules whose route was deleted, as the last pass counted them.</summary>
     internal long Count => _last.ActiveCount;
 
     /// <summary>Whether one of them may have changed since that pass began.</summary>
