@@ -12,9 +12,9 @@ public interface IMailer
 /// <summary>A job type with the default retries of Hangfire.</summary>
 public static class Emails
 {
-    public static void AddTo(TimeMachineBuilder builder)
+    public static void AddTo(TimeMachineBuilder timeMachine)
     {
-        builder.AddJobType<Email>(
+        timeMachine.AddJobType<Email>(
             (Email job, IMailer mailer, CancellationToken token) => mailer.SendAsync(job.To, job.Text, token),
             new() { Retries = new(10, over: TimeSpan.FromHours(4.5)) });
     }
