@@ -124,7 +124,7 @@ internal sealed partial class DamageLog(ILogger logger, TimeProvider time, strin
     private partial void LogReplaced(int group);
 
     [LoggerMessage(LogLevel.Warning, "Group {Group} was recovered. The rows of its old replica {Replica:x16} are kept, "
-        + "because they may be the only copy of some jobs. See docs/recovery.md.")]
+        + "because they may be the only copy of some jobs. See docs/repair.md.")]
     private partial void LogKept(int group, ulong replica);
 
     [LoggerMessage(LogLevel.Error,

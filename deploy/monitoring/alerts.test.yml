@@ -56,7 +56,7 @@ tests:
           - exp_labels: { severity: critical, job: time-machine }
             exp_annotations:
               summary: "19 vnodes have no leader: their jobs cannot be read or sent"
-              description: "'tm cluster health' names the nodes that are down. Start them, or see docs/recovery.md."
+              description: "'tm cluster health' names the nodes that are down. Start them, or see docs/repair.md."
   - name: each fault of a node raises its alert
     interval: 1m
     input_series:

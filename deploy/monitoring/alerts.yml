@@ -9,14 +9,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} vnodes have no leader: their jobs cannot be read or sent"
-          description: "'tm cluster health' names the nodes that are down. Start them, or see docs/recovery.md."
+          description: "'tm cluster health' names the nodes that are down. Start them, or see docs/repair.md."
       - alert: TimeMachineSystemGroupLeaderless
         expr: min by (job) (timemachine_cluster_system_group_leaderless) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The system group has no leader: no node is ready"
-          description: "'tm cluster health' names the nodes that are down. Start them, or see docs/recovery.md."
+          description: "'tm cluster health' names the nodes that are down. Start them, or see docs/repair.md."
       - alert: TimeMachineVnodesUnderReplicated
         expr: max by (job) (timemachine_cluster_vnodes_under_replicated) > 0
         for: 5m

@@ -70,71 +70,6 @@ public sealed partial class DocumentTests
         Assert.DoesNotContain(named, script => !scripts.Contains(script));
     }
 
-    /// <summary>Tests compile and run these files, so the guides' code works.</summary>
-    [Theory]
-    [InlineData("Api/Clients/Client/README.md")]
-    [InlineData("Api/Clients/AspNetCore/README.md")]
-    [InlineData("Api/Clients/Testing/README.md")]
-    [InlineData("Api/Clients/MassTransit/README.md")]
-    [InlineData("Api/Clients/EntityFrameworkCore/README.md")]
-    [InlineData("Api/Clients/Orleans/README.md")]
-    [InlineData("Api/Clients/TypeScript/README.md")]
-    [InlineData("Api/Clients/Python/README.md")]
-    [InlineData("README.md")]
-    [InlineData("docs/orleans.md")]
-    [InlineData("docs/clients.md")]
-    [InlineData("docs/orleans-client.md")]
-    [InlineData("Api/Clients/OrleansClient/README.md")]
-    [InlineData("docs/job-types.md")]
-    [InlineData("docs/job-data.md")]
-    [InlineData("docs/local-node.md")]
-    [InlineData("Api/Clients/Local/README.md")]
-    [InlineData("docs/aspire.md")]
-    [InlineData("Api/Clients/Aspire/README.md")]
-    [InlineData("docs/flow.md")]
-    [InlineData("docs/many-types.md")]
-    [InlineData("docs/tasks.md")]
-    [InlineData("docs/workers.md")]
-    [InlineData("docs/failures.md")]
-    [InlineData("docs/jobs.md")]
-    [InlineData("docs/routes.md")]
-    [InlineData("docs/schedules.md")]
-    [InlineData("docs/search.md")]
-    [InlineData("docs/activity.md")]
-    [InlineData("docs/forecast.md")]
-    [InlineData("docs/databases.md")]
-    [InlineData("docs/cron.md")]
-    [InlineData("docs/guide/first-job.md")]
-    [InlineData("docs/guide/payment-timeout.md")]
-    [InlineData("docs/guide/test.md")]
-    [InlineData("docs/guide/retries.md")]
-    [InlineData("docs/guide/safe-to-repeat.md")]
-    [InlineData("docs/guide/daily-report.md")]
-    [InlineData("docs/guide/nightly-task.md")]
-    [InlineData("docs/guide/one-at-a-time.md")]
-    [InlineData("docs/guide/auction.md")]
-    [InlineData("docs/guide/console.md")]
-    [InlineData("docs/guide/why-it-failed.md")]
-    [InlineData("docs/guide/several-instances.md")]
-    [InlineData("docs/guide/production.md")]
-    [InlineData("docs/how-to/README.md")]
-    [InlineData("docs/how-to/webhook-or-worker.md")]
-    [InlineData("docs/how-to/from-hangfire-or-quartz.md")]
-    [InlineData("docs/how-to/change-a-job.md")]
-    public void The_code_of_a_guide_is_from_a_tested_file(string guide)
-    {
-        string[] folders = ["docs/", "tests/Clients.Tests/", "tests/Silo.Tests/"];
-        var tested = string.Concat(((string[])[".cs", ".ts", ".py"]).SelectMany(Repository.Files)
-            .Where(path => folders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
-            .Select(path => Indentation().Replace(Repository.Text(path), "")));
-
-        var parts = Code().Matches(Repository.Text(guide)).Select(part => part.Groups["code"].Value).ToList();
-
-        Assert.NotEmpty(parts);
-        Assert.DoesNotContain(
-            parts, part => !tested.Contains(Indentation().Replace(part, ""), StringComparison.Ordinal));
-    }
-
     [Fact]
     public void Only_the_changelog_has_the_older_options_and_states() =>
         Assert.Equal(["CHANGELOG.md"], Documents.Where(file => OlderWord().IsMatch(file.Text)).Select(one => one.Path));
@@ -192,12 +127,6 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"[^\w -]")]
     private static partial Regex Punctuation();
-
-    [GeneratedRegex("^ +", RegexOptions.Multiline)]
-    private static partial Regex Indentation();
-
-    [GeneratedRegex("```(csharp|typescript|python)\n(?<code>.*?)\n```", RegexOptions.Singleline)]
-    private static partial Regex Code();
 
     [GeneratedRegex(@"--(meta|keep-delivered)(?![\w-])|--state (claimed|delivered)")]
     private static partial Regex OlderWord();

@@ -14,8 +14,8 @@ public sealed class PackageVersionTests
     }
 
     [Theory]
-    [InlineData("docs/orleans-client.md")]
-    [InlineData("docs/reminders.md")]
+    [InlineData("Api/Clients/Client/README.md")]
+    [InlineData("docs/orleans.md")]
     [InlineData("Api/Clients/Orleans/README.md")]
     [InlineData("Api/Clients/Testing/README.md")]
     public void A_guide_names_the_lowest_version_of_Orleans(string guide)

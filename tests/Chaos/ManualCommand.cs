@@ -5,8 +5,8 @@ namespace TimeMachine.Chaos;
 /// <param name="Text">The command, on one line.</param>
 internal sealed record ManualCommand(string Page, string Text)
 {
-    /// <summary>Their commands need a damaged node. <c>LocalRepairTests</c> and <c>FillTests</c> have one.</summary>
-    private static readonly string[] PagesOnDamage = ["docs/repair.md", "docs/in-doubt.md"];
+    /// <summary>Its commands need a damaged node. <c>LocalRepairTests</c> and <c>FillTests</c> have one.</summary>
+    private const string PageOnDamage = "docs/repair.md";
 
     /// <summary>The reader replaces these words.</summary>
     private static readonly string[] Placeholders = ["DB", "FILE", "NAME"];
@@ -30,7 +30,7 @@ internal sealed record ManualCommand(string Page, string Text)
 
     /// <summary>Whether it is a command of <c>tm</c> that cannot succeed on the run's healthy cluster.</summary>
     public bool CanOnlyBeParsed => Text.StartsWith("tm ", StringComparison.Ordinal)
-        && (PagesOnDamage.Contains(Page) || Text.Split(' ').Intersect(Placeholders).Any());
+        && (Page == PageOnDamage || Text.Split(' ').Intersect(Placeholders).Any());
 
     /// <inheritdoc/>
     public override string ToString() => $"{Page}: {Text}";

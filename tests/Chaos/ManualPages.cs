@@ -6,11 +6,11 @@ namespace TimeMachine.Chaos;
 /// <summary>Finds the commands in the Markdown of the user manual.</summary>
 internal static partial class ManualPages
 {
-    /// <summary>These need the engines of <c>tests/Deployment</c>, the app host of <c>aspire.py</c>, or the
-    /// application of <c>MoveToClusterTests</c> or <c>ProductionGuideTests</c>.</summary>
+    /// <summary>These need the engines of <c>tests/Deployment</c>, or the application of
+    /// <c>MoveToClusterTests</c> or <c>ProductionGuideTests</c>.</summary>
     private static readonly string[] ForOtherRuns =
     [
-        "docs/container.md", "docs/kubernetes.md", "docs/aspire.md", "docs/local-node.md",
+        "docs/container.md", "docs/kubernetes.md", "docs/local-node.md",
         "docs/guide/production.md", "docs/guide/damage.md",
     ];
 

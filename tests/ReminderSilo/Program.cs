@@ -1,4 +1,4 @@
-// A silo of an application that follows docs/reminders.md. ReminderChangeTests sends its commands by HTTP.
+// A silo of an application that follows docs/orleans.md. ReminderChangeTests sends its commands by HTTP.
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;

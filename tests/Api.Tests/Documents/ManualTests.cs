@@ -50,22 +50,32 @@ public sealed partial class ManualTests
     }
 
     [Fact]
-    public async Task The_manual_has_every_field_of_jobs_and_routes_every_state_and_every_reason_of_a_failed_attempt()
+    public async Task The_manual_has_every_state_and_every_reason_of_a_failed_attempt()
     {
-        var stopping = TestContext.Current.CancellationToken;
-        var manual = await ReadAsync("jobs.md", "fields.md", "troubleshooting.md");
-        var golden = Path.Combine(Repository.Root, "Api", "Documents", "openapi.golden.json");
-        var schemas = JsonNode.Parse(await File.ReadAllTextAsync(golden, stopping))!["components"]!["schemas"]!;
-        string[] described = ["JobSpec", "Job", "Attempt", "RouteSpec"];
-        var fields = described.SelectMany(
-            schema => schemas[schema]!["properties"]!.AsObject().Select(property => property.Key));
+        var manual = await ReadAsync("jobs.md", "troubleshooting.md");
         var reasons = Enum.GetValues<AttemptError>().Where(reason => reason != AttemptError.None)
             .Select(AttemptErrorText.Of);
 
-        var missing = fields.Concat(reasons).Concat(JobStateConverter.Words.Values)
+        var missing = reasons.Concat(JobStateConverter.Words.Values)
             .Where(word => !manual.Contains($"`{word}`", StringComparison.Ordinal));
 
         Assert.Empty(missing);
+    }
+
+    /// <summary>The manual leaves the fields to the generated reference.</summary>
+    [Theory]
+    [InlineData("JobSpec")]
+    [InlineData("Job")]
+    [InlineData("Attempt")]
+    [InlineData("RouteSpec")]
+    public void The_reference_describes_every_field(string schema)
+    {
+        var golden = File.ReadAllText(Path.Combine(Repository.Root, "Api", "Documents", "openapi.golden.json"));
+
+        var fields = JsonNode.Parse(golden)!["components"]!["schemas"]![schema]!["properties"]!.AsObject();
+
+        Assert.NotEmpty(fields);
+        Assert.DoesNotContain(fields, field => field.Value!["description"] is null);
     }
 
     private static async Task<string> ReadAsync(params string[] pages) => string.Concat(await Task.WhenAll(

@@ -32,10 +32,10 @@ public sealed class DefaultsTests
     [Fact]
     public async Task The_line_of_the_manual_sets_the_retries_and_the_limit()
     {
-        await using var app = await TestApplication.StartAsync(builder =>
+        await using var app = await TestApplication.StartAsync(timeMachine =>
         {
-            builder.UseDefaults(new() { Retries = new(10, over: TimeSpan.FromHours(4)), HandlersMax = 20 });
-            builder.AddJobType<Plain>(() => { }, new() { Name = "plain" });
+            timeMachine.UseDefaults(new() { Retries = new(10, over: TimeSpan.FromHours(4)), HandlersMax = 20 });
+            timeMachine.AddJobType<Plain>(() => { }, new() { Name = "plain" });
         });
 
         Assert.Equal(11, (await RouteOfAsync(app, "plain")).AttemptsMax);

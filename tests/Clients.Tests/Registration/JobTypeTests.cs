@@ -37,9 +37,9 @@ public sealed class JobTypeTests
     [Fact]
     public async Task The_options_give_a_type_its_name_retries_timeout_lane_and_tags()
     {
-        await using var app = await TestApplication.StartAsync(builder =>
+        await using var app = await TestApplication.StartAsync(timeMachine =>
         {
-            builder.AddJobType<Invoice, InvoiceSender>(new()
+            timeMachine.AddJobType<Invoice, InvoiceSender>(new()
             {
                 Name = "invoices",
                 Retries = new(10, over: TimeSpan.FromHours(4)),
@@ -47,7 +47,7 @@ public sealed class JobTypeTests
                 Lane = job => job.Customer,
                 Tags = job => new() { ["customer"] = job.Customer },
             });
-            builder.Services.AddSingleton(_inbox);
+            timeMachine.Services.AddSingleton(_inbox);
         });
         await app.Jobs.ScheduleAsync(new Invoice("ada", Number: 0), TimeSpan.Zero, "bad");
         await app.Jobs.ScheduleAsync(new Invoice("ada", Number: 1), TimeSpan.FromSeconds(1), "next");
@@ -171,10 +171,10 @@ public sealed class JobTypeTests
     [Fact]
     public async Task A_renamed_type_with_its_former_name_gets_the_jobs_of_both_names()
     {
-        await using var app = await TestApplication.StartAsync(builder =>
+        await using var app = await TestApplication.StartAsync(timeMachine =>
         {
-            builder.AddJobType((PaymentTimeout job) => _inbox.Enqueue(job));
-            builder.AddFormerCollection<PaymentTimeout>("order-timeout")
+            timeMachine.AddJobType((PaymentTimeout job) => _inbox.Enqueue(job));
+            timeMachine.AddFormerCollection<PaymentTimeout>("order-timeout")
                 .AddRoute("order-timeout", RouteSpec.ForWorkers).AddWorker("order-timeout");
         });
         await app.Cluster.Client.Jobs("order-timeout").CreateAsync(

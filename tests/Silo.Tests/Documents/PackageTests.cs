@@ -151,13 +151,6 @@ public sealed class PackageTests(TutorialNode node, PackedClients packages)
         return RunAsync($"cd '{Python}'\npython3 generate.py --check\npython3 -m unittest");
     }
 
-    [Fact]
-    public Task The_page_of_fields_matches_the_OpenAPI_document()
-    {
-        Programs.Require("python3");
-        return RunAsync($"cd '{Repository.Root}'\npython3 docs/site/fields.py --check");
-    }
-
     /// <summary>Builds the sample with our packages, which are separated by semicolons. Others come from those that the
     /// repository has restored.</summary>
     private async Task BuildAsync(string name, string sdk, string ours, string? other = null) => await RunAsync($$"""

@@ -13,7 +13,7 @@ namespace TimeMachine.Simulation.Hours;
 /// <remarks>docs/develop/invariants.md lists the rules, whose names begin with <c>hours-</c>.</remarks>
 internal sealed class HoursChecker(JobCheckOptions options, ViolationLog violations)
 {
-    /// <summary>How long a job may travel from its leader to a worker's pull, as docs/routes.md says.</summary>
+    /// <summary>A job may travel this long from its leader to a pull. See docs/develop/delivery.md.</summary>
     private const long TravelMs = 1_500;
 
     private const long ReportEveryUs = 1_000_000;

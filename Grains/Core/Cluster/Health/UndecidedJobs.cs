@@ -15,7 +15,7 @@ internal static class UndecidedJobs
             yield return new(
                 "jobs_in_doubt",
                 $"{SubjectOf(inDoubtCount)} in doubt after a loss of data. {FindDatabases}, list them with "
-                    + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/in-doubt.md.");
+                    + "'tm job search DATABASE --reason in_doubt', and redrive or cancel them: see docs/repair.md.");
         }
 
         // One tenant's schedule or job must not stop a script that waits for a green cluster, as in a rolling upgrade.

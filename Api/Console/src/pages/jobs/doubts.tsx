@@ -1,4 +1,4 @@
-// A job is in doubt if it may have been cancelled or delivered in a state that was lost. See docs/in-doubt.md.
+// A job is in doubt if it may have been cancelled or delivered in a state that was lost. See docs/repair.md.
 import type { Job } from "../../api/types";
 import { Code, Note } from "../../parts/basics";
 import { tm } from "../../text/curl";
