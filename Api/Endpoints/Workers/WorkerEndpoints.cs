@@ -19,7 +19,7 @@ internal sealed class WorkerEndpoints(
 
     /// <summary>Wait for due jobs</summary>
     /// <remarks>Returns as soon as one job is due, or without jobs after <c>wait_ms</c>. Each job has a lease: extend
-    /// or settle it in time, or the attempt fails. Ask only for as many jobs as you can begin at once, and stay with
+    /// or settle it in time, or the job runs again. Ask only for as many jobs as you can begin at once, and stay with
     /// one node.</remarks>
     [Body("""{"max":1,"wait_ms":1000,"worker":"swagger"}""", IsOptional = true, BytesMax = PullBytesMax,
         IsFreedEarly = true)]

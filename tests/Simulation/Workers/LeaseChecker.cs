@@ -15,8 +15,8 @@ public sealed class LeaseChecker(JobCheckOptions options, ViolationLog violation
     /// <summary>Well below the interval at which a node repeats its watch.</summary>
     private const long PunctualUs = 400_000;
 
-    /// <summary>The step back of the clocks that docs/develop/leases.md allows between a job's response and its receipt.
-    /// </summary>
+    /// <summary>The step back of the clocks that docs/develop/leases.md allows between a job's response and its
+    /// receipt.</summary>
     private const long EarlyReceiptMsMax = 500;
 
     /// <summary>The crashes in a row after which docs/workers.md makes a job dead.</summary>

@@ -853,7 +853,7 @@ export interface paths {
         put?: never;
         /**
          * Wait for due jobs
-         * @description Returns as soon as one job is due, or without jobs after `wait_ms`. Each job has a lease: extend or settle it in time, or the attempt fails. Ask only for as many jobs as you can begin at once, and stay with one node.
+         * @description Returns as soon as one job is due, or without jobs after `wait_ms`. Each job has a lease: extend or settle it in time, or the job runs again. Ask only for as many jobs as you can begin at once, and stay with one node.
          */
         post: operations["pullJobs"];
         delete?: never;
