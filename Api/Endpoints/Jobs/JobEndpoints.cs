@@ -170,7 +170,7 @@ internal sealed class JobEndpoints(
 
     /// <summary>Read a job</summary>
     /// <remarks>Shows the job with every change that was acknowledged before. <c>meta</c> is returned byte for byte. It
-    /// is deleted when the job is delivered, cancelled or expired.</remarks>
+    /// is deleted when the job is cancelled or expired, or delivered without <c>keep_delivered</c>.</remarks>
     [Errors(ErrorCodes.JobNotFound)]
     private async Task<ApiResult<JobResponse>> GetAsync(string db, string collection, string id)
     {

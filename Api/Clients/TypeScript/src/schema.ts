@@ -83,7 +83,7 @@ export interface paths {
         };
         /**
          * Read a job
-         * @description Shows the job with every change that was acknowledged before. `meta` is returned byte for byte. It is deleted when the job is delivered, cancelled or expired.
+         * @description Shows the job with every change that was acknowledged before. `meta` is returned byte for byte. It is deleted when the job is cancelled or expired, or delivered without `keep_delivered`.
          */
         get: operations["getJob"];
         /**
