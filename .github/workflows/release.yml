@@ -1,10 +1,12 @@
 # Publishes a release when a tag such as v0.1.0 is pushed. docs/develop/releases.md describes the setup.
+# A start by hand is a rehearsal: it builds and tests the same files, and publishes nothing.
 # Each step of publishing skips what is already public, so a failed job can be run again.
 name: release
 
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -12,8 +14,28 @@ permissions:
 concurrency: release-${{ github.ref }}
 
 jobs:
+  version:
+    runs-on: ubuntu-24.04
+    outputs:
+      version: ${{ steps.version.outputs.version }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # A rehearsal takes the version of the source. release.sh accepts no suffix -dev.
+      - id: version
+        run: |
+          tag=$GITHUB_REF_NAME
+          if [ "$GITHUB_EVENT_NAME" != push ]; then
+            tag=$(sed -n 's|.*<Version>\(.*\)</Version>.*|v\1|p' Directory.Build.props)
+            tag=${tag/%-dev/-alpha.0}
+          fi
+          deploy/release/check-tag.sh "$tag"
+          echo "version=${tag#v}" >> "$GITHUB_OUTPUT"
+
   # The Linux runners have the oldest glibc on offer. NativePlatform.cs names the version that the program needs.
   native:
+    needs: version
     strategy:
       matrix:
         include:
@@ -29,10 +51,12 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
-      - run: deploy/release/native-node.sh "$PLATFORM" "native/$PLATFORM" "-p:Version=${GITHUB_REF_NAME#v}"
+      - run: deploy/release/native-node.sh "$TARGET" "native/$TARGET" "-p:Version=$RELEASE"
         shell: bash
+        # MSBuild would take a variable PLATFORM for its property Platform.
         env:
-          PLATFORM: ${{ matrix.platform }}
+          TARGET: ${{ matrix.platform }}
+          RELEASE: ${{ needs.version.outputs.version }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: native-${{ matrix.platform }}
@@ -40,13 +64,12 @@ jobs:
           overwrite: true
 
   build:
-    needs: native
+    needs: [version, native]
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: deploy/release/check-tag.sh "$GITHUB_REF_NAME"
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
           global-json-file: global.json
@@ -67,8 +90,9 @@ jobs:
           pattern: native-*
           path: artifacts/native
           merge-multiple: true
-      - run: deploy/release/release.sh "${GITHUB_REF_NAME#v}" && mv "artifacts/release/${GITHUB_REF_NAME#v}" release
+      - run: deploy/release/release.sh "$RELEASE" && mv "artifacts/release/$RELEASE" release
         env:
+          RELEASE: ${{ needs.version.outputs.version }}
           NATIVE_NODES: artifacts/native
           SYFT: ${{ steps.syft.outputs.cmd }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -77,7 +101,12 @@ jobs:
           path: release
           overwrite: true
 
+  windows:
+    uses: ./.github/workflows/windows.yml
+
+  # A rehearsal leaves out these hours, because long.yml can be started by itself.
   long:
+    if: github.event_name == 'push'
     uses: ./.github/workflows/long.yml
     with:
       release: true
@@ -86,7 +115,8 @@ jobs:
     uses: ./.github/workflows/audit.yml
 
   publish:
-    needs: [build, long, audit]
+    if: github.event_name == 'push'
+    needs: [build, windows, long, audit]
     runs-on: ubuntu-24.04
     environment: release
     permissions:

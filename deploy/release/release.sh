@@ -11,7 +11,7 @@
 #   sbom/      bills of materials for each archive, the image and the console
 #
 # GITHUB_REPOSITORY, such as owner/name, is the project's address. With it, the readmes of the packages link to the tag
-# vVERSION there, and the chart names the image that the workflow publishes.
+# vVERSION there, the packages for npm and PyPI name it, and the chart names the image that the workflow publishes.
 #
 # NATIVE_NODES is a directory with the native local node of each platform, which only that system can compile. Without
 # it, only Linux x64 gets one, compiled here.
@@ -112,6 +112,8 @@ npm pack --silent --pack-destination "$out/npm"
 cd ../Python
 sed -i "s/^version = .*/version = \"$version\"/" pyproject.toml
 sed -i "s/^VERSION = .*/VERSION = \"$version\"/" time_machine_client/version.py
+[[ -z ${GITHUB_REPOSITORY:-} ]] ||
+    printf '\n[project.urls]\nRepository = "https://github.com/%s"\n' "$GITHUB_REPOSITORY" >> pyproject.toml
 "$python" -m build --no-isolation --outdir "$out/python" > "$work/python.log" || fail "$(< "$work/python.log")"
 
 cd "$out"
