@@ -13,6 +13,8 @@ export NUGET_PACKAGES=$work/cache
 # A build server would outlive the script, and hold its files.
 export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
 unset CI "${!TimeMachine__@}" "${!TIME_MACHINE_@}"
+# A killed node writes no last checkpoint, and the repair should find stored rows.
+export TimeMachine__LocalNode__Checkpoints__AgeSecondsMax=1
 
 # Windows has no SIGTERM, so the application and its node are killed there.
 stop_application() {
