@@ -24,9 +24,10 @@ public sealed class CiTests
         Assert.Contains(ManualPages.Read(Repository.Root), static command => command.Page == "docs/jobs.md");
 
     [Theory]
-    [InlineData(".ci/long", LongParts, "long.yml")]
-    [InlineData(".ci/run", RunParts, "ci.yml")]
-    public void Every_part_is_a_job_of_its_workflow_and_is_documented(string script, string pattern, string workflow)
+    [InlineData(".ci/long", LongParts, "long.yml", "tests/README.md")]
+    [InlineData(".ci/run", RunParts, "ci.yml", "CONTRIBUTING.md")]
+    public void Every_part_is_a_job_of_its_workflow_and_is_documented(
+        string script, string pattern, string workflow, string page)
     {
         var parts = Find(Read(script), pattern);
 
@@ -35,7 +36,7 @@ public sealed class CiTests
 
         Assert.NotEmpty(parts);
         Assert.Equal(parts, jobs);
-        Assert.Empty(parts.Except(Find(Read("CONTRIBUTING.md"), @"^\| `(?<name>\w+)` \|")));
+        Assert.Empty(parts.Except(Find(Read(page), @"^\| `(?<name>\w+)` \|")));
     }
 
     /// <summary>Another way to skip would go unnoticed in the basic suite, on a machine that has everything.</summary>

@@ -1,4 +1,4 @@
-// Uses the console in Chromium, against three real nodes under load. CONTRIBUTING.md has the command.
+// Uses the console in Chromium, against three real nodes under load. docs/develop/recipes.md has the command.
 import "./tasks.mjs";
 import "./safeguards.mjs";
 import "./workers.mjs";

@@ -6,7 +6,7 @@ using TimeMachine.Simulation.Runner;
 namespace TimeMachine.Simulation.Months;
 
 /// <summary>Builds a cluster that keeps jobs for months, with the product's periods for scrubs, comparisons and
-/// erasures. See "Runs that span months" in CONTRIBUTING.md.</summary>
+/// erasures. See "Runs that span months" in tests/Simulation/README.md.</summary>
 public sealed class MonthsSetup : ISimulationSetup
 {
     /// <summary>One ordinary seed in this many has this kind of run. No other kind forgets leftovers.</summary>
