@@ -22,7 +22,7 @@ internal static class ClientLayers
         global using System.Threading.Tasks;
         """;
 
-    /// <summary>The lowest comes first. ARCHITECTURE.md shows the same table.</summary>
+    /// <summary>The lowest comes first. docs/develop/clients.md shows the same table.</summary>
     private static readonly string[] Layers = ["Connection", "Rest", "Workers", "Typed"];
 
     /// <summary>Compiles files of the client in memory, without the members that its generators add.</summary>

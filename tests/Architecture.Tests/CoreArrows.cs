@@ -12,7 +12,7 @@ internal static class CoreArrows
 
     private static readonly string[] Binders = ["Node", "Loop"];
 
-    /// <summary>The arrows, innermost first. ARCHITECTURE.md shows the same table.</summary>
+    /// <summary>The arrows, innermost first. Grains/Core/README.md shows the same table.</summary>
     public static readonly IReadOnlyDictionary<string, string[]> Allowed = new Dictionary<string, string[]>
     {
         ["Primitives"] = [],
