@@ -1,6 +1,7 @@
 using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Forecasts;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Calls;
@@ -15,11 +16,13 @@ public sealed record ForecastVNode(ForecastQuery Query) : LongRead, IReturns<VNo
 
     internal override int OpenReadsMax => OpenForecastsMax;
 
-    public override IEnumerable<JobAnswer?> Read(JobStateMachine vnode) => Read(vnode, UtcOnly.Instance);
+    public override IEnumerable<JobAnswer?> Read(JobStateMachine vnode) =>
+        Read(vnode, UtcOnly.Instance, isCutOff: static _ => false);
 
     /// <remarks>Schedules are read last. A job that is created in between is then missed instead of counted twice.
     /// </remarks>
-    public override IEnumerable<JobAnswer?> Read(JobStateMachine vnode, ITimeZones zones)
+    public override IEnumerable<JobAnswer?> Read(
+        JobStateMachine vnode, ITimeZones zones, Predicate<ScheduleRow> isCutOff)
     {
         if (!vnode.IsIndexed)
         {
@@ -33,7 +36,7 @@ public sealed record ForecastVNode(ForecastQuery Query) : LongRead, IReturns<VNo
             yield return piece;
         }
 
-        var coming = new ComingDueTimes(vnode, Query, zones);
+        var coming = new ComingDueTimes(vnode, Query, zones, isCutOff);
         foreach (var piece in coming.Read())
         {
             yield return piece;

@@ -1,4 +1,5 @@
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Timetables;
 
 namespace TimeMachine.Core.Calls;
@@ -24,8 +25,10 @@ public abstract record LongRead : GroupCall
     /// two items.</summary>
     public abstract IEnumerable<JobAnswer?> Read(JobStateMachine vnode);
 
-    /// <summary>Like <see cref="Read(JobStateMachine)"/>, with the node's time-zone data.</summary>
-    public virtual IEnumerable<JobAnswer?> Read(JobStateMachine vnode, ITimeZones zones) => Read(vnode);
+    /// <summary>Like <see cref="Read(JobStateMachine)"/>, with the node's time-zone data, and its test of
+    /// whether a schedule's route was deleted.</summary>
+    public virtual IEnumerable<JobAnswer?> Read(
+        JobStateMachine vnode, ITimeZones zones, Predicate<ScheduleRow> isCutOff) => Read(vnode);
 
     /// <summary>Returns whether a result has cost so little that many such reads can share a turn.</summary>
     internal virtual bool WasTrivial(in JobAnswer answer) => false;

@@ -6,7 +6,8 @@ namespace TimeMachine.Core.Jobs.Forecasts;
 
 /// <summary>Finds when the jobs will be due that the schedules of a vnode have not created yet. If there are too many
 /// schedules, the first ones by key stand for all.</summary>
-internal sealed class ComingDueTimes(JobStateMachine vnode, ForecastQuery query, ITimeZones zones)
+internal sealed class ComingDueTimes(
+    JobStateMachine vnode, ForecastQuery query, ITimeZones zones, Predicate<ScheduleRow> isCutOff)
 {
     private const int RowsPerTurn = 32;
     private const int RunsPerTurn = 256;
@@ -98,7 +99,7 @@ internal sealed class ComingDueTimes(JobStateMachine vnode, ForecastQuery query,
     private IEnumerable<JobAnswer?> AddTimes(JobKey key, ScheduleRow row)
     {
         var definition = row.Definition;
-        if (row.State != ScheduleState.Active || row.IsSuspended)
+        if (row.State != ScheduleState.Active || row.IsSuspended || isCutOff(row))
         {
             yield break;
         }

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Calls;
 using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Replication;
 
 namespace TimeMachine.Core.Node;
@@ -18,6 +19,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
     private readonly Queue<OpenList> _fetched = new();
     private readonly Awaited<PendingRead> _unconfirmed = new();
     private readonly FairQueue<OpenList> _lists = new();
+    private readonly Predicate<ScheduleRow> _isCutOff = row => CutOffSchedules.IsRouteDeleted(node.Routes, row);
 
     public bool HasWork => _fetched.Count > 0 || (!_lists.IsEmpty && _fetching.Count < FetchingMax);
 
@@ -106,7 +108,7 @@ internal sealed class LongReads(NodeContext node) : IWaiterOwner
 
         try
         {
-            list.Pieces ??= list.Read.Call.Read(machine, node.Options.TimeZones).GetEnumerator();
+            list.Pieces ??= list.Read.Call.Read(machine, node.Options.TimeZones, _isCutOff).GetEnumerator();
             list.Rows.Begin(machine.Probe);
             var hasPiece = list.Pieces.MoveNext();
             Invariant.Require(hasPiece);
