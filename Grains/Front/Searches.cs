@@ -130,11 +130,18 @@ internal sealed class Searches(IVNodes vnodes, TimeProvider time)
 
     /// <inheritdoc cref="ISearchGrain.ForecastAsync"/>
     public Task<ForecastReply> ForecastAsync(string database, ForecastSpec spec) =>
-        RunAsync(database, ForecastRules.Check(spec), search =>
+        RunAsync(database, ForecastRules.Check(spec), async search =>
         {
+            var isUnknown = spec.Route is { } id
+                && vnodes.KnownRoutes?.TryGet(RouteKey.Of(database, id), out _) != true;
+            if (isUnknown && !await vnodes.ConfirmRoutesAsync())
+            {
+                throw new QueryRefusedException(ErrorCode.Unavailable);
+            }
+
             var routes = vnodes.KnownRoutes ?? throw new QueryRefusedException(ErrorCode.Unavailable);
             var now = new UnixMs(time.GetUtcNow().ToUnixTimeMilliseconds());
-            return new Forecaster(database, routes, vnodes.Count, now).RunAsync(spec, search);
+            return await new Forecaster(database, routes, vnodes.Count, now).RunAsync(spec, search);
         });
 
     /// <summary>Returns null if each vnode has confirmed that a database has no unfinished, dead or unknown job;

@@ -27,6 +27,11 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
         }
 
         var routes = watch.Routes.Distinct().Select(id => RouteKey.Of(Database, id)).ToList();
+        if (!routes.TrueForAll(watches.IsPullRoute) && !await vnodes.ConfirmRoutesAsync())
+        {
+            return new WatchReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
+        }
+
         foreach (var route in routes.Where(watches.IsPullRoute))
         {
             roster.Note(route, watch.Worker, watch.WorkerVersion, watch.Client, watch.IsBusy);

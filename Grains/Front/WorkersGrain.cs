@@ -34,8 +34,14 @@ internal sealed class WorkersGrain(
         }
 
         var key = RouteKey.Of(Database, route);
-        NoteWorker(key, pull.Worker, pull.WorkerVersion, pull.Client, isBusy: false);
         var begunAt = time.GetTimestamp();
+        if (!polls.IsPullRoute(key) && !await vnodes.ConfirmRoutesAsync())
+        {
+            return new PullReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
+        }
+
+        var routeWaitMs = (long)time.GetElapsedTime(begunAt).TotalMilliseconds;
+        NoteWorker(key, pull.Worker, pull.WorkerVersion, pull.Client, isBusy: false);
         var poll = new PollRequest(key, pull.JobsMax, pull.WaitMs) { SendsReceipts = pull.SendsReceipts };
         var result = await polls.PullAsync(poll, cancellationToken);
         if (result.Answer.Body is not PulledJobs pulled)
@@ -49,7 +55,7 @@ internal sealed class WorkersGrain(
             Jobs = leased,
             AwaitsReceipts = pulled.AwaitsReceipts,
             AwaitsReports = pulled.AwaitsReports,
-            WaitedMs = result.WaitedMs,
+            WaitedMs = routeWaitMs + result.WaitedMs,
             Protocol = DetailsProtocol,
             AcceptsTraceIds = true,
         };

@@ -19,6 +19,11 @@ internal interface IVNodes
     /// <summary>What the cluster's first start waits for, as a clause for the operator; empty if it is over.</summary>
     public string FirstStartWait => "";
 
+    /// <summary>Waits until <see cref="KnownRoutes"/> has every change that was acknowledged before this call. A new
+    /// route is acknowledged before all nodes know it, so call this before you report a route as missing.</summary>
+    /// <returns>False if this cannot be proven in time.</returns>
+    public Task<bool> ConfirmRoutesAsync() => Task.FromResult(true);
+
     /// <inheritdoc cref="JobRouter.AskAsync(KeyedCall)"/>
     public Task<JobAnswer> AskAsync(KeyedCall call);
 

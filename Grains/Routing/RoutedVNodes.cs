@@ -6,7 +6,7 @@ using TimeMachine.Grains.Cluster;
 namespace TimeMachine.Grains.Routing;
 
 /// <summary>Reaches the vnodes through the router, which exists only while the node is open.</summary>
-internal sealed class RoutedVNodes(LocalNode local, LocalRouter router) : IVNodes
+internal sealed class RoutedVNodes(LocalNode local, LocalRouter router, ISystemGroup systemGroup) : IVNodes
 {
     public int Count => router.Current?.VNodeCount ?? 0;
 
@@ -15,6 +15,8 @@ internal sealed class RoutedVNodes(LocalNode local, LocalRouter router) : IVNode
     public RouteTable? KnownRoutes => local.Host?.Routes;
 
     public string FirstStartWait => local.FirstStartWait;
+
+    public async Task<bool> ConfirmRoutesAsync() => await systemGroup.RoutesAsync().ConfigureAwait(false) is not null;
 
     public Task<JobAnswer> AskAsync(KeyedCall call) => router.Current!.AskAsync(call);
 

@@ -17,6 +17,8 @@ internal sealed class FaultyVNodes(IVNodes real, FaultyVNodes.Switches switches)
 
     public Core.Catalog.RouteTable? KnownRoutes => real.KnownRoutes;
 
+    public Task<bool> ConfirmRoutesAsync() => real.ConfirmRoutesAsync();
+
     public Task<JobAnswer> AskAsync(KeyedCall request) => real.AskAsync(request);
 
     public bool MayBegin(string database, int count, long bytes, out int retryAfterMs) =>
