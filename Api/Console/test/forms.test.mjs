@@ -344,3 +344,28 @@ visit("A schedule that ends on a date runs on that date", "ending", async (page,
   const { next } = await send("GET", path);
   assert.deepEqual(next.map(({ at }) => at), [Date.UTC(2080, 0, 7, 8), Date.UTC(2080, 0, 8, 8)]);
 });
+
+visit("An hour with am or pm needs no minutes, but a bare number is no time", "hours", async (page, db) => {
+  await create(db, { id: "a" });
+  await showJob(page, db, "a");
+  await button(page, "Move").click();
+
+  await field(page, /^New time/).fill("2099-01-31 9");
+  assert.match(await errorAt(page, /^New time/, "Move 1 job"), /is not a time/);
+  await field(page, /^New time/).fill("2099-01-31 9pm");
+  await confirm(page, "Move 1 job");
+
+  assert.equal((await read(db, "a")).trigger_time, Date.UTC(2099, 0, 31, 20));
+});
+
+visit("The error of an alert's missing route has the words of the form", "alerted", async (page, db) => {
+  await send("PUT", `/schedule/${db}/c/a`, { route: "idle", cron: "@yearly", meta: 1 });
+  await show(page, "schedule", { db, collection: "c", id: "a" });
+  await button(page, "Edit").click();
+  await page.getByText("More settings").click();
+
+  await field(page, /^Alert if no success/).fill("1h");
+  await field(page, /^Send the alert to/).fill("absent");
+
+  assert.match(await errorAt(page, /^Send the alert to/), /^Send the alert to: There is no such route/);
+});

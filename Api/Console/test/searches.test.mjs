@@ -186,3 +186,32 @@ visit("The lists of operations and keys have a filter", "filtered", async (page,
     assert.match(await page.locator("td.main").textContent(), /two/);
   }
 });
+
+visit("An address may name a state as the console shows it", "worded", async (page, db) => {
+  await create(db, { id: "a", delay_ms: 0 });
+  await until(async () => (await send("POST", `/route/${db}/idle/pull`, { max: 1 })).jobs[0]);
+
+  await show(page, "jobs", { db, state: "running,succeeded" });
+
+  await page.getByText("1 job matches").waitFor();
+  await page.getByRole("button", { name: "running 1", pressed: true }).waitFor();
+});
+
+visit("A filter that matches no key or operation says so", "unmatched", async (page, db) => {
+  await send("POST", `/operation/${db}`, { action: "cancel", all: true });
+
+  for (const kind of ["key", "operation"]) {
+    await show(page, `${kind}s`, { db, q: "nothing like this" });
+    await page.getByText(`No ${kind} matches.`).waitFor();
+  }
+});
+
+visit("On a phone, the state of a lane's first job has its title", "narrow", async (page, db) => {
+  await create(db, { id: "{k}a", delay_ms: 0, lane: {} }, { id: "{k}b", delay_ms: 0, lane: {} });
+  await page.setViewportSize(phone);
+
+  await show(page, "lanes", { db });
+
+  const cell = page.locator("td[data-title=State]");
+  assert.equal(await cell.evaluate((element) => getComputedStyle(element, "::before").content), '"State"');
+});

@@ -1,7 +1,7 @@
 // The console shows the state that the node reports, and old data never looks current.
 import assert from "node:assert/strict";
 import { startApplication } from "./application.mjs";
-import { button, confirm, link, loaded, region, screenshot, show } from "./browser.mjs";
+import { bulk, button, confirm, link, loaded, region, screenshot, show } from "./browser.mjs";
 import { sender, startNode, startProxy } from "./cluster.mjs";
 import { port, started, visit } from "./visits.mjs";
 
@@ -81,6 +81,109 @@ visit("A schedule whose route was deleted is cut off, until it is saved again", 
   await page.getByRole("heading", { name: /yearly active$/ }).waitFor();
   await show(page, "cluster", {});
   await page.getByText("All nodes respond").waitFor();
+});
+
+visit("A schedule whose route was deleted is in no forecast, also once a new route has that name", async (page) => {
+  await addSchedule("lost", "@hourly");
+  await enter(page, url, "now?db=lost");
+  const chart = region(page, "Due by tomorrow");
+  await chart.getByText(/^\d\d from schedules/).waitFor();
+
+  for (const [method, query, body] of [["DELETE", "?force=true"], ["PUT", "", { type: "pull" }]]) {
+    await send(method, `/route/lost/work${query}`, body);
+    await page.reload();
+    assert.equal(await chart.getByText(/from schedules$/).innerText(), "0 from schedules");
+  }
+
+  await send("DELETE", "/schedule/lost/reports/yearly");
+});
+
+visit("No page is all green while a schedule of any database is cut off", async (page) => {
+  await send("PUT", "/route/sound/work", { type: "pull" });
+  await addSchedule("other");
+  await send("DELETE", "/route/other/work?force=true");
+  const finding = page.getByText("Across all databases, 1 schedule cannot run");
+
+  await enter(page, url, "cluster?db=sound");
+  await finding.waitFor();
+  await show(page, "now", { db: "sound" });
+  await finding.waitFor();
+  assert.equal(await page.getByText("Nothing needs attention").count(), 0);
+
+  await send("DELETE", "/schedule/other/reports/yearly");
+  await page.getByText("Nothing needs attention").waitFor();
+});
+
+visit("The refusal to run a cut-off schedule names the console's remedy", async (page) => {
+  await addSchedule("refused");
+  await send("DELETE", "/route/refused/work?force=true");
+  await enter(page, url, "schedule?db=refused&collection=reports&id=yearly");
+
+  await button(page, "Run now").click();
+  await button(page.getByRole("dialog"), "Run now").click();
+
+  const refusal = await page.getByRole("dialog").getByRole("alert").innerText();
+  await send("DELETE", "/schedule/refused/reports/yearly");
+  assert.match(refusal, /Create the route, and then edit and save the schedule/);
+});
+
+visit("The waiting jobs of a deleted route need attention, and the advice rescues them", async (page) => {
+  await send("PUT", "/route/left/work", { type: "pull" });
+  await send("PUT", "/job/left/mail/a", { route: "work", delay_ms: hour });
+  await enter(page, url, "route?db=left&id=work");
+  await button(page, "Delete").click();
+  await button(page.getByRole("dialog"), "Delete").click();
+  await page.getByText("Creating the route again does not undo that").waitFor();
+  await page.getByLabel("Delete it anyway").check();
+  await button(page.getByRole("dialog"), "Delete").click();
+  await page.getByRole("heading", { name: "Routes" }).waitFor();
+
+  await show(page, "now", { db: "left" });
+  await link(page, "Route work does not exist, but has 1 waiting job").click();
+  await send("PUT", "/route/left/work", { type: "pull" });
+  await bulk(page, "Run 1 matching");
+  await confirm(page, "Run 1 job");
+
+  assert.equal((await send("POST", "/route/left/work/pull", { wait_ms: 20_000 })).jobs.length, 1);
+});
+
+visit("The page of a missing route creates it, and then has no error", async (page) => {
+  await enter(page, url, "route?db=missing&id=work");
+
+  await button(page, "Create the route").click();
+  await page.getByRole("dialog").getByLabel("Type").selectOption("pull");
+  await confirm(page, "Save");
+
+  await region(page, "The last hour").getByText("No job has run.").waitFor();
+  assert.equal(await page.getByRole("alert").count(), 0);
+});
+
+visit("Jobs whose route is gone are not run, and the console says so", async (page) => {
+  await send("PUT", "/route/skipped/work", { type: "pull" });
+  await send("PUT", "/job/skipped/mail/a", { route: "work", delay_ms: hour });
+  await send("DELETE", "/route/skipped/work?force=true");
+  await enter(page, url, "jobs?db=skipped&route=work");
+
+  await bulk(page, "Run 1 matching");
+  await confirm(page, "Run 1 job");
+  await page.getByText("The operation has changed no job").waitFor();
+  assert.equal(await page.locator("h1 .good").count(), 0);
+
+  await show(page, "job", { db: "skipped", collection: "mail", id: "a" });
+  await button(page, "Run").click();
+  await button(page, "Run 1 job").click();
+  await page.getByRole("alert").getByText("Create the route first.").waitFor();
+});
+
+visit("The box of a paused route does not call its schedules paused", async (page) => {
+  await addSchedule("box");
+  await send("PUT", "/job/box/mail/a", { route: "work", delay_ms: hour });
+  await send("POST", "/route/box/work/pause");
+
+  await enter(page, url, "now?db=box");
+
+  await page.locator(".concerns div", { hasText: "waits for its paused route" }).waitFor();
+  assert.equal(await page.locator(".concerns > li > a").innerText(), "work is paused");
 });
 
 visit("A schedule whose route is paused is not green, also after its own pause", async (page) => {
@@ -175,9 +278,9 @@ visit("A route has no health until its attempts are known", async (page) => {
 });
 
 /** @param {string} db */
-async function addSchedule(db) {
+async function addSchedule(db, cron = "@yearly") {
   await send("PUT", `/route/${db}/work`, { type: "pull" });
-  await send("PUT", `/schedule/${db}/reports/yearly`, { cron: "@yearly", route: "work", meta: 1 });
+  await send("PUT", `/schedule/${db}/reports/yearly`, { cron, route: "work", meta: 1 });
 }
 
 /** @type {(page: Page, node: string, place: string) => Promise<void>} */

@@ -9,6 +9,7 @@ import { bytes, count, plural, sum } from "../text/numbers";
 import { duration } from "../text/times";
 import { ConcernList } from "./now/ConcernList";
 import { clusterConcerns, freeShareMin, skewMsMax } from "./now/concerns";
+import { CutOffNote, cutOffText } from "./schedules/CutOffNote";
 
 /** Under load, a healthy replica is a few entries behind its leader. */
 const lagEntriesMax = 1_000;
@@ -21,10 +22,12 @@ export function ClusterPage({ params: { q } }: PageProps) {
       <Heading title="Cluster" />
       <Loaded live={live}>{([cluster, health]) => {
         const concerns = clusterConcerns(health, cluster);
+        const cutOff = cutOffText(health);
         return (
           <>
             {concerns.length > 0 ? <Card title="Needs attention"><ConcernList concerns={concerns} /></Card>
               : !live.error && <Note tone="good">All nodes respond, and every vnode has a leader.</Note>}
+            {cutOff && <CutOffNote text={cutOff} />}
             <Nodes cluster={cluster} />
             <p class="muted">
               {plural(cluster.vnode_count, "vnode")}, planned with {plural(cluster.replica_target, "replica")} each.

@@ -1,7 +1,7 @@
 import { ok, rest } from "../api/client";
 import type { Key } from "../api/types";
 import type { PageProps } from "../App";
-import { Badge, Code, Heading, Loaded, Name, Note, Time } from "../parts/basics";
+import { Badge, Code, Empty, Heading, Loaded, Name, Note, Time } from "../parts/basics";
 import { Check, Dialog, Field, type FormValues, open } from "../parts/Dialog";
 import { ListFilter, matches } from "../parts/ListFilter";
 import { Table } from "../parts/Table";
@@ -35,7 +35,7 @@ export function KeysPage({ db, params: { q } }: PageProps) {
         <ListFilter label="Filter by name or scope" text={q} />
         {isAdmin && <button class="primary" onClick={() => open(<NewKeyDialog db={db} />)}>New key</button>}
       </Heading>
-      <Loaded live={list}>{({ keys }) => (
+      <Loaded live={list}>{({ keys }) => q && !keys.some(isListed) ? <Empty>No key matches.</Empty> : (
         <Table label="Keys" rows={keys.filter(isListed)} keyOf={({ id }) => id} columns={[
           {
             title: "Name",

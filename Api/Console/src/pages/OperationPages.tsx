@@ -21,8 +21,10 @@ const tones: Record<Operation["state"], Tone> =
 
 const movedAgain = "A new move with this filter would also move the jobs that this operation has already moved.";
 
+const hasSkippedAll = ({ state, changed, skipped }: Operation) => state === "done" && changed === 0 && skipped > 0;
+
 const StateOf = ({ operation }: { operation: Operation }) =>
-  <Badge tone={tones[operation.state]}>{operation.state}</Badge>;
+  <Badge tone={hasSkippedAll(operation) ? "warn" : tones[operation.state]}>{operation.state}</Badge>;
 
 function conditions(operation: Operation): string {
   const filter = filterOfBody(operation.filter);
@@ -40,7 +42,7 @@ export function OperationsPage({ db, params: { q } }: PageProps) {
         <Empty>
           An operation changes all jobs that match a filter. To start one, <a href={link("jobs")}>search for jobs</a>.
         </Empty>
-      ) : (
+      ) : !operations.some(isListed) ? <Empty>No operation matches.</Empty> : (
         <Table label="Operations" rows={operations.filter(isListed)} keyOf={({ id }) => id!} columns={[
           { title: "Action", cell: ({ id, action }) => <a href={link("operation", { id })}>{rules[action].verb}</a> },
           { title: "State", cell: (operation) => <StateOf operation={operation} /> },
@@ -119,6 +121,7 @@ function Progress({ operation }: { operation: Operation }) {
           matched, or were left out. Check the jobs that match the filter now.
         </Note>
       )}
+      {hasSkippedAll(operation) && <Note tone="warn">The operation has changed no job, because it skipped all.</Note>}
       {operation.warning && <Note tone="warn">{operation.warning}</Note>}
       {state === "incomplete" && <Incomplete db={db} id={id!} />}
       {operation.action === "move" && (state === "incomplete" || (isPartial && changed > 0)) && (

@@ -2,7 +2,7 @@
 import type { JobQuery, JobState, OperationSpec } from "../api/types";
 import type { Params } from "../state/address";
 import { itemsOf } from "./forms";
-import { stateWord } from "./states";
+import { restNameOf, stateWord } from "./states";
 import { absolute } from "./times";
 import { delayOf, parseTime } from "./typed";
 
@@ -14,8 +14,10 @@ export type Filter = Partial<Record<(typeof filterNames)[number], string>>;
 
 type FilterBody = NonNullable<OperationSpec["filter"]>;
 
-export const filterOf = (params: Params): Filter =>
-  Object.fromEntries(filterNames.filter((name) => params[name]).map((name) => [name, params[name]]));
+export function filterOf(params: Params): Filter {
+  const values: Params = { ...params, state: params.state?.split(",").map(restNameOf).join(",") };
+  return Object.fromEntries(filterNames.filter((name) => values[name]).map((name) => [name, values[name]]));
+}
 
 export const statesOf = (filter: Filter) => (filter.state?.split(",") ?? []) as JobState[];
 

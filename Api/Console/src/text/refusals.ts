@@ -3,6 +3,9 @@ import { exactDuration } from "./times";
 
 const sentences: [RegExp, string][] = [
   [/To use it again, send a PUT\..*/, "Choose another id, or open that job."],
+  [/and then PUT the schedule again\./, "and then edit and save the schedule."],
+  [/no longer has the route of this job or schedule\./, "$& Create the route first."],
+  [/^alert\.route: (?=There is no such route)/, ""],
   [/^Version mismatch: details.*/, "Somebody else has made a change meanwhile. Nothing was changed."],
   [/^Version mismatch: nothing.*/, "It was deleted meanwhile. Nothing was changed."],
   [/Repeat it with the same Idempotency-Key\./, "Confirm again to repeat the same request."],

@@ -5,5 +5,8 @@ const words: Partial<Record<JobState, string>> = { claimed: "running", delivered
 
 export const stateWord = (state: JobState) => words[state] ?? state;
 
+/** Lets an address that a user has typed name a state as the console shows it. */
+export const restNameOf = (word: string) => Object.entries(words).find(([, shown]) => shown === word)?.[0] ?? word;
+
 /** Returns undefined if the console shows the state under its own name. */
 export const restNameHint = (state: JobState) => words[state] && `${state} in REST and tm`;

@@ -72,7 +72,8 @@ function timeOf(text: string, ofDate: (reading: number) => number): number {
 
 const namedDays: Record<string, number> = { yesterday: -1, today: 0, tomorrow: 1 };
 const datePattern = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?:T|,? +|$)/i;
-const clockPattern = /^(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)? *([ap]m\b)? *(Z|UTC|[+-]\d\d:?\d\d|\w+\/[\w/+-]+)?$/i;
+const clockPattern =
+  /^(\d\d?)(?::(\d\d)(?::(\d\d)(\.\d+)?)?|(?= *[ap]m)) *([ap]m\b)? *(Z|UTC|[+-]\d\d:?\d\d|\w+\/[\w/+-]+)?$/i;
 
 function partsOf(text: string) {
   const notATime = new Error(`'${text}' is not a time. Examples: now, +1h, -2d, tomorrow 9:00, 2030-01-31 18:00.`);
@@ -86,7 +87,7 @@ function partsOf(text: string) {
   const clock = dated.slice(start.length);
   if (!clock) return { reading: Date.parse(date), hasClock: false };
 
-  const [, hours, minutes, seconds = "00", fraction = "", half, zone] = clockPattern.exec(clock) ?? [];
+  const [, hours, minutes = "00", seconds = "00", fraction = "", half, zone] = clockPattern.exec(clock) ?? [];
   const fullHours = half ? (Number(hours) % 12) + (/^p/i.test(half) ? 12 : 0) : Number(hours);
   const reading = Date.parse(`${date}T${String(fullHours).padStart(2, "0")}:${minutes}:${seconds}${fraction}Z`);
   if (Number.isNaN(reading) || (half && Number(hours) > 12)) throw notATime;

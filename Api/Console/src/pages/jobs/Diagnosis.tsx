@@ -91,7 +91,10 @@ function useObstacle(job: Job, isLate: boolean): string | undefined {
   }, [db, id, isWaiting], isDistant ? 30_000 : 5_000);
   if (!value) return error && `Its route could not be checked: ${error.message}`;
   const { route, activity } = value;
-  if (!route) return "Its route does not exist, so the job will become dead.";
+  if (!route) {
+    return "Its route does not exist, so the job will become dead. To rescue it, create the route, and then move or "
+      + "run the job.";
+  }
   if (route.paused) return "Its route is paused. The job waits until the route is resumed.";
   if (job.lane_waits_until) {
     return `The recipient has refused a job of its lane, so the lane waits until ${absolute(job.lane_waits_until)}. `

@@ -54,8 +54,8 @@ export function LanesPage({ db, params: { q, cursor: start } }: PageProps) {
             {!all.value && !all.error && <p class="empty loading">Loading…</p>}
             {rows.length > 0 && !start && (
               <p class="muted">
-                The first {urgentCountMax} lanes are those whose due jobs have waited longest, and then the longest.
-                Waiting jobs may not be due yet.
+                The first {urgentCountMax} lanes are sorted by how long a due job has waited, and then by their number
+                of jobs. Waiting jobs may not be due yet.
               </p>
             )}
             <Pager current={start} next={all.value?.cursor} />
@@ -91,7 +91,7 @@ const columns: Column<LaneSummary>[] = [
       </>
     ),
   },
-  { title: "State", kind: "state", cell: ({ blocker }) => blocker && <StateBadge state={blocker.state} /> },
+  { title: "State", cell: ({ blocker }) => blocker && <StateBadge state={blocker.state} /> },
 ];
 
 const Limits = ({ db, lane }: { db: string; lane: LaneSummary }) => (

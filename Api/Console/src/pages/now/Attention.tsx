@@ -14,6 +14,7 @@ import { plural } from "../../text/numbers";
 import { duration, lateMs } from "../../text/times";
 import { inDoubt } from "../jobs/doubts";
 import { routeRows } from "../routes/health";
+import { CutOffNote, cutOffText } from "../schedules/CutOffNote";
 import { checkSchedules } from "../schedules/failures";
 import { withoutReminders } from "../schedules/reminders";
 import { groupByCause } from "./causes";
@@ -22,6 +23,7 @@ import {
   clusterConcerns, type Concern, doubtConcerns, isBlocked, laneConcern, limitConcerns, routeConcern, scheduleConcerns,
   stateConcerns,
 } from "./concerns";
+import { deletedRouteConcern, findDeleted, unlistedRoutesOf } from "./deleted";
 import { countDeadByReason, failureFilterOf, findCommonFailure } from "./failures";
 import { closedRoutesOf, countLate, overdueFilter } from "./late";
 
@@ -53,11 +55,12 @@ export function Attention({ db, activity, states }: Props) {
   const limits = useLive((signal) => ok(rest.GET("/database/{db}", { params, signal })), [db], 30_000);
   const cluster = useLive(async (signal) => (hasScope("cluster:read") ? readCluster(signal) : null), [], 5_000);
   const health = useLive(readHealth, [], 5_000);
+  const cutOff = cutOffText(health.value);
   const schedules = useLive(async (signal) => {
     const page = await readSchedules(db, scheduleCountMax, signal, undefined, withoutReminders);
     const { items, isPartial } = await checkSchedules(page.items, signal);
     return { items, isPartial: isPartial || Boolean(page.cursor) };
-  }, [db], 60_000);
+  }, [db, cutOff], 60_000);
   const missed = useLive((signal) => readOverdueSchedules(db, signal), [db], 10_000);
   const lanes = useLive((signal) => readBlockedLanes(db, signal), [db], 10_000);
   const unknownCount = states.value?.states.unknown ?? 0;
@@ -66,6 +69,8 @@ export function Attention({ db, activity, states }: Props) {
   const rows = routeRows(routes.value?.routes, activity.value?.routes, byRoute.value);
   const closed = routes.value && byRoute.value && closedRoutesOf(rows);
   const overdue = useLive(async (signal) => closed && countLate(db, closed, signal), [db, closed], 5_000);
+  const unlisted = unlistedRoutesOf(routes.value, byRoute.value);
+  const deleted = useLive((signal) => findDeleted(db, unlisted, signal), [db, unlisted], 10_000);
 
   // A job has its reason for as long as it is stored, whereas the activity covers only an hour.
   const filters = rows.filter(({ states }) => states?.retrying || states?.dead).slice(0, readRouteCountMax)
@@ -92,6 +97,7 @@ export function Attention({ db, activity, states }: Props) {
   const problems = health.value?.problems.filter(({ code }) => code !== "jobs_in_doubt") ?? [];
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns({ ...health.value, problems }, cluster.value) : []),
+    ...(deleted.value ?? []).map((id) => deletedRouteConcern(id, byRoute.value?.get(id))),
     ...groupByCause([
       ...ofRoutes,
       ...scheduleConcerns(schedules.value?.items ?? [], missed.value?.items ?? [], trouble),
@@ -110,13 +116,14 @@ export function Attention({ db, activity, states }: Props) {
   // The absence of concerns is good news only if every check has a result.
   const checks: Live<unknown>[] = [
     activity, states, routes, byRoute, overdue, expired, limits, cluster, health, schedules, missed, lanes, failures,
-    doubts, reasons,
+    doubts, reasons, deleted,
   ];
   const error = checks.find((check) => check.error)?.error;
   const failure = error && <Failure error={error}> Some checks failed, so this may be old or incomplete.</Failure>;
 
   // An outage is the cause of the failed checks, so it comes before them.
   const isOutage = health.value?.status === "red" && !health.error;
+  const namesCutOff = schedules.value?.items.some(({ waiting_for }) => waiting_for === "route_deleted");
   return (
     <>
       {!isOutage && failure}
@@ -125,12 +132,13 @@ export function Attention({ db, activity, states }: Props) {
         : checks.some((check) => check.value === undefined) ? <div class="note plain loading">Checking…</div>
         : routes.value?.routes.length === 0 ? (
           <Note tone="busy">This database has no routes yet. <a href={link("routes")}>Create the first one.</a></Note>
-        ) : schedules.value?.isPartial ? (
+        ) : schedules.value?.isPartial || cutOff ? (
           <Note tone="good">No route is failing, and no job is dead or late.</Note>
         ) : (
           <Note tone="good">Nothing needs attention: no route or schedule is failing, and no job is dead or late.</Note>
         )}
       {isOutage && failure}
+      {cutOff && schedules.value && !namesCutOff && <CutOffNote text={cutOff} />}
       {schedules.value?.isPartial && (
         <Note tone="plain">
           Only some of the <a href={link("schedules")}>schedules</a> were checked, so others may be failing.

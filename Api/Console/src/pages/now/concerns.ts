@@ -145,9 +145,8 @@ export function scheduleConcerns(checked: CheckedSchedule[], overdue: Schedule[]
 }
 
 function pausedRouteConcern(schedule: Schedule): Concern {
-  const { type } = scheduleNaming(schedule);
   const title = `${scheduleSubject(schedule)} waits for its paused route`;
-  return { tone: "warn", title, cause: paused, type, href: scheduleLink(schedule) };
+  return { tone: "warn", title, cause: paused, type: schedule.route, href: scheduleLink(schedule) };
 }
 
 function scheduleSubject(schedule: Schedule): string {

@@ -37,8 +37,8 @@ export function DeleteRouteDialog({ route }: { route: Route }) {
         <Note tone="warn">
           The route has <a href={link("jobs", { route: id, state: "scheduled,claimed,retrying" })}>unfinished jobs</a>
           {" "}or <a href={link("schedules", { q: id })}>schedules</a>. Without it, each job becomes dead at its trigger
-          time, and the schedules skip their times. If you create the route again, you must also save each of its
-          schedules again.
+          time, and the schedules skip their times. Creating the route again does not undo that: you must also move or
+          run its jobs, and save each of its schedules.
           <Check name="force">Delete it anyway</Check>
         </Note>
       )}

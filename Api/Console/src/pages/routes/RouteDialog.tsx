@@ -11,7 +11,7 @@ import { changesOf, headersOf, noLimitText, numbersOf, routeTextsOf, secretsOf, 
 import { HoursFields } from "./OpeningHours";
 
 /** Edits a route, or creates one if there is none. */
-export function RouteDialog({ db, route }: { db: string; route?: Route }) {
+export function RouteDialog({ db, route, newId }: { db: string; route?: Route; newId?: string }) {
   const [isPull, setIsPull] = useState(route?.type === "pull");
   const keyOf = useIdempotencyKey();
   const change = useKnownVersion(route, () => readRoute(db, route!.id), (known) => routeTextsOf(known!));
@@ -30,7 +30,7 @@ export function RouteDialog({ db, route }: { db: string; route?: Route }) {
   return (
     <Dialog title={route ? `Edit the route ${route.id}` : "New route"} confirm="Save" onSubmit={submit}>
       <DeclaredFields subject={route}>
-        {!route && <Field label="Id" name="id" required />}
+        {!route && <Field label="Id" name="id" required defaultValue={newId} />}
         {!route && (
           <Choice label="Type" name="type" options={["REST", "pull"]} initial="REST"
             onChange={(type) => setIsPull(type === "pull")} />

@@ -8,7 +8,7 @@ import { Dialog, open } from "../../parts/Dialog";
 import { HistoryCharts, useHistory } from "../../parts/History";
 import { StateTiles } from "../../parts/Tiles";
 import { jobLink, link, routeLink, workerLink } from "../../state/address";
-import { useLive } from "../../state/live";
+import { type Live, useLive } from "../../state/live";
 import { may } from "../../state/session";
 import { count, plural } from "../../text/numbers";
 import { longReason } from "../../text/reasons";
@@ -25,9 +25,37 @@ import { RecentAttempts, RouteChanges } from "./RouteLog";
 
 export function RoutePage({ db, params }: PageProps) {
   const id = params.id ?? "";
+  const route = useLive((signal) => readRoute(db, id, signal), [db, id]);
+  const Content = route.value === null ? MissingRoute : KnownRoute;
+  return <Content db={db} params={params} id={id} route={route} />;
+}
+
+interface Props extends PageProps {
+  id: string;
+  route: Live<Route | null>;
+}
+
+function MissingRoute({ db, id }: Props) {
+  const counts = useLive((signal) => countJobs(db, { route: id }, signal), [db, id]);
+  return (
+    <>
+      <Heading title={`Route ${id}`}>
+        {may("admin", db) && (
+          <button class="primary" onClick={() => open(<RouteDialog db={db} newId={id} />)}>Create the route</button>
+        )}
+      </Heading>
+      <Note tone="bad">
+        This route does not exist. Jobs that name it cannot run. After you have created it, move or run its waiting
+        jobs, and save each of its <a href={link("schedules", { q: id })}>schedules</a>.
+      </Note>
+      <Loaded live={counts}>{({ states }) => <StateTiles states={states} route={id} />}</Loaded>
+    </>
+  );
+}
+
+function KnownRoute({ db, params, id, route }: Props) {
   const history = useHistory(db, params, id);
   const later = useLater(db, params, id);
-  const route = useLive((signal) => readRoute(db, id, signal), [db, id]);
   const all = useLive((signal) => readActivity(db, signal), [db], 2_000);
   const counts = useLive((signal) => countJobs(db, { route: id }, signal), [db, id], 2_000);
   const activity = all.value?.routes.find((found) => found.id === id);
@@ -44,7 +72,6 @@ export function RoutePage({ db, params }: PageProps) {
         {route.value && may("admin", db) && <RouteButtons route={route.value} />}
       </Heading>
       {all.error && <Failure error={all.error}> The health of the route is not up to date.</Failure>}
-      {route.value === null && <Note tone="bad">This route does not exist. Jobs that name it cannot run.</Note>}
       {route.value?.paused && <Note tone="warn">The route is paused. Its jobs wait until you resume it.</Note>}
       {route.value?.open_now === false && <ClosedNote route={route.value} />}
       {lacksWorker(route.value, activity) && (
