@@ -37,7 +37,13 @@ visit("A move covers the chosen retrying jobs, and a dialog names what it leaves
 visit("A past time is shown as it was read, and needs a confirmation", "past", async (page, db) => {
   await create(db, { id: "a" }, { id: "b" });
   const writes = [];
-  page.on("request", (request) => request.method() === "GET" || request.postDataJSON().dry_run || writes.push(request));
+
+  // Chromium reliably reports the body only of an intercepted request.
+  await page.route(/\/(job|operation)\//, (route) => {
+    const request = route.request();
+    if (request.method() !== "GET" && !request.postDataJSON().dry_run) writes.push(request);
+    return route.fallback();
+  });
   const cases = [
     [() => showJob(page, db, "a").then(() => button(page, "Move").click()), /^New time/, "Move 1 job"],
     [() => button(page, "Edit").click(), /^Time/, "Save"],
