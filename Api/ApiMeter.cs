@@ -39,7 +39,7 @@ internal sealed class ApiMeter
     public void Record(string? operation, int status, TimeSpan duration) => _requests.Record(
         duration.TotalSeconds, new TagList { { "operation", operation ?? "none" }, { "status", status } });
 
-    /// <summary>Records a call within a request, which is recorded too.</summary>
+    /// <summary>Records one call of a gathering. The enclosing request is recorded separately.</summary>
     public void RecordGathered(string? operation, int status, TimeSpan duration)
     {
         Record(operation, status, duration);

@@ -17,7 +17,7 @@ using TimeMachine.Grains.Sealing;
 
 namespace TimeMachine.Grains;
 
-/// <summary>The services that a node has with and without a silo.</summary>
+/// <summary>The services that every node has, with or without a silo.</summary>
 internal static class NodeServices
 {
     public static void AddTo(IServiceCollection services, NodeServiceOptions options)

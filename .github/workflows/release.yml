@@ -33,7 +33,7 @@ jobs:
           deploy/release/check-tag.sh "$tag"
           echo "version=${tag#v}" >> "$GITHUB_OUTPUT"
 
-  # The Linux runners have the oldest glibc on offer. NativePlatform.cs names the version that the program needs.
+  # These Linux runners have the oldest available glibc. NativePlatform.cs names the version that the program needs.
   native:
     needs: version
     strategy:
@@ -104,7 +104,7 @@ jobs:
   windows:
     uses: ./.github/workflows/windows.yml
 
-  # A rehearsal leaves out these hours, because long.yml can be started by itself.
+  # A rehearsal skips these tests, which take hours. long.yml can be started separately.
   long:
     if: github.event_name == 'push'
     uses: ./.github/workflows/long.yml

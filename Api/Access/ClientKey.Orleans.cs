@@ -2,7 +2,7 @@ using Orleans.Serialization.Invocation;
 
 namespace TimeMachine.Api.Access;
 
-/// <content>Checks the calls of grains.</content>
+/// <content>Authorizes grain calls.</content>
 public sealed partial class ClientKey
 {
     /// <summary>Runs a call of the contract if the key has its scopes. Otherwise the reply is a refusal.</summary>
@@ -27,7 +27,8 @@ public sealed partial class ClientKey
         await call.Invoke();
     }
 
-    /// <summary>A client with all scopes may name another starter, as a separate REST process does.</summary>
+    /// <summary>A client with all scopes may name another caller as an operation's starter, as a separate REST process
+    /// does.</summary>
     private void NameStarter(IInvokable request)
     {
         if (request.GetInterfaceType() == typeof(IBulkGrain) && request.GetArgumentCount() > 0

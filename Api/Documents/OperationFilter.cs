@@ -83,7 +83,7 @@ internal static class OperationFilter
         }
         else
         {
-            // No form needs what an earlier one has deleted.
+            // No example may depend on an object that an earlier example has deleted.
             var id = rules.Id is "putRoute" or "deleteRoute" or "deleteSchedule" ? "swagger-2" : "swagger-1";
             (schema.Description, var example) = (parameter.Name, tag) switch
             {

@@ -58,7 +58,7 @@ internal sealed partial class BodyLimits(
         {
             if (waitForChange is not null && _copiedRevision is { } known)
             {
-                // A node that closes cancels the wait.
+                // The wait is canceled when the node closes.
                 timer.Period = Timeout.InfiniteTimeSpan;
                 await waitForChange(known).WaitAsync(stoppingToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

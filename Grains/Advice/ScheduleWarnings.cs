@@ -15,8 +15,8 @@ internal static class ScheduleWarnings
         : TimingWarnings.Join(
             OfAlert(view.Row.Definition, routes), new StoppedRoutes(routes, now).OfExpiry(view, zones));
 
-    /// <summary>Shows that the route of an active schedule is deleted or paused. Its row learns that only at its next
-    /// time, if at all.</summary>
+    /// <summary>Shows that the route of an active schedule is deleted or paused. The schedule's row records that only
+    /// at its next trigger time, if at all.</summary>
     public static Schedule WithRoute(Schedule schedule, ScheduleRow row, RouteTable? routes)
     {
         if (routes is null || schedule.State != ScheduleStatus.Active)

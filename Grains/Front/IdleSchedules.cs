@@ -53,7 +53,7 @@ internal sealed class IdleSchedules
     }
 
     /// <summary>The create may repeat one that succeeded before the run began, and must then succeed again. So it is
-    /// sent where it can write nothing: for a version that no job has.</summary>
+    /// sent with a condition on a version that no job has, which prevents a new write.</summary>
     private static JobRequest OnlyAsRepeat(JobRequest create) =>
         create with { Kind = JobRequestKind.Upsert, IfMatch = CommandNumber.None };
 

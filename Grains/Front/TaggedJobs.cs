@@ -48,7 +48,8 @@ internal sealed class TaggedJobs(VNodeSearch search, IVNodes vnodes, OperationSp
                 return false;
             }
 
-            // A cancelled job passes its place in a lane on. So the jobs that wait for a place go first.
+            // A cancelled job gives its place in a lane to the next job. So the jobs that wait for a place are
+            // cancelled first.
             jobs.Sort(static (left, right) => JobPosition.Of(right).CompareTo(JobPosition.Of(left)));
             if (await TryCancelAsync(jobs.FindAll(static job => job.IsParked))
                 && await TryCancelAsync(jobs.FindAll(static job => !job.IsParked)))
@@ -60,7 +61,7 @@ internal sealed class TaggedJobs(VNodeSearch search, IVNodes vnodes, OperationSp
         return false;
     }
 
-    /// <returns>Null unless there are few jobs, and each only waits.</returns>
+    /// <returns>Null if there are too many jobs, or if one of them cannot be cancelled directly.</returns>
     private async Task<List<JobView>?> FindAsync()
     {
         var results = await search.AskAllAsync(new VNodeQuery(QueryKind.Tagged, spec.Filter) { Limit = JobsMax });
@@ -76,7 +77,7 @@ internal sealed class TaggedJobs(VNodeSearch search, IVNodes vnodes, OperationSp
         job is { State: JobState.Scheduled or JobState.Retrying, Successor: null } && job.Key.Collection != Locks.Home;
 
     /// <summary>A client repeats a request as a stored operation, and may then create new jobs. If the first request
-    /// was only delayed, it must not cancel those. So this read follows that of the jobs.</summary>
+    /// was only delayed, it must not cancel those. So this check runs after the jobs are read.</summary>
     private async Task<bool> IsStoredAsync()
     {
         var list = new SearchVNode(new(QueryKind.Operations, new JobFilter { Database = spec.Filter.Database }));

@@ -49,7 +49,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     private volatile bool _mayOutcomesWait;
     private MonoMs _turnDueAt = MonoMs.Never;
 
-    /// <summary>The earliest deadline since the last turn. Some count from the present, and would never come.</summary>
+    /// <summary>The earliest deadline since the last turn. Some deadlines are relative to the current time, and would
+    /// never be reached if each wait computed them again.</summary>
     private MonoMs _deadline;
 
     private long _pausedMs;
@@ -113,7 +114,8 @@ public sealed class NodeMachine : ILogWriterObserver, IBackground, IDisposable
     /// <summary>The cache and the counters of the job stores.</summary>
     public StoreResources Stores => _disk.Stores;
 
-    /// <summary>False if <see cref="Wait"/> has ended only at its limit, and the node may sleep on.</summary>
+    /// <summary>False if <see cref="Wait"/> has only reached its time limit, and the node may continue to sleep.
+    /// </summary>
     internal bool IsTurnDue => HasInputs || Loop.Now >= _deadline || !Loop.MaySleepOn();
 
     internal SlowTurns SlowTurns { get; } = new();

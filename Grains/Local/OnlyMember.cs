@@ -3,7 +3,7 @@ using System.Net;
 
 namespace TimeMachine.Grains.Direct;
 
-/// <summary>The membership of a node without a silo. It is the only member, and stays active.</summary>
+/// <summary>The membership of a node without a silo. The node is the only member, and stays active.</summary>
 internal sealed class OnlyMember : IClusterMembershipService, ILocalSiloDetails
 {
     public OnlyMember(string name, IPEndPoint address)

@@ -40,10 +40,11 @@ internal sealed class ParentProcess
         return parent;
     }
 
-    /// <summary>Tells the parent that the REST port is this node's, so that it can send the API key there.</summary>
+    /// <summary>Reports that this node owns the REST port, so that the parent can safely send the API key there.
+    /// </summary>
     public static void ReportListening() => Console.WriteLine("parent: listening");
 
-    /// <summary>Tells the parent that the node is ready, so that it need not ask.</summary>
+    /// <summary>Reports that the node is ready, so that the parent need not poll.</summary>
     public static void ReportReady() => Console.WriteLine("parent: ready");
 
     /// <summary>Lets the parent decide about a signal. A terminal or systemd signals both processes, and the parent's

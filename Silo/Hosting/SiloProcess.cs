@@ -262,7 +262,7 @@ internal sealed partial class SiloProcess(SiloSettings settings, ILogger logger,
 
     private partial Task OpenAsync(ProcessSteps process, StepRunner runner, CancellationToken stop);
 
-    /// <returns>The exit status; null if the error is not one that only this host has.</returns>
+    /// <returns>The exit status; null if the error is not specific to this host.</returns>
     private partial int? ReportHostFailure(Exception error);
 
     private int ReportStop(bool hasCloseFailed)

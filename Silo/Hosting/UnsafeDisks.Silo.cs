@@ -4,10 +4,11 @@ using TimeMachine.Silo.Sql;
 
 namespace TimeMachine.Silo.Hosting;
 
-/// <content>Only a silo can run without a parent, which would judge the disks.</content>
+/// <content>Checks the disks of a node without a parent process. Only a silo can run that way.</content>
 internal static partial class UnsafeDisks
 {
-    /// <summary>Returns a message if the node has files on a network share or a temporary disk, and must not.</summary>
+    /// <summary>Returns a message if the node has files on a network share or a temporary disk, and its settings do not
+    /// allow that.</summary>
     public static string? FindRisk(SiloSettings settings)
     {
         if (settings.Node.AllowUnsafeDisk || DiskRisk.IsDevelopment(Environment.GetEnvironmentVariable))

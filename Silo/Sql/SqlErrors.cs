@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace TimeMachine.Silo.Sql;
 
-/// <summary>Examines errors without Npgsql, which a local node lacks.</summary>
+/// <summary>Classifies SQL errors without using Npgsql, which a local node does not include.</summary>
 internal static class SqlErrors
 {
     private const int SqliteInputOutput = 10;

@@ -8,14 +8,15 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace TimeMachine.EntityFrameworkCore;
 
 /// <summary>Reports when a context's save has been committed.</summary>
-/// <remarks>An interceptor cannot be added to a context that exists, so this listens to EF Core's diagnostic events. A
+/// <remarks>An interceptor cannot be added to an existing context, so this listens to EF Core's diagnostic events. A
 /// commit that bypasses EF Core and <c>TransactionScope</c> is not reported.</remarks>
 internal sealed class Commits : IObserver<KeyValuePair<string, object?>>
 {
     private static readonly ConditionalWeakTable<DiagnosticListener, Lazy<IDisposable>> Subscriptions = [];
     private static readonly ConditionalWeakTable<DbTransaction, Action> Waiting = [];
 
-    /// <summary>Runs an action after the commit of the save that has just ended. It may also run without one.</summary>
+    /// <summary>Runs an action after the commit of the save that has just ended. It may also run without a commit.
+    /// </summary>
     public static void After(DbContext context, Action action)
     {
         var current = FindTransaction(context);

@@ -2,12 +2,12 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Makes the change of one entry in the cluster, by the rules 2 and 3 of <see cref="OutboxSender"/>.</summary>
+/// <summary>Applies one entry to the cluster, following rules 2 and 3 of <see cref="OutboxSender"/>.</summary>
 /// <param name="entry">The entry, as it was before this try.</param>
-/// <param name="database">Has the entry, as long as no other relay has deleted it.</param>
-/// <param name="tenants">Gives the entry's job its id.</param>
+/// <param name="database">Contains the entry, unless another relay has deleted it.</param>
+/// <param name="tenants">Determines the id of the entry's job.</param>
 /// <param name="cluster">Finds that job.</param>
-/// <param name="log">Gets the cancels that have no effect.</param>
+/// <param name="log">Records the cancels that have no effect.</param>
 internal sealed class OutboxChange(
     OutboxEntry entry, OutboxDatabase database, TenantRules tenants, OutboxJobs cluster, ILogger log)
 {
@@ -15,7 +15,7 @@ internal sealed class OutboxChange(
 
     private ChangeOptions Traced => new() { TraceParent = entry.TraceParent };
 
-    /// <param name="turns">Limits the entries that need more than a create, which is gathered.</param>
+    /// <param name="turns">Limits the concurrency of entries that need more than one gathered create.</param>
     /// <param name="token">Ends the flush.</param>
     /// <returns>Null if the change was made; otherwise why it cannot be made now.</returns>
     /// <exception cref="TimeMachineException">A request has failed.</exception>

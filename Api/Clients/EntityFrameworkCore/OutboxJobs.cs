@@ -12,7 +12,7 @@ internal sealed class OutboxJobs(TimeMachineClient client, JobTypes? types)
     /// <summary>The clock for timeouts. A test that advances the application's time must not end requests.</summary>
     public TimeProvider RetryClock => client.Time;
 
-    /// <summary>Begins the work of each entry. The creates with which it begins share their requests.</summary>
+    /// <summary>Starts sending each entry. The initial creates of the entries share requests.</summary>
     public List<T> BeginTogether<T>(List<OutboxEntry> entries, Converter<OutboxEntry, T> begin) =>
         entries.Count > 1 && client.Connection.Gatherer is { } gatherer
             ? gatherer.BeginTogether(() => entries.ConvertAll(begin))

@@ -1,18 +1,18 @@
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Takes the entries of a page, so that other relays leave them alone for up to a minute.</summary>
+/// <summary>Leases the entries of a page, so that other relays skip them for up to a minute.</summary>
 /// <remarks>A lease only saves work. The rules of <see cref="OutboxSender"/> hold even if two relays have it.</remarks>
 internal sealed class OutboxLease(OutboxTable table, TenantRules tenants, long nowMs)
 {
     /// <summary>The requests of a page end after this time, so that its results are stored within the lease.</summary>
     public static readonly TimeSpan SendWithin = TimeSpan.FromSeconds(45);
 
-    /// <summary>The table has no column for an owner. So a relay knows its entries by the random end of their lease.
+    /// <summary>The table has no column for an owner. So a relay recognizes its entries by their random lease end time.
     /// </summary>
     private readonly long _endMs = nowMs + Random.Shared.Next(50_000, 60_000);
 
-    /// <summary>Takes the entries that are ready, and that are the first of their jobs.</summary>
-    /// <returns>Them as they were before, but with the tags that they have from now on.</returns>
+    /// <summary>Leases each entry that is ready and is the oldest entry of its job.</summary>
+    /// <returns>The entries as they were before the lease, but with their new tags.</returns>
     public async Task<List<OutboxEntry>> TakeAsync(List<long> ids, HashSet<long> firstIds, CancellationToken token)
     {
         var entries = await table.Entries.Where(entry => ids.Contains(entry.Id) && entry.NextTryAtMs <= nowMs)

@@ -6,18 +6,19 @@ namespace TimeMachine.EntityFrameworkCore;
 internal sealed class OutboxPage(
     OutboxDatabase database, TenantRules tenants, OutboxJobs cluster, TimeProvider time, ILogger log)
 {
-    /// <summary>The most entries that send requests of their own at once.</summary>
+    /// <summary>The maximum number of entries that send separate requests concurrently.</summary>
     public const int SinglesMax = 16;
 
     private const long BackoffMaxMs = 60_000;
 
-    /// <summary>A sent entry does not wait longer for the rest of its page. A restart would send it again.</summary>
+    /// <summary>The longest time that a sent entry waits for the rest of its page before it is deleted. Until then, a
+    /// restart would send it again.</summary>
     private static readonly TimeSpan SettleEvery = TimeSpan.FromSeconds(1);
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <param name="ids">The entries. No two have the same job or lane.</param>
-    /// <param name="firstIds">The entries that are known to be the first of their jobs.</param>
+    /// <param name="firstIds">The entries that are known to be the oldest entry of their job.</param>
     /// <param name="token">Ends the flush.</param>
     /// <returns>The ids of the entries that were sent or dropped.</returns>
     public async Task<List<long>> SendAsync(List<long> ids, HashSet<long> firstIds, CancellationToken token)

@@ -94,7 +94,7 @@ internal sealed class OutboxSender(
 
     /// <summary>Sends each sequence up to its first entry that fails, or that is not ready.</summary>
     /// <remarks>A round has only one entry of each lane. The cluster accepts or refuses each job of a request by
-    /// itself, so a second one could pass the first.</remarks>
+    /// itself, so a second entry could overtake the first.</remarks>
     private async Task<HashSet<long>> SendAsync(Plan plan, int pageEntriesMax, CancellationToken token)
     {
         var page = new OutboxPage(database, tenants, cluster, time, log);

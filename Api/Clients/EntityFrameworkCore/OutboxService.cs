@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace TimeMachine.EntityFrameworkCore;
 
-/// <summary>Flushes the outbox after commits, and periodically in real time. A test server decides by itself.</summary>
+/// <summary>Flushes the outbox after commits, and periodically in real time. A test server triggers the flushes itself.
+/// </summary>
 /// <remarks>Each database has its own loop, so one that is slow or down delays no other.</remarks>
 internal sealed class OutboxService<TContext>(
     OutboxRelay<TContext> relay,

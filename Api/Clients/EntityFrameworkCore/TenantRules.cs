@@ -23,7 +23,8 @@ internal sealed class TenantRules(OutboxDatabase database, bool isShared, Outbox
     /// <summary>Returns false if the table does not show to which tenant an id belongs.</summary>
     public bool KnowsTenantOf(string id) => !isShared || TenantIds.IsGenerated(id) || NamesListedTenant(id);
 
-    /// <summary>Returns whether an id is that of the entry's job, whatever jobs the cluster has.</summary>
+    /// <summary>Returns whether an entry's job id is final, so that it does not depend on the jobs in the cluster.
+    /// </summary>
     public bool IsFinal(string id) => Ids.FullIdOf(id) == id && KnowsTenantOf(id);
 
     /// <summary>Returns the tags that an entry has from its first try on. They are stored with that try, so that each

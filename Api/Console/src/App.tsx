@@ -48,7 +48,7 @@ const sessionCheckMs = 3_000;
 
 export const App = () => (useStore(caller) ? <Console /> : <Start />);
 
-/** Notices the end of the session, also during a pause, and then removes what is outside of the pages. */
+/** Detects the end of the session, even while updates are paused, and then clears the elements outside the pages. */
 function watchSession(): () => void {
   let isAsking = false;
   const timer = setInterval(async () => {

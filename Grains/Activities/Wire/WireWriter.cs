@@ -5,12 +5,12 @@ using System.Text;
 
 namespace TimeMachine.Grains.Activities;
 
-/// <summary>Writes what <see cref="WireReader"/> and Orleans read. The fields of an object must come in the order of
-/// their numbers. A null is left out.</summary>
+/// <summary>Writes the format that <see cref="WireReader"/> and Orleans read. The fields of an object must come in the
+/// order of their numbers. A null is left out.</summary>
 internal sealed class WireWriter
 {
-    /// <summary>The lowest bits of a field's first byte are the step from the previous field's number. With this value,
-    /// the step follows.</summary>
+    /// <summary>The lowest bits of a field's first byte hold the difference from the previous field's number. This
+    /// value means that the difference follows separately.</summary>
     public const int LongStep = 7;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();

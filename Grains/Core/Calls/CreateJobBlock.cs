@@ -39,7 +39,7 @@ public sealed record CreateJobBlock : KeyedCall, IReturns<BlockAnswers>
     internal static bool MayHold(KeyedCall call) =>
         call is JobRequest { Kind: JobRequestKind.Create, IsRepeatSafe: true };
 
-    /// <summary>Returns about how much a job adds to a log entry.</summary>
+    /// <summary>Estimates the bytes that a job adds to a log entry.</summary>
     internal static int BytesOf(JobRequest job) => CommandBytes + job.Key.Bytes.Length + job.PayloadBytes
         + job.Content.Route.Bytes.Length + job.Content.Tags.Bytes.Length;
 

@@ -30,10 +30,11 @@ public sealed partial class MultiRaft
     /// <summary>Whether this node has exchanged messages with another one since its start.</summary>
     public bool HasPeers => _linkOrder.Count > 0;
 
-    /// <summary>Whether the node needs no turn in each second. The node decides that after each turn.</summary>
+    /// <summary>Whether the node may skip the turn that it otherwise runs each second. The node decides that after each
+    /// turn.</summary>
     public bool IsResting { get; internal set; }
 
-    /// <summary>Whether the engine waits for no peer, no sync and no room.</summary>
+    /// <summary>Whether the engine has no peers, no unsynced writes and enough disk space.</summary>
     internal bool MayRest => !HasPeers && !HasUnsynced && !IsHostStorageFull && !_log.IsAtReserve;
 
     /// <summary>The longest time until the next turn of a node without peers. It has no heartbeats to send, but retries

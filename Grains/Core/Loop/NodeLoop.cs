@@ -13,8 +13,8 @@ namespace TimeMachine.Core.Loop;
 /// <remarks>Not thread-safe. Background work reports back through <see cref="IBackground.Post"/>.</remarks>
 public sealed partial class NodeLoop : IDisposable
 {
-    /// <summary>The longest sleep of the host, in ms. No portable timer ends at a step of the wall clock or after a
-    /// suspend, so the host then asks <see cref="MaySleepOn"/>.</summary>
+    /// <summary>The longest sleep of the host, in ms. No portable timer fires when the wall clock steps or the machine
+    /// resumes, so the host wakes after this time and calls <see cref="MaySleepOn"/>.</summary>
     public const int SleepMsMax = 1_000;
 
     private readonly NodeLoopOptions _options;

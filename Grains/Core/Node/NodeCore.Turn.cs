@@ -38,7 +38,8 @@ public sealed partial class NodeCore
         + $"trigger in {Trigger.NextDeadline - now} ms (pending {Trigger.PendingCount}, "
         + $"claims {Trigger.ClaimCount}), engine {Engine.Describe()}";
 
-    /// <summary>Returns whether the node rests, and a reading of the wall clock gives no reason for a turn.</summary>
+    /// <summary>Returns whether the node is resting and the wall clock has not stepped, so that no turn is needed.
+    /// </summary>
     public bool MaySleepOn(MonoMs now, UnixMs wall) => Engine.IsResting && !_rest.IsStep(now, wall);
 
     /// <summary>Passes a reading of the wall clock to the due clock. The host calls this before each turn.</summary>

@@ -1,9 +1,9 @@
 namespace TimeMachine.Core.Node;
 
-/// <summary>Decides whether a node that stays alone may rest: it then wakes only for the deadlines of its jobs and
+/// <summary>Decides whether a node that never has peers may rest: it then wakes only for the deadlines of its jobs and
 /// calls, and every <see cref="Engine.MultiRaft.RestMs"/> for its regular checks.</summary>
-/// <remarks>Many retries and checks have no timer, and rely on a turn in each second. They follow an applied entry, a
-/// step of the clock or a fault, so the node does not rest soon after the first two, or during a fault.</remarks>
+/// <remarks>Many retries and checks have no timer, and rely on a turn every second. They are needed after an applied
+/// entry, after a clock step and during a fault, so the node does not rest at those times.</remarks>
 internal sealed class NodeRest(NodeContext node, DutyList duties)
 {
     /// <summary>Longer than the period of each count and check that follows a change.</summary>
@@ -17,7 +17,7 @@ internal sealed class NodeRest(NodeContext node, DutyList duties)
     /// <summary>Returns whether the wall clock differs from what the last sample predicts.</summary>
     public bool IsStep(MonoMs now, UnixMs wall) => Math.Abs(wall - node.Clock.Due.Wall(now)) > DriftMsMax;
 
-    /// <summary>Ends the rest for some seconds.</summary>
+    /// <summary>Prevents resting for <see cref="SettleMs"/> ms.</summary>
     public void Stir(MonoMs now)
     {
         _stirredAt = now;

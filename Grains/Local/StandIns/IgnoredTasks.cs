@@ -1,6 +1,6 @@
 namespace Orleans;
 
-/// <summary>Marks a task whose result nobody needs.</summary>
+/// <summary>Marks a task whose result is not needed.</summary>
 public static class IgnoredTasks
 {
     /// <summary>Observes the task's error, so that the runtime does not report it.</summary>

@@ -11,7 +11,7 @@ public enum SiloStatus
     Dead = 6,
 }
 
-/// <summary>One life of a node's process.</summary>
+/// <summary>Identifies one run of a node's process.</summary>
 public sealed record SiloAddress(IPEndPoint Endpoint, int Generation)
 {
     public static SiloAddress New(IPAddress address, int port, int generation) => new(new(address, port), generation);

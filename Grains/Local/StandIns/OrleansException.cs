@@ -1,4 +1,4 @@
 namespace Orleans.Runtime;
 
-/// <summary>Nothing throws it without a silo.</summary>
+/// <summary>Replaces Orleans' exception type. It is never thrown without a silo.</summary>
 public sealed class OrleansException : Exception;

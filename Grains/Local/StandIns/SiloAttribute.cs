@@ -2,7 +2,8 @@ using System.Diagnostics;
 
 namespace Orleans;
 
-/// <summary>Stands for each attribute of Orleans, by the aliases in the project. The compiler leaves it out.</summary>
+/// <summary>Replaces every Orleans attribute, through aliases in the project file. The compiler omits its uses.
+/// </summary>
 [Conditional("ORLEANS")]
 [AttributeUsage(AttributeTargets.All, AllowMultiple = true)]
 internal sealed class SiloAttribute(string text = "") : Attribute

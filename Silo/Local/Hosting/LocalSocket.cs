@@ -16,7 +16,7 @@ internal static partial class LocalSocket
     private const int PathBytesMax = 107;
     private static readonly IPEndPoint Client = new(IPAddress.Loopback, 0);
 
-    /// <summary>Must follow the other settings of the ports.</summary>
+    /// <summary>Must be called after the ports are configured.</summary>
     public static void AddTo(IServiceCollection services, SiloSettings settings)
     {
         if (!OperatingSystem.IsLinux())
@@ -77,7 +77,8 @@ internal static partial class LocalSocket
             return;
         }
 
-        // The limit applies only to the path as it is given. Nothing else runs yet that opens files.
+        // The length limit applies only to the path as given, so a relative path avoids it. No other code opens files
+        // yet.
         var current = Environment.CurrentDirectory;
         Environment.CurrentDirectory = folder;
         try

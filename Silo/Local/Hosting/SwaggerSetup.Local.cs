@@ -1,7 +1,7 @@
 namespace TimeMachine.Api.Documents;
 
-/// <content>Serves the recorded document, because Swashbuckle's generator does not work with Native AOT. A test keeps
-/// the record equal to what a silo generates.</content>
+/// <content>Serves the recorded document, because Swashbuckle's generator does not work with Native AOT. A test checks
+/// that it equals the document that a silo generates.</content>
 internal static partial class SwaggerSetup
 {
     public static partial void AddDocument(this IServiceCollection services)

@@ -17,7 +17,7 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
     private const int SqliteCorrupt = 11;
     private const int SqliteNoDatabase = 26;
 
-    /// <summary>Version 0.5 keeps a second copy of the plan, by which a flipped bit is found.</summary>
+    /// <summary>Version 0.5 keeps a second copy of the plan, which reveals a flipped bit.</summary>
     private const string FindTwin = "SELECT 1 FROM sqlite_schema WHERE name = 'TimeMachineTwin'";
 
     private const string FindDifference = $"""
@@ -60,7 +60,8 @@ internal sealed partial class OldSqlFile(string directory, string cluster, ILogg
     }
 
     /// <summary>Deletes the file, renames it if it is damaged, or leaves it if it <see cref="MayBeIntact"/>. The result
-    /// of <see cref="TryReadAsync"/> must be stored. It also deletes what an interrupted call has left.</summary>
+    /// of <see cref="TryReadAsync"/> must be stored first. This also deletes the files that an interrupted call has
+    /// left.</summary>
     public void Remove()
     {
         if (MayBeIntact)

@@ -24,11 +24,11 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
 
     private string FullPath => Path.Combine(Directory, PlanRecord.FileName);
 
-    /// <summary>Returns whether a full disk has ended <see cref="PrepareAsync"/>.</summary>
+    /// <summary>Returns whether <see cref="PrepareAsync"/> failed because the disk is full.</summary>
     public static bool IsOfFullDisk(Exception error) => PlanRecord.IsDiskFull(error)
         || (error is IOException { InnerException: { } cause } && SqlErrors.IsOfDisk(cause));
 
-    /// <summary>No other process may have the node's disk.</summary>
+    /// <summary>No other process may be using the node's disk.</summary>
     /// <exception cref="SqlMismatchException">The plan is lost, or a file has a newer format.</exception>
     /// <exception cref="IOException">A file cannot be read or written.</exception>
     public async Task<PlanRecord> PrepareAsync(CancellationToken cancellation)
@@ -57,8 +57,9 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         }
         catch (IOException error) when (PlanRecord.IsDiskFull(error) && (copy is not null || old?.RouteKeys.Count > 0))
         {
-            // The sources of the record stay, and the next change of the plan writes all of it. A disk without a copy
-            // may be in format 1, whose conversion must not encrypt with a key that only this process has.
+            // The files from which the record was built are kept, and the next change of the plan writes all of it. A
+            // disk without a copy may be in format 1, whose conversion must not encrypt with a key that only this
+            // process has.
             LogDiskFull(log, Shortage);
             return record;
         }
@@ -68,7 +69,7 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
             LogWrittenAgain(log, FullPath);
         }
 
-        // The directory's application may have a version that needs the file.
+        // An inspection keeps the file, because the directory's application may be an older version that needs it.
         if (settings.Use != NodeUse.Inspection)
         {
             sqlFile.Remove();
@@ -103,7 +104,7 @@ internal sealed partial class PlanStart(SiloSettings settings, ILogger log)
         return new PlanRecord(copy.Identity, keys, PlanMerge.Of(plan, copy.Plan));
     }
 
-    /// <summary>Either plan may be the later one. Marks of the log change within a revision, and must not fall.
+    /// <summary>Either plan may be the later one. The log marks change within a revision, and must never decrease.
     /// </summary>
     private static ClusterPlan Merge(ClusterPlan one, ClusterPlan other)
     {

@@ -116,8 +116,9 @@ internal sealed class JobSender(JobsClient client, Problems problems, bool repla
 
     private bool IsReplaced(BatchResult result) => replaces && IsWaiting(result.Error);
 
-    /// <summary>Returns the jobs that must be replaced in their order. A replaced job enters its lane anew, so that
-    /// order decides between equal times and between delays. The last job also sets the lane's limits.</summary>
+    /// <summary>Returns the jobs that must be replaced in their order. A replaced job re-enters its lane, so the order
+    /// of replacement determines the order of jobs with equal times or with delays. The last job also sets the lane's
+    /// limits.</summary>
     private static IEnumerable<IEnumerable<int>> ChainsOf(List<JobSpec> jobs, HashSet<int> changed) => changed.Order()
         .GroupBy(index => (object?)jobs[index].Lane?.Key ?? index)
         .SelectMany(lane => lane.DistinctBy(index => jobs[index].Lane).Count() > 1

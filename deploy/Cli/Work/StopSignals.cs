@@ -53,12 +53,12 @@ internal sealed class StopSignals(bool trustsStatus, CancellationToken stop, Can
         return new CommandExit(command.ExitCode, watch.Elapsed, mayCatch, watch.Elapsed - stoppedAt < ReactionMax);
     }
 
-    /// <summary>Returns whether the command may have got the signal. The result can take a moment.</summary>
+    /// <summary>Returns whether the command may have received the signal. It may wait briefly to find out.</summary>
     public async Task<bool> MayHaveReachedAsync(CommandExit exit, SignalWitness? witness)
     {
         if (!trustsStatus || exit.Status != 0)
         {
-            // A short command waits less, so that the next job of its lane follows soon.
+            // The wait is shorter after a short command, so that the next job of its lane follows soon.
             await Task.Delay(exit.Duration < DelayMax ? exit.Duration : DelayMax, CancellationToken.None);
         }
 

@@ -14,8 +14,8 @@ internal sealed partial class ConsoleEndpoint(ConsoleAccess access, IServiceProv
 
     private const string ApiPrefix = "api/";
 
-    /// <summary>The page names its files in the query, so that a proxy may give its path any name. A missing slash
-    /// causes no redirect, because some applications redirect the other way.</summary>
+    /// <summary>The page names its files in the query, so that a proxy can rename its path. A missing trailing slash
+    /// causes no redirect, because some applications redirect to the path without it.</summary>
     private static readonly Lazy<ConsoleFile> Page = new(static () => ConsoleFile.Find(ConsoleFile.PageName)!
         .Replace("href=\"", "href=\"?file=")
         .Replace("src=\"", "src=\"?file=")

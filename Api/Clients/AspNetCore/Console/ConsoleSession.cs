@@ -3,7 +3,7 @@ using System.Text;
 
 namespace TimeMachine.AspNetCore;
 
-/// <summary>Fits a mapped console to the sign-in of its application.</summary>
+/// <summary>Adapts a mapped console to the sign-in of its application.</summary>
 internal static class ConsoleSession
 {
     /// <summary>The console's state/address.ts turns the parameter back into the fragment.</summary>

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Options;
 
 namespace TimeMachine.AspNetCore;
 
-/// <summary>Keeps a request that no user has asked for from sliding the session. All events still reach the
-/// application, which may renew the cookie itself, for example to store a rotated refresh token.</summary>
+/// <summary>Prevents background requests from extending a sliding session. All events still reach the application,
+/// which may renew the cookie itself, for example to store a rotated refresh token.</summary>
 /// <remarks>Setting <c>OnCheckSlidingExpiration</c> would miss a subclass and an <c>EventsType</c>.</remarks>
 internal sealed class UnattendedCookieEvents(CookieAuthenticationEvents own, Type? ownType) : CookieAuthenticationEvents
 {

@@ -19,7 +19,7 @@ public sealed record RestRequest(HttpMethod Method, string Path, string? Json = 
     public bool IsRepeatable { get; init; } = true;
 
     /// <summary>Whether a node may cancel a few jobs without storing the bulk operation. After a try that may have
-    /// taken effect, the operation is stored, so that its idempotency key makes that try harmless.</summary>
+    /// taken effect, the operation is stored, so that its idempotency key prevents a second effect.</summary>
     public bool MayBeDirect { get; init; }
 
     /// <summary>Whether an earlier try may have taken effect.</summary>

@@ -7,7 +7,7 @@ namespace TimeMachine.Client;
 /// <summary>Sends requests and deserializes their responses.</summary>
 internal static class RestReads
 {
-    /// <summary>Many callers stop after a few items, so pages begin short.</summary>
+    /// <summary>Many callers stop after a few items, so the first page is short.</summary>
     private const int FirstPageItems = 50;
 
     private const int PageGrowth = 5;

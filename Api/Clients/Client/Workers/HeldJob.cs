@@ -38,7 +38,7 @@ internal sealed class HeldJob
 
     public TaskCompletionSource<JobVerdict> Verdict { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether a lane or the route's concurrency holds other jobs back until its report.</summary>
+    /// <summary>Whether a lane or the route's concurrency holds other jobs back until this job is reported.</summary>
     public bool IsAwaited { get; init; }
 
     /// <summary>Returns the job's slot to its worker. <see cref="FreeSlot"/> calls it once.</summary>
@@ -115,8 +115,8 @@ internal sealed class HeldJob
         return reason;
     }
 
-    /// <summary>Lets another job begin. A handler may call this when its work is over, and only its outcome is open.
-    /// </summary>
+    /// <summary>Lets another job begin. A handler may call this when its work is done and it only waits for the
+    /// outcome.</summary>
     public void FreeSlot()
     {
         if (!Interlocked.Exchange(ref _isSlotFree, true))

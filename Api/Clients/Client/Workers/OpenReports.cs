@@ -1,7 +1,7 @@
 namespace TimeMachine.Client;
 
-/// <summary>The reports that the cluster has not accepted yet. A slow one takes its job's slot again: its lease may
-/// lapse, and the worker would then pull the job that it has just finished. Thread-safe.</summary>
+/// <summary>The reports that the cluster has not accepted yet. A slow report occupies a slot again. Otherwise the
+/// worker could pull the job that it has just finished, once its lease has lapsed. Thread-safe.</summary>
 internal sealed class OpenReports(WorkerParts worker)
 {
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(500);

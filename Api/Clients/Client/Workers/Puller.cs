@@ -105,7 +105,8 @@ internal sealed class Puller(WorkerParts worker, CancellationToken stop, Cancell
         worker is { Exclusive: { } exclusive, Share.Watcher.IsOff: false }
         && await exclusive.IsBusyAsync(stop).ConfigureAwait(false);
 
-    /// <summary>A full or large pull may have left a backlog. So may a lane, or the route's concurrency.</summary>
+    /// <summary>Returns whether jobs arrive as a steady stream. A full or large pull suggests a backlog instead, and so
+    /// do jobs that a lane or the route's concurrency holds back.</summary>
     private bool IsOfStream(PulledJobs pulled, int freeCount, TimeSpan waited) =>
         waited < worker.Options.PullInterval && pulled is { Jobs.Count: > 0, AwaitsReports: false }
         && pulled.Jobs.Count < Math.Min(freeCount, StreamJobsMax);

@@ -1,8 +1,8 @@
 namespace TimeMachine.Client;
 
-/// <summary>Lets a worker's reports gather, because each request costs the cluster syncs. They wait until one is
-/// urgent, or until there is one for every second slot. A report after a quiet time does not wait. Thread-safe.
-/// </summary>
+/// <summary>Delays a worker's reports briefly to batch them, because each request causes disk syncs in the cluster. The
+/// delay ends early if a report is urgent, or if the reports number half of the slots. The first report after an idle
+/// period is not delayed. Thread-safe.</summary>
 internal sealed class ReportPace(TimeProvider time, int slots)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
@@ -44,7 +44,7 @@ internal sealed class ReportPace(TimeProvider time, int slots)
         }
     }
 
-    /// <summary>Notes that a request takes a report.</summary>
+    /// <summary>Records that a waiting report is being sent.</summary>
     public void Remove(bool isUrgent)
     {
         lock (_gate)

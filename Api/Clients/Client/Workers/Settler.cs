@@ -2,7 +2,8 @@ using System.Threading.Channels;
 
 namespace TimeMachine.Client;
 
-/// <summary>Reports ended jobs to the cluster. Reports that wait meanwhile share a request. Thread-safe.</summary>
+/// <summary>Reports ended jobs to the cluster. Reports that accumulate during a request share the next one.
+/// Thread-safe.</summary>
 /// <remarks>The worker's limits on unsettled jobs and on abandoned handlers limit the waiting reports.</remarks>
 internal sealed class Settler(WorkerParts worker)
 {
@@ -177,8 +178,8 @@ internal sealed class Settler(WorkerParts worker)
 
         public bool IsAlone => RejectionCount >= SharedRejectionsMax;
 
-        /// <summary>Whether a job waits for the report, or a crash before it would bring its job closer to being dead.
-        /// </summary>
+        /// <summary>Whether another job waits for this report, or losing it in a crash would bring its job closer to
+        /// being dead.</summary>
         public bool IsUrgent => Held.IsAwaited || Settlement.Outcome == Settlement.Release || Held.Job.Lapses > 0;
     }
 }

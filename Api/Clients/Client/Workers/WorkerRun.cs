@@ -17,8 +17,8 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
     private readonly BusyReports _busy = new(worker);
     private readonly SemaphoreSlim _free = new(worker.Options.Slots);
 
-    /// <summary>A job frees its slot when its handler ends, and its room when the cluster has its report. So the next
-    /// pull does not wait for the reports, and a worker that cannot report soon stops pulling.</summary>
+    /// <summary>Limits the jobs that are running or not yet reported. A slot is already freed when the handler ends, so
+    /// the next pull does not wait for reports. This limit stops the pulls of a worker that cannot report.</summary>
     private readonly SemaphoreSlim _room = new(2 * worker.Options.Slots);
 
     private readonly Settler _settler = new(worker);
@@ -220,7 +220,8 @@ internal sealed class WorkerRun(WorkerParts worker, JobRunner runner, JobHandler
         }
     }
 
-    /// <summary>A job keeps its room until the cluster has its report, unless that is delayed.</summary>
+    /// <summary>A job counts against <see cref="_room"/> until the cluster has its report, unless the report is
+    /// delayed.</summary>
     private async Task RunInRoomAsync(HeldJob job)
     {
         try

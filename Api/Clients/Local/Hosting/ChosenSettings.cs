@@ -12,7 +12,8 @@ internal static class ChosenSettings
 
     /// <param name="configuration">The application's configuration.</param>
     /// <param name="choice">The node's directory.</param>
-    /// <param name="isTemporary">Whether the node is a test's, which must not add to the developer's backups.</param>
+    /// <param name="isTemporary">Whether the node belongs to a test, and so must not add to the developer's backups.
+    /// </param>
     /// <exception cref="InvalidOperationException">A setting is fixed or in no section, or puts the backups beside the
     /// jobs.</exception>
     public static Dictionary<string, string> Read(

@@ -57,7 +57,7 @@ class Gatherer:
         self._urls, self._connections = urls, connections
         self._locks: dict[int, threading.Lock] = {}
         self._turns: dict[tuple[int, int, str], _Turn] = {}
-        # A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs.
+        # A node of version 0.5.0 refuses the gatherings of schedules, but accepts those of jobs.
         self._paused_until: dict[tuple[int, bool], float] = {}
 
     @property

@@ -96,7 +96,7 @@ class Retries:
                 return try_once(self.urls[node], request, self.connections)
             except TimeMachineError as error:
                 if request.method != "GET" and error.may_have_taken_effect:
-                    # The repeat of a direct cancel is stored, so that its key makes this try harmless.
+                    # A repeated direct cancel is stored, so that its idempotency key prevents a second effect.
                     if request.headers.get("Time-Machine-Direct"):
                         request.headers["Time-Machine-Direct"] = "repeat"
                     safe_until = min(safe_until, sent_at + (KEY_LIFETIME if request.is_repeatable else 0))

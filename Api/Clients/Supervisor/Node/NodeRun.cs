@@ -10,7 +10,7 @@ internal sealed class NodeRun : IAsyncDisposable
     private const int ErrorCharactersMax = 600;
     private const int UnreadySecondsMax = 5;
 
-    /// <summary>A node says when it is ready. Only a slow one is asked what it waits for.</summary>
+    /// <summary>A node reports when it is ready. Only a slow node is probed for the cause of its delay.</summary>
     private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(1);
 
     /// <summary>These configure the application's heap, profiler, hot reload and telemetry.</summary>
@@ -93,7 +93,7 @@ internal sealed class NodeRun : IAsyncDisposable
                 return IsWanted;
             }
 
-            // Until then, another program may have the port, and must not get the key.
+            // Until the node listens, another program may own the port, and must not receive the key.
             if (_isListening && await Access.FindProblemAsync(token).ConfigureAwait(false) is { } problem)
             {
                 _wait = $"The node is starting. {problem}";

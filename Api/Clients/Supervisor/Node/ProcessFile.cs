@@ -15,7 +15,7 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
     /// <summary>A worker renews its leases at least every 5 s. A process that has run for twice as long without a
-    /// request holds none, and advances its time in steps of this length.</summary>
+    /// request holds no lease, and advances its file's time in steps of this length.</summary>
     private static readonly TimeSpan IdleStep = TimeSpan.FromSeconds(10);
 
     /// <summary>Keeps the files that could not be deleted locked until the process ends.</summary>
@@ -35,7 +35,7 @@ internal sealed class ProcessFile(LocalDirectory directory, TimeProvider time, A
     private string FullPath => Path.Combine(directory.FullPath, NodeFolder.FirstNode, "workers", _name);
 
     /// <summary>Returns the file's name for a request, and creates the file at the first call.</summary>
-    /// <returns>Null if the file proves nothing. Leases then work as with a cluster.</returns>
+    /// <returns>Null if the file cannot be used. Leases then work as with a cluster.</returns>
     public string? Open()
     {
         lock (_gate)

@@ -17,7 +17,10 @@ const encoder = new TextEncoder();
 /** The status of a call that has succeeded, but whose response does not fit a gathering. */
 const leftOut = 303;
 
-/** Without an outcome, a call has had no effect, and must be sent alone. After `leftOut`, its key gets it the response. */
+/**
+ * Without an outcome, a call has had no effect, and must be sent alone. After `leftOut`, a repeat with the same
+ * idempotency key returns the response.
+ */
 type End = (outcome: Outcome | typeof leftOut | undefined) => void;
 
 /** The calls that wait for a request that is under way. */
@@ -33,7 +36,7 @@ interface Lane {
  */
 export class Gatherer {
   readonly #lanes = new Map<string, Lane>();
-  /** A node of version 0.5.0 refuses the gatherings of schedules, but takes those of jobs. */
+  /** A node of version 0.5.0 refuses the gatherings of schedules, but accepts those of jobs. */
   readonly #pausedUntil: { jobs: number; schedules: number }[];
 
   constructor(private readonly urls: string[]) {

@@ -134,7 +134,7 @@ export class Retries {
       }
 
       if (isChange && error.mayHaveTakenEffect) {
-        // The repeat of a direct cancel is stored, so that its key makes this try harmless.
+        // A repeated direct cancel is stored, so that its idempotency key prevents a second effect.
         if (init.headers instanceof Headers && init.headers.has('time-machine-direct')) {
           init.headers.set('time-machine-direct', 'repeat');
         }

@@ -16,7 +16,7 @@ export const baseUrl = new URL(isMapped ? "api" : "..", folderUrl).href.replace(
 const readWaitMs = 40_000;
 const changeWaitMs = 70_000;
 
-/** For so long after the user's input, requests may renew the application's session. */
+/** For this long after the user's input, requests may renew the application's session. */
 const attendedMs = 10_000;
 
 export class ApiError extends Error {

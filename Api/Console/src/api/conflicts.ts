@@ -6,7 +6,8 @@ export const isConflict = (error: unknown) => error instanceof ApiError && error
 
 /**
  * Returns a function that runs a change for the newest version of an object that the user knows of. If that version is
- * outdated, the function reads the object again, and throws what has changed. The next try is for the new version.
+ * outdated, the function reads the object again, and throws an error that lists the changes. The next try uses the new
+ * version.
  */
 export function useKnownVersion<T>(shown: T, read: () => Promise<T | null>, textsOf: (known: T) => FormValues) {
   const known = useRef(shown);

@@ -16,7 +16,7 @@ const batchSize = 3;
 /** A search by name reads at most this many schedules, because the nodes cannot filter them. */
 const searchedCountMax = pageCountMax * pageSizeMax;
 
-/** The searches for the letters of one word share a read. A later search must find what was created meanwhile. */
+/** The searches made while one word is typed share a read. A later search must find what was created meanwhile. */
 const typingMs = 3_000;
 
 export type HistoryRange = "hour" | "day" | "week";

@@ -21,7 +21,7 @@ async function resume() {
   try {
     admit(await ok(rest.GET("/whoami")));
   } catch (failure) {
-    // The refusal of a key already has its text.
+    // A refused key already has an error message.
     if (hadAccount || !isRefusal(failure)) setError(failure as Error);
     caller.set(null);
   }

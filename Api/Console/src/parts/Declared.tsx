@@ -1,4 +1,4 @@
-// Shows what an application's code declares, because its next start undoes a change of that.
+// Shows the settings that an application's code declares, because its next start reverts changes to them.
 import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext } from "preact/hooks";
 import { ok, rest } from "../api/client";
@@ -16,7 +16,7 @@ interface Subject {
 }
 
 interface Declaration {
-  /** Names the applications, and ends with the verb. */
+  /** The start of a sentence, such as "The application shop declares". */
   by: string;
   fields: string[];
 }

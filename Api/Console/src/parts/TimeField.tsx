@@ -8,11 +8,11 @@ import { Field, type FieldProps } from "./Dialog";
 
 interface Props extends FieldProps {
   parse?: (text: string) => number;
-  /** What follows from a past time. The user must then confirm each past time that they type. */
+  /** Describes the effect of a past time. The user must then confirm each past time that they type. */
   ifPast?: string;
 }
 
-/** Shows how it reads a typed time. */
+/** A field for a time, which shows how the typed text is interpreted. */
 export function TimeField({ label, hint, parse = parseTime, ifPast, ...input }: Props) {
   const [typed, setTyped] = useState("");
   useStore(tick);

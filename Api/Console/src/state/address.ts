@@ -4,7 +4,7 @@ import { Store } from "./store";
 export type Params = Record<string, string | undefined>;
 type Values = Record<string, string | number | null | undefined>;
 
-// A mapped console's fragment passes the application's sign-in in the query.
+// A mapped console keeps its fragment in the query during the application's sign-in.
 const carried = new URLSearchParams(location.search).get("at");
 if (carried !== null) history.replaceState(null, "", `${location.href.split("?")[0]}#${carried}`);
 

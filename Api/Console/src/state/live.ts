@@ -86,7 +86,7 @@ export function useLive<T>(
   return live;
 }
 
-/** Returns the function that ends it. */
+/** Counts a read as failing, and returns a function that undoes this. */
 function countAsFailing(): () => void {
   failingReadCount.set(failingReadCount.value + 1);
   return () => failingReadCount.set(failingReadCount.value - 1);

@@ -2,6 +2,8 @@
 
 export const isMapped = document.getElementById("console")!.hasAttribute("data-mapped");
 
-/** The address of the console's files. That of a mapped page may lack the last slash, and a proxy may rename it. */
+/**
+ * The address of the console's files. A mapped page's address may lack the trailing slash, and a proxy may rename it.
+ */
 export const folderUrl =
   isMapped ? location.origin + location.pathname.replace(/\/?$/, "/") : new URL(".", import.meta.url).href;

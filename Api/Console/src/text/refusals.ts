@@ -16,7 +16,7 @@ const sentences: [RegExp, string][] = [
 export const plainRefusal = (text: string) =>
   sentences.reduce((result, [pattern, plain]) => result.replace(pattern, plain), text);
 
-/** The form fields that may hold a field of a request, unless one has that field's own name. */
+/** Maps a request's field to the form fields that may hold it. A form field with the same name takes priority. */
 const formNames: Record<string, string[]> = {
   trigger_time: ["time", "by"],
   delay_ms: ["time"],
@@ -43,7 +43,7 @@ export function formNamesOf(field: string): string[] {
   return [name, ...formNames[name] ?? []];
 }
 
-/** The fields that the errors without a field are about. */
+/** Maps the code of an error that names no field to the field that it concerns. */
 export const fieldOfCode: Record<string, string> =
   { E003: "id", E010: "route", E011: "route", E031: "id", E061: "name", E071: "id" };
 

@@ -5,7 +5,7 @@ const words: Partial<Record<JobState, string>> = { claimed: "running", delivered
 
 export const stateWord = (state: JobState) => words[state] ?? state;
 
-/** Lets an address that a user has typed name a state as the console shows it. */
+/** Converts the console's word for a state to its REST name, so that a typed address may use either. */
 export const restNameOf = (word: string) => Object.entries(words).find(([, shown]) => shown === word)?.[0] ?? word;
 
 /** Returns undefined if the console shows the state under its own name. */

@@ -2,8 +2,8 @@ using System.Linq;
 
 namespace TimeMachine.Core.Cluster;
 
-/// <summary>Counts the jobs that wait for a person: those in doubt, and the other dead and unknown ones. It also
-/// counts the schedules that do.</summary>
+/// <summary>Counts the jobs that need an operator's decision: those in doubt, and the other dead and unknown ones. It
+/// also counts the schedules whose route was deleted.</summary>
 internal static class UndecidedJobs
 {
     private const string FindDatabases = "Find their databases with 'tm database list --undecided'";

@@ -7,7 +7,8 @@ public sealed record CancelJob : ClientCommand
 {
     public override JobCommandKind Kind => IfUnfinished ? JobCommandKind.CancelUnfinished : JobCommandKind.Cancel;
 
-    /// <summary>Whether a finished job is refused. Otherwise the meta that it has kept is erased.</summary>
+    /// <summary>Whether the command is refused for a finished job. Otherwise it erases that job's stored meta.
+    /// </summary>
     public bool IfUnfinished { get; init; }
 
     /// <summary>Whether a bulk operation covers the job, but not its successor. It is not encoded.</summary>

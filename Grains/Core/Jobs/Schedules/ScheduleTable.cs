@@ -57,7 +57,8 @@ internal sealed class ScheduleTable(IRowStore store, JobTable jobs)
     /// not replicated.</summary>
     public long EditCount { get; private set; }
 
-    /// <summary>The leader selects the schedules for <see cref="EditCount"/>, by their rows before the edit.</summary>
+    /// <summary>Selects the schedules whose edits raise <see cref="EditCount"/>. It receives the row as it was before
+    /// the edit. The leader sets it.</summary>
     public Func<ScheduleRow, bool> IsWatched { get; set; } = static _ => false;
 
     public UInt128 Hash { get; private set; }

@@ -3,8 +3,8 @@ using System.IO.Hashing;
 
 namespace TimeMachine.Core.Jobs.Schedules;
 
-/// <summary>A Bloom filter of the tags of a vnode's schedules. It shows that no schedule has a tag without reading any.
-/// </summary>
+/// <summary>A Bloom filter of the tags of a vnode's schedules. It can prove that no schedule has a given tag, without
+/// reading the schedules.</summary>
 /// <remarks>It is neither stored nor replicated. Searches fill it when they need it. It has 8 KiB, so beyond about
 /// 15,000 different tags, more and more searches read the schedules.</remarks>
 internal sealed class ScheduleTags
@@ -12,7 +12,7 @@ internal sealed class ScheduleTags
     private const int BitCount = 1 << 16;
     private const int BitsPerTag = 3;
 
-    /// <summary>A removed tag keeps its bits, so the filter starts again after this many removals.</summary>
+    /// <summary>A removed tag keeps its bits, so the filter is rebuilt after this many removals.</summary>
     private const int RemovalsMax = 1_000;
 
     private BitArray? _bits;

@@ -145,7 +145,7 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
             return false;
         }
 
-        // Entries of the index have no meta, and the start of a slice costs as much as a hundred of them.
+        // Index entries have no meta, and starting a slice costs as much as reading a hundred of them.
         var sliceRows = from[0] == RowSpace.Index ? rowsMax : SliceRows;
         while (true)
         {

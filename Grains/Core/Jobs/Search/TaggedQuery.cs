@@ -9,7 +9,7 @@ internal sealed class TaggedQuery(ApplyContext vnode, VNodeQuery query)
     /// <summary>All steps of the search run in one piece, so no job can move past it.</summary>
     private const int JobStepsMax = 5;
 
-    /// <summary>The search starts again after each fetch, at most this often.</summary>
+    /// <summary>The search starts again after each fetch, at most this many times.</summary>
     private const int FetchesMax = 32;
 
     private const int SchedulesPerPiece = 32;
@@ -62,8 +62,8 @@ internal sealed class TaggedQuery(ApplyContext vnode, VNodeQuery query)
         && schedule.Row.Definition.Content.Tags.ContainsAll(Filter.Tags)
         && (Filter.Route.IsEmpty || Filter.Route == schedule.Row.Definition.Content.Route);
 
-    /// <summary>Reads a page, and moves a key past it, or to null at the end. If the probe misses, the key stays.
-    /// </summary>
+    /// <summary>Reads a page, and advances <paramref name="from"/> past it, or sets it to null at the end. If the probe
+    /// misses, it is left unchanged.</summary>
     private List<(JobKey Key, ScheduleRow Row)> ReadSchedules(ref byte[]? from, byte[] end)
     {
         var rows = new List<StoredRow>();

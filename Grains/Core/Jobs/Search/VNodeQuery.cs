@@ -30,9 +30,9 @@ public enum QueryKind : byte
     /// </summary>
     Undecided = 8,
 
-    /// <summary>Returns all matching jobs of one moment without their data, or none and no progress if they are too
-    /// many. A group names the collection of a schedule with the filter's tags. If not all schedules could be read,
-    /// <see cref="QueryResult.GroupsReached"/> is set.</summary>
+    /// <summary>Returns a consistent view of all matching jobs, without their data. If there are too many, it returns
+    /// no jobs and no progress. A group names the collection of a schedule with the filter's tags. If not all schedules
+    /// could be read, <see cref="QueryResult.GroupsReached"/> is set.</summary>
     Tagged = 9,
 }
 

@@ -28,7 +28,8 @@ internal sealed class ProposedBlock(OpenCalls calls) : IWaiterOwner
             return _answers[0];
         }
 
-        // The router repeats a lost or fenced call. It must not assume that a call with a success had no effect.
+        // The router repeats a lost or fenced call. If any job succeeded, it must not assume that the call had no
+        // effect.
         if (_answers.Exists(static one => one.Code is ErrorCode.ProposalLost or ErrorCode.RouteDeleted))
         {
             return new(_answers.Exists(static one => one.IsOk) ? ErrorCode.OutcomeUnknown : ErrorCode.ProposalLost);

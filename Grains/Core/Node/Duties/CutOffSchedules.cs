@@ -4,7 +4,7 @@ using TimeMachine.Core.Jobs.Schedules;
 
 namespace TimeMachine.Core.Node;
 
-/// <summary>Counts the schedules of a vnode whose route was deleted, while its leader passes through them.</summary>
+/// <summary>Counts the schedules of a vnode whose route was deleted, while its leader scans them.</summary>
 /// <remarks>Such a schedule skips all its times until it is saved again, and the next one may be months away.</remarks>
 public sealed class CutOffSchedules
 {

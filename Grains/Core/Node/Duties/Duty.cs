@@ -18,7 +18,7 @@ internal readonly record struct AppliedEntry(
 /// <remarks>To add a duty, derive from this class and add it to the list in the constructor of NodeCore.</remarks>
 internal abstract class Duty
 {
-    /// <summary>False while the duty has work without a deadline, which needs a turn in each second.</summary>
+    /// <summary>False while the duty has work without a deadline, and so needs a turn every second.</summary>
     public virtual bool MayRest => true;
 
     /// <summary>Whether the node must run a turn without sleeping first.</summary>

@@ -28,7 +28,7 @@ internal sealed class ScheduleRounds(JobStateMachine vnode, SchedulePlanner plan
     private const int PassingMs = 2 * StepMs;
     private readonly AlertHours _hours = new(routes);
 
-    /// <summary>The pass waits for its pages apart from the rounds, so that it delays no schedule that is awake.
+    /// <summary>The pass fetches its pages separately from the rounds, so that it does not delay due schedules.
     /// </summary>
     private readonly RowWait _passRows = new(FetchPriority.Due);
     private JobKey _retimedUpTo;

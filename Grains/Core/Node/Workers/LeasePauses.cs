@@ -62,7 +62,7 @@ internal sealed class LeasePauses(NodeContext node, Leases leases) : Duty
     {
         foreach (var lease in leases.Open)
         {
-            // Most jobs end sooner, and a process is read for seconds after it was asked for.
+            // New leases are skipped: most jobs end sooner, and one read keeps a process under observation for seconds.
             var isYoung = now - lease.HandedTo?.At < ReadEveryMs;
             if (!isYoung && leases.Knows(lease.Group) && leases.ClaimOf(lease).Note?.Process is { } process
                 && processes.Read(process) is { } reading)

@@ -63,7 +63,7 @@ public sealed class JobBatch
 
     internal bool MaySend(VNodeId vnode, MonoMs now) => now < End && !_away.Contains(vnode);
 
-    /// <summary>Returns the call that carries an item, and as many of the next ones of its chain as fit a block.
+    /// <summary>Returns the call that carries an item, and as many later items of its chain as fit in a block.
     /// </summary>
     internal KeyedCall CallOf(int item, MonoMs now)
     {

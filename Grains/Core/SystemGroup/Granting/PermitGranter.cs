@@ -52,8 +52,8 @@ public sealed partial class PermitGranter
         _silentMs = SilentMs;
     }
 
-    /// <summary>When to call <see cref="Advance"/> if nothing else happens. A node that rests is its only holder,
-    /// and has turns for its requests while it has a share.</summary>
+    /// <summary>When to call <see cref="Advance"/> if nothing else happens. A resting node is the only holder of
+    /// permits, and its own requests cause turns while it has a share.</summary>
     public MonoMs NextDeadline(MonoMs now, bool isResting = false)
     {
         if (!IsLeading)

@@ -156,7 +156,7 @@ internal sealed class OpenClaims
         }
         else if (claim is { Stage: ClaimStage.Inherited, AwaitsRepeat: true })
         {
-            // Until then, the request may still be open on the old leader, so the wait for its report goes on.
+            // The request may still be open on the old leader, so the claim continues to wait for its report.
             Inherited.Decide(claim);
         }
     }

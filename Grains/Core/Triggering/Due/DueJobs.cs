@@ -147,8 +147,8 @@ internal sealed class DueJobs
 
     public void ReadOverflows() => _overflows.Run();
 
-    /// <summary>Returns whether the timers of all groups can wait for the turn that follows within a quiet sweep.
-    /// </summary>
+    /// <summary>Returns whether the timers of all groups can wait for the next turn, which comes within one quiet sweep
+    /// interval.</summary>
     private bool AreAllIdle()
     {
         foreach (var group in _groups.All)

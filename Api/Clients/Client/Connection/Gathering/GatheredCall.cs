@@ -30,8 +30,8 @@ internal sealed class GatheredCall(RestRequest request, string? key)
     public bool Fits =>
         HasForm && Bytes <= BytesMax && IsPlain(key) && IsPlain(_trace.Parent) && IsPlain(_trace.State);
 
-    /// <summary>The result of a schedule repeats its meta, and must be one line. A create takes no condition, and
-    /// would fail the whole gathering with one.</summary>
+    /// <summary>Whether the request can be part of a gathering. A schedule's result repeats its meta, which must
+    /// therefore be one line. A create with a condition would fail the whole gathering.</summary>
     private bool HasForm => request.Target!.IsSchedule
         ? !request.Json.AsSpan().Contains('\n')
         : request.Options is null or { IfVersion: null, IfAbsent: false }

@@ -128,7 +128,7 @@ public sealed partial class JobsClient
         }
     }
 
-    /// <summary>Enqueues a job if the node finds no unfinished run of a schedule that is related to it.</summary>
+    /// <summary>Enqueues a job unless a related schedule has an unfinished run.</summary>
     /// <returns>Null if nothing was changed or decided: there is such a run, or another caller has changed the job
     /// meanwhile. A node of 0.5.0 refuses the condition, which has the same result.</returns>
     internal async Task<bool?> EnqueueIfSchedulesIdleAsync(JobSpec job, CancellationToken token)

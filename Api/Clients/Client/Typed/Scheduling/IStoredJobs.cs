@@ -5,7 +5,7 @@ internal interface IStoredJobs
 {
     public Task<JobChange> CreateAsync(JobSpec job, CancellationToken token);
 
-    /// <summary>Returns whether a change must first read the job, because its collection or its owner is in doubt.
+    /// <summary>Returns whether a change must first read the job, because its collection or its owner is uncertain.
     /// </summary>
     public bool NeedsRead(string id);
 

@@ -9,8 +9,8 @@ internal sealed class ScheduledRuns(TimeMachineClient client, JobType type)
 {
     private const int ScheduleIdCharsMax = 200;
 
-    /// <summary>Enqueues a job in one call, if none of the schedules below has a run. The node checks that.</summary>
-    /// <returns>Null if that has decided nothing, or if the node cannot find the schedules.</returns>
+    /// <summary>Enqueues a job in one call, unless the node finds an unfinished run of a related schedule.</summary>
+    /// <returns>Null if the call was inconclusive, or if the node cannot derive the schedules from the job.</returns>
     public Task<bool?> TryEnqueueAsync(string id, JobSpec job, CancellationToken token)
     {
         // The node derives the schedules from the job's collection and id.

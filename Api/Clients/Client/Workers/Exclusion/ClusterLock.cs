@@ -34,8 +34,8 @@ internal sealed class ClusterLock(TimeMachineClient client, string group)
         return await TryWriteAsync(job, stored?.Version, token).ConfigureAwait(false);
     }
 
-    /// <summary>Makes a job the holder. The caller knows that the holder of <paramref name="version"/> blocks nothing.
-    /// </summary>
+    /// <summary>Gives the lock to a job. The caller must know that the holder at <paramref name="version"/> no longer
+    /// needs it.</summary>
     /// <returns>The new version; null if the lock has changed meanwhile.</returns>
     public async Task<long?> TryWriteAsync(PulledJob job, long? version, CancellationToken token)
     {

@@ -56,11 +56,11 @@ internal sealed class ExclusiveGroup
         return true;
     }
 
-    /// <summary>Returns whether the caller that has entered may stay for another job. It may not if its turn is over,
-    /// or if another worker of this application waits.</summary>
+    /// <summary>Returns whether the worker that holds the group may keep it for another job. It may not if its turn is
+    /// over, or if another worker of this application waits.</summary>
     public bool MayStay(TimeProvider time) => !_isWanted && time.GetElapsedTime(_turnBeganAt) < TurnMax;
 
-    /// <summary>Names the next job of the caller that has stayed.</summary>
+    /// <summary>Records the next job of the worker that has kept the group.</summary>
     public void PassTo(string job) => Holder = job;
 
     /// <summary>Opens the group at once, or after a break.</summary>
@@ -78,7 +78,7 @@ internal sealed class ExclusiveGroup
         Interlocked.Exchange(ref _running, null)!.SetResult();
     }
 
-    /// <summary>Asks the caller that has entered to leave after its job.</summary>
+    /// <summary>Asks the worker that holds the group to leave it after its current job.</summary>
     /// <returns>A task that completes when it has left; null if the group is open.</returns>
     public Task? RequestExitAsync()
     {

@@ -8,12 +8,12 @@ namespace TimeMachine.Client;
 internal sealed class ExclusiveWorker(
     ExclusiveGroup group, TimeMachineClient client, WorkerLog log, RepeatedFailure failures)
 {
-    /// <summary>A kept lock is freed after this time, whatever delays the next job, such as reports that fail.
+    /// <summary>A kept lock is freed after this time if the next job has not begun, for example because reports fail.
     /// </summary>
     public static readonly TimeSpan KeepMax = TimeSpan.FromMilliseconds(750);
 
-    /// <summary>The pauses between the reads of another instance's lock double, so a short job costs a short wait.
-    /// </summary>
+    /// <summary>The first pause between reads of another instance's lock. It doubles, so a short job causes only a
+    /// short wait.</summary>
     private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(25);
 
     private static readonly TimeSpan PollEveryMax = TimeSpan.FromSeconds(1);
@@ -170,7 +170,7 @@ internal sealed class ExclusiveWorker(
         await FreeAsync(version, isReported).WaitAsync(FreeWithin, client.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // The job's report does not wait for a break.
+        // This is not awaited, so that the group's break between turns does not delay the job's report.
         _ = group.ExitAsync(client.Time);
     }
 

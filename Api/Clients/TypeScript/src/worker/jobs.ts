@@ -45,8 +45,8 @@ export class Jobs<Meta> {
   constructor(private readonly owner: JobOwner<Meta>) {}
 
   /**
-   * How many more jobs fit. A worker with as many open reports as slots takes fewer. A slow report takes its slot
-   * again: its lease may lapse, and the worker would pull the job that it has finished.
+   * Returns how many more jobs the worker may pull. Open reports beyond the number of slots reduce it. So does each
+   * slow report: its lease may lapse, and the worker would then pull the job that it has just finished.
    */
   freeCountOf(slots: number): number {
     const slowBefore = performance.now() - slowReportMs;

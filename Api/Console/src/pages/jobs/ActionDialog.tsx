@@ -27,7 +27,7 @@ interface Props {
   onDone?: () => void;
 }
 
-/** Confirms an action on those of the chosen jobs that it fits, and sends one request for each. */
+/** Confirms an action on the selected jobs to which it applies, and sends one request for each. */
 export function ActionDialog({ action, chosen, meta, onDone }: Props) {
   const { verb, effect, isDangerous, destroys } = rules[action];
   const jobs = chosen.filter((job) => fits(action, job));
@@ -35,7 +35,7 @@ export function ActionDialog({ action, chosen, meta, onDone }: Props) {
   const keyOf = useIdempotencyKey();
   const [typed, setTyped] = useState<FormValues>({});
 
-  // A second try leaves out the jobs that were changed. After a lost response, a text like +1h has the same time.
+  // A second try leaves out the jobs that were changed. After a lost response, a text like +1h keeps its first value.
   const [left, setLeft] = useState(jobs);
   const [shownMeta, setShownMeta] = useState(meta);
   const [{ outcomes, times }] = useState({ outcomes: [] as Outcome[], times: new Map<string, number | undefined>() });
@@ -54,7 +54,7 @@ export function ActionDialog({ action, chosen, meta, onDone }: Props) {
       setLeft(failures.map(({ job }) => job));
       if (jobs.length > 1) throw new Error(`${failureText(failures)} ${countsOf(outcomes)}`);
 
-      // Only a single job's difference is shown, so only its next try is for the new version.
+      // Changes are shown only for a single job, so only then does the next try use the new version.
       const { job, error, current } = failures[0]!;
       if (!current) throw error;
       const currentMeta = shownMeta && current.meta;

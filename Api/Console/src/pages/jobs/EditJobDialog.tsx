@@ -33,7 +33,7 @@ const formTextsOf = ({ job, meta = "" }: Content): FormValues => ({
   ...(keyOfId(job.id) && laneTextsOf(job.lane)),
 });
 
-/** Returns all that a conflict may have to name. */
+/** Returns the texts of all fields that a conflict message can show. */
 export const jobTextsOf = (content: Content) => ({ ...formTextsOf(content), state: stateWord(content.job.state) });
 
 /** Replaces a waiting job. Every field that the user has not edited is sent back as it was last read. */

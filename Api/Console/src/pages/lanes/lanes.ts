@@ -25,7 +25,10 @@ export const laneTextsOf = (lane?: Lane | null) => ({
   lane_gap: lane?.gap_ms ? exactDuration(lane.gap_ms) : "",
 });
 
-/** Returns only the limits that the user has edited, so that the lane keeps the other. An empty field is a default. */
+/**
+ * Returns only the limits that the user has edited, so that the lane keeps the other limit. An empty field means the
+ * default.
+ */
 export function editedLimitsOf(values: FormValues, shown?: Lane | null) {
   const touched = touchedNames(values, laneTextsOf(shown));
   const concurrency = readField(values, "lane_concurrency", parseCount) ?? 1;

@@ -93,7 +93,7 @@ export function Attention({ db, activity, states }: Props) {
   const areDeadNamed = deadRouteCount > 0 && ofRoutes.filter(({ deadHref }) => deadHref).length === deadRouteCount;
   const blocked = (lanes.value ?? []).map(({ lane, front }) => laneConcern(lane, front, trouble));
 
-  // The database's own entries say more than the cluster's totals.
+  // The database's own entries are more specific than the cluster's totals.
   const problems = health.value?.problems.filter(({ code }) => code !== "jobs_in_doubt") ?? [];
   const concerns: Concern[] = [
     ...(health.value ? clusterConcerns({ ...health.value, problems }, cluster.value) : []),

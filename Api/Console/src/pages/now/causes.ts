@@ -72,7 +72,10 @@ export function groupByCause(concerns: Concern[], deadByReason?: Map<string, num
     (parts.length === 1 ? parts[0]! : { ...joined(parts), ...deadOf(parts, deadByReason) }));
 }
 
-/** A filter cannot name several routes. So a box has one link only if its reason finds exactly its dead jobs. */
+/**
+ * A filter cannot name several routes. So a group of concerns gets one link only if a search by its reason returns
+ * exactly its dead jobs.
+ */
 function deadOf(parts: Concern[], deadByReason?: Map<string, number>): Pick<Concern, "deadHref"> {
   const all = parts.filter(({ deadHref }) => deadHref).map(({ dead }) => dead);
   const reason = all[0]?.reason;

@@ -32,7 +32,7 @@ export interface Concern {
   jobHref?: string;
   /** This link leads to the dead jobs that the concern counts. */
   deadHref?: string;
-  /** These jobs, if they all have one reason. */
+  /** The reason and the number of those dead jobs, if they all have the same reason. */
   dead?: { reason: string; count: number };
   /** The concerns that share the cause. */
   parts?: Concern[];

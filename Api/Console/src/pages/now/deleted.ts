@@ -17,7 +17,7 @@ export function unlistedRoutesOf(list?: { routes: Route[]; cursor?: string | nul
   return [...counts.keys()].filter((id) => !listed.has(id) && waitingCountOf(counts.get(id))).slice(0, checkedCountMax);
 }
 
-/** Reads each route, because it may only be newer than the list. */
+/** Reads each route, because it may have been created after the list was read. */
 export async function findDeleted(db: string, ids: string[], signal: AbortSignal) {
   const routes = await inBatches(ids, (id) => readRoute(db, id, signal));
   return ids.filter((_, index) => !routes[index]);

@@ -14,7 +14,7 @@ export interface CommonFailure {
   job: Job;
   /** Says how many jobs have this failure, if the route has others too. */
   share?: string;
-  /** The number of dead jobs with its reason. */
+  /** The number of dead jobs with the same reason as `job`. */
   deadCount?: number;
 }
 

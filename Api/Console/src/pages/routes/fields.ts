@@ -57,7 +57,7 @@ const settingTextsOf = (isPull: boolean, route?: Route): FormValues => ({
   }),
 });
 
-/** Returns all that a conflict may have to name. */
+/** Returns the texts of all fields that a conflict message can show. */
 export const routeTextsOf = (route: Route): FormValues => ({
   ...settingTextsOf(route.type === "pull", route),
   ...hoursTextsOf(route.hours),

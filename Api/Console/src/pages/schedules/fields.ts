@@ -57,7 +57,7 @@ export const kindOf = (schedule?: Schedule) =>
 export const textOf = (name: FieldName, schedule?: Schedule) =>
   (schedule?.[name] == null ? "" : (formats[name] as Format<unknown>).show(schedule[name]));
 
-/** Returns all that a conflict may have to name. */
+/** Returns the texts of all fields that a conflict message can show. */
 export const scheduleTextsOf = ({ schedule, meta = "" }: { schedule: Schedule; meta?: string }): FormValues => ({
   ...Object.fromEntries((Object.keys(formats) as FieldName[]).map((name) => [name, textOf(name, schedule)])),
   ...alertTextsOf(schedule),
