@@ -26,8 +26,9 @@ internal sealed class WatchGrain(IWatches watches, IVNodes vnodes, WorkerRoster 
             return new WatchReply { Error = error };
         }
 
+        // The jobs of known routes must not wait for a proof. A worker soon asks again for a missing route.
         var routes = watch.Routes.Distinct().Select(id => RouteKey.Of(Database, id)).ToList();
-        if (!routes.TrueForAll(watches.IsPullRoute) && !await vnodes.ConfirmRoutesAsync())
+        if (!routes.Exists(watches.IsPullRoute) && !await vnodes.ConfirmRoutesAsync())
         {
             return new WatchReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }

@@ -75,7 +75,7 @@ public sealed partial class ManualTests
     [GeneratedRegex(@"\bbuilder\.(Add(JobTypes?|Job|Task|Route|Schedule|Worker|Former\w+)|UseDefaults)[(<]")]
     private static partial Regex CallOnWrongBuilder();
 
-    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md")]
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md")]
     private static partial Regex NamedPage();
 
     [GeneratedRegex(@"\S+")]

@@ -51,6 +51,21 @@ public sealed class NewRouteTests
     }
 
     [Fact]
+    public async Task A_missing_route_does_not_hold_up_the_other_routes_of_a_watch()
+    {
+        await _node.ConfirmRoutesAsync();
+        _node.CanProve = false;
+        var watches = new WatchGrain(_node, _node, new WorkerRoster(_node.Time)) { Database = "shop" };
+
+        var reply = await watches.WatchAsync(
+            new WatchSpec { Routes = ["new", "absent"] }, TestContext.Current.CancellationToken);
+
+        Assert.Null(reply.Error);
+        Assert.Equal("absent", Assert.Single(reply.Missing));
+        Assert.Equal(1, _node.ProofCount);
+    }
+
+    [Fact]
     public async Task The_wait_for_the_proof_does_not_count_as_the_age_of_pulled_jobs()
     {
         var reply = await Workers.PullAsync("new", new PullSpec(), TestContext.Current.CancellationToken);

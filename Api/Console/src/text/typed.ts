@@ -73,7 +73,7 @@ function timeOf(text: string, ofDate: (reading: number) => number): number {
 const namedDays: Record<string, number> = { yesterday: -1, today: 0, tomorrow: 1 };
 const datePattern = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?:T|,? +|$)/i;
 const clockPattern =
-  /^(\d\d?)(?::(\d\d)(?::(\d\d)(\.\d+)?)?|(?= *[ap]m)) *([ap]m\b)? *(Z|UTC|[+-]\d\d:?\d\d|\w+\/[\w/+-]+)?$/i;
+  /^(\d\d?)(?::(\d\d)(?::(\d\d)(\.\d+)?)?|(?= *[ap]m\b)) *([ap]m\b)? *(Z|UTC|[+-]\d\d:?\d\d|\w+\/[\w/+-]+)?$/i;
 
 function partsOf(text: string) {
   const notATime = new Error(`'${text}' is not a time. Examples: now, +1h, -2d, tomorrow 9:00, 2030-01-31 18:00.`);
