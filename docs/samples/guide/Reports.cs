@@ -6,7 +6,7 @@ public record Report(string Customer);
 
 public static class Reports
 {
-    public static void AddTo(TimeMachineBuilder builder) => builder.AddJobType<Report>(
+    public static void AddTo(TimeMachineBuilder timeMachine) => timeMachine.AddJobType<Report>(
         (Report job, AttemptContext context) =>
             Console.WriteLine($"report for {job.Customer} as of {context.NominalTime ?? context.TriggerTime:u}"),
         new() { Name = "reports" });

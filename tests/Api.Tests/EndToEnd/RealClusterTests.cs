@@ -108,14 +108,27 @@ public sealed class RealClusterTests(RealCluster cluster) : IClassFixture<RealCl
         var jobs = Enumerable.Range(0, count).Select(number => Body($"many-{number}", $"{number}"));
         var body = $"[{string.Join(',', jobs)},{Body("..", "1")},{Body("many-0", "true")}]";
 
-        var answer = await cluster.SendAsync("POST", "/job/shop/many/batch", body, ("Idempotency-Key", "batch"));
-        var repeat = await cluster.SendAsync("POST", "/job/shop/many/batch", body, ("Idempotency-Key", "batch"));
+        var answer = await SendUntilDecidedAsync();
+        var repeat = await SendUntilDecidedAsync();
 
         var statuses = answer.Json["results"]!.AsArray().Select(result => (int)result!["status"]!).ToList();
         Assert.Equal(count + 2, statuses.Count);
         Assert.All(statuses[..count], status => Assert.Equal(201, status));
         Assert.Equal([400, 409], statuses[count..]);
         Assert.Equal(answer.Text, repeat.Text);
+
+        // A refusal after a try without a response is reported as an unknown outcome. A client then asks again.
+        async Task<ApiAnswer> SendUntilDecidedAsync()
+        {
+            for (var poll = new Poll(); ; await poll.PauseAsync("A job of the batch has no result."))
+            {
+                var sent = await cluster.SendAsync("POST", "/job/shop/many/batch", body, ("Idempotency-Key", "batch"));
+                if (sent.Json["results"]!.AsArray().All(result => (int)result!["status"]! != 503))
+                {
+                    return sent;
+                }
+            }
+        }
     }
 
     [Fact]
