@@ -34,7 +34,7 @@ internal static class TimingDescription
         { Calendar: { } calendar } => CalendarOf(calendar),
         { Dates: [var only] } => $"once, on {TextOf(only)}",
         { Dates: [var first, .., var last] all } => $"at {all.Length} times from {TextOf(first)} to {TextOf(last)}",
-        _ => CronDescription.Of(timetable.ParseCron()!),
+        _ => CronNotes.Of(timetable)!.Description,
     };
 
     private static string CalendarOf(CalendarInterval calendar)

@@ -9,7 +9,9 @@ internal static class TimingWarnings
     public static string? Of(Timetable timetable, ITimeZones zones, UnixMs now) => Join(
         timetable.ParseCron() is { } cron
             ? Join(
-                CronReadings.Of(timetable) is { } readings ? $"This expression has several readings. {readings}" : null,
+                CronNotes.Of(timetable)?.Readings is { } readings
+                    ? $"This expression has several readings. {readings}"
+                    : null,
                 timetable.Dialect == CronDialect.Quartz ? JavaQuartzWarnings.Of(timetable.Cron, cron) : null,
                 OfSkippedMonths(cron),
                 OfUnevenStep(cron))

@@ -16,7 +16,7 @@ internal static class ScheduleChecks
 {
     /// <summary>Returns whether <see cref="CheckMeaningAsync"/> can refuse a definition.</summary>
     public static bool MayBeUnclear(ScheduleDefinition wanted, LaneSpec? lane) =>
-        LacksLimit(lane) || CronReadings.Differ(wanted.Timetable);
+        LacksLimit(lane) || CronNotes.Of(wanted.Timetable)?.Readings is not null;
 
     /// <summary>Returns the refusal if a definition may not mean what its writer has meant. A part that is already
     /// stored stays valid.</summary>
@@ -30,7 +30,7 @@ internal static class ScheduleChecks
     {
         var timetable = wanted.Timetable;
         if ((stored?.Timetable.Cron, stored?.Timetable.Dialect) != (timetable.Cron, timetable.Dialect)
-            && CronReadings.Of(timetable) is { } readings)
+            && CronNotes.Of(timetable)?.Readings is { } readings)
         {
             return InvalidField.Because("cron", $"has several readings, so choose one. {readings.TrimEnd('.')}");
         }

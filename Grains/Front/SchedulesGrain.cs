@@ -136,7 +136,7 @@ internal sealed class SchedulesGrain(IVNodes vnodes, ISystemGroup systemGroup, T
             TimeZoneData = zones.Version,
             Description = TimingDescription.Of(timetable),
             Warning = TimingWarnings.Of(timetable, zones, after),
-            IsAmbiguous = CronReadings.Differ(timetable),
+            IsAmbiguous = CronNotes.Of(timetable)?.Readings is not null,
         });
     }
 

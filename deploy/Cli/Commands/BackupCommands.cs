@@ -51,8 +51,8 @@ internal static class BackupCommands
         };
         var stayedStopped = new Option<bool>("--stayed-stopped")
         {
-            Description = "States that the old nodes have run and changed nothing since the backup began. "
-                + "No job is then in doubt, and schedules treat the times since the backup as missed",
+            Description = "States that the old nodes have neither run a job nor changed anything since the backup "
+                + "began. No job is then in doubt, and schedules treat the times since the backup as missed",
         };
         var ignoreLimits = new Option<bool>("--ignore-limits")
         {

@@ -89,6 +89,20 @@ public sealed class AdviceTests
     }
 
     [Fact]
+    public void Cached_notes_belong_to_their_expression_and_dialect()
+    {
+        var draws = new CronDraws();
+        var timetables = Enumerable.Range(0, CronNotes.CachedMax).Select(i => draws.Next((CronDialect)(i % 5)))
+            .SelectMany(static text => Enum.GetValues<CronDialect>()
+                .Select(dialect => new Timetable { Cron = text, Dialect = dialect }));
+
+        Assert.All(timetables.SelectMany(static timetable => new[] { timetable, timetable }), static timetable =>
+            Assert.Equal(
+                timetable.ParseCron() is { } cron ? new(CronDescription.Of(cron), CronReadings.Of(timetable)) : null,
+                CronNotes.Of(timetable)));
+    }
+
+    [Fact]
     public void The_default_reading_of_a_generated_expression_has_an_exact_form()
     {
         var draws = new CronDraws();
