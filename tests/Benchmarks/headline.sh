@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Measures the figures of docs/benchmarks.md with one build, and writes them to artifacts/headline.
 # On Debian and Ubuntu it installs the other systems, as root or through sudo. Nothing else should run meanwhile.
-# Usage: tests/Benchmarks/headline.sh [TimeMachine.Silo.dll of a release's archive]
+# Usage: tests/Benchmarks/headline.sh [NODE [OLDER_NODE]]   Each is the TimeMachine.Silo.dll of a release's archive.
 set -euo pipefail
-if [[ $# -gt 1 || ($# -eq 1 && ! -f $1) ]]; then
-    echo "Usage: $0 [TimeMachine.Silo.dll of a release's archive]" >&2
+if [[ $# -gt 2 || ($# -ge 1 && ! -f $1) || ($# -eq 2 && ! -f $2) ]]; then
+    echo "Usage: $0 [NODE [OLDER_NODE]]   Each is the TimeMachine.Silo.dll of a release's archive." >&2
     exit 2
 fi
 silo=${1:+$(realpath "$1")}
+older=${2:+$(realpath "$2")}
 cd "$(dirname "$0")/../.."
 source .ci/tools.sh
 out=artifacts/headline
@@ -24,9 +25,11 @@ run() {
 
 measure() { run "$@" --silo "$silo"; }
 
+# compare NAME ARGUMENT...: also measures the older node, if there is one.
+compare() { measure "$@" ${older:+--older-silo "$older"}; }
+
 require_node
 require redis-server redis-server
-require etcd etcd-server
 [ -d /usr/lib/postgresql ] || apt_install postgresql
 npm_install tests/Benchmarks/Peers
 npm_install Api/Clients/TypeScript
@@ -43,19 +46,20 @@ if [ -z "$silo" ]; then
         -p:RunAnalyzers=false -o artifacts/node
     silo=artifacts/node/TimeMachine.Silo.dll
 fi
+dotnet build-server shutdown
 
-measure creates load bar-client bar-client-512 bar-rest bar-cold pg-boss pg-boss-512 \
-    --rounds 3 --seconds 10 --warm-up 12 --out "$out/creates"
-measure triggers load idle-1024 idle first-jobs steady herd schedules-herd webhooks-backlog workers-backlog \
-    bullmq-backlog pg-boss-backlog lanes-backlog kill lanes-herd \
-    --rounds 1 --seconds 20 --steady-seconds 60 --warm-up 20 --jobs 200000 --schedules 100000 --kills 10 \
-    --out "$out/triggers"
-measure calls calls --rounds 3
 measure queues queues --rounds 3
+measure calls calls --rows required --rounds 3
+measure other-calls calls --rows others --seconds 1
+run local local --rounds 3 --seconds 10 --warm-up 100 --systems local,local-r2r,quartz-wal,none
+compare cluster load cold create steady webhooks-backlog workers-backlog \
+    --rounds 3 --seconds 5 --steady-seconds 10 --warm-up 12 --jobs 100000 --out "$out/cluster"
+compare operations timeouts --systems three --jobs 200000 --seconds 4 --warm-up 10 --rounds 3 --operations 10000
+compare light light --warm-up 120 --seconds 10 --rounds 3
+measure bursts load idle first-jobs herd schedules-herd webhooks-backlog lanes-backlog kill lanes-herd \
+    --rounds 1 --seconds 10 --warm-up 12 --jobs 200000 --schedules 100000 --kills 5 --out "$out/bursts"
 measure comparison schedulers --out "$out"
-run local local --rounds 3
-measure light light --warm-up 120 --seconds 15 --rounds 3
-measure timeouts timeouts --jobs 2000000 --seconds 20 --warm-up 15 --operations 20000
+measure timeouts timeouts --systems one,bullmq,pg-boss --jobs 1000000 --seconds 15 --warm-up 10
 measure growth growth --jobs 5000000
 
 if [ "${#failures[@]}" != 0 ]; then
