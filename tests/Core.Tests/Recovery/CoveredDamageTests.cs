@@ -119,6 +119,39 @@ public sealed class CoveredDamageTests
     }
 
     [Fact]
+    public void A_snapshot_covers_the_damage_before_it()
+    {
+        var cluster = AClusterAtRest(nodeCount: 3, new LogOptions { RetainMs = 0 });
+        var disk = cluster.Kill(1);
+        var missed = cluster.Create("missed").Version.Index;
+        cluster.Run(8_000);
+
+        // Each start begins a segment, so the other nodes recycle the missed entry. Node 1 then needs a snapshot.
+        for (var start = 0; start < 8; start++)
+        {
+            cluster.Start(2, cluster.Kill(2));
+            cluster.Start(3, cluster.Kill(3));
+            cluster.Run(2_000);
+        }
+
+        cluster.Start(1, disk);
+        cluster.Running[1].HeldKind = BackgroundKind.Checkpoints;
+        cluster.RunUntil(() => cluster[1].Core.Find(VNode)!.Point.Index >= missed);
+        cluster.Run(UntilMarkedMs);
+        Assert.False(cluster[1].Core.Engine.Log.TryLocate(VNode, missed, out _));
+        var segment = cluster[1].Core.Engine.Log.ListSynced()[^1];
+        var before = StateOf(cluster[1]);
+        cluster.Kill(1);
+        Strike(disk.Log.Bytes(segment.Slot), LogFormat.BlockBytes, Fault.ZeroedSector);
+
+        cluster.Start(1, disk);
+
+        Assert.True(Recover(disk).IsFramingLost);
+        Assert.False(cluster[1].IsLogLost);
+        Assert.Equal(before.Count, StateOf(cluster[1]).Count);
+    }
+
+    [Fact]
     public void A_lost_sector_with_a_needed_entry_stops_only_its_vnode_and_the_later_entries_stay()
     {
         var cluster = AClusterAtRest(nodeCount: 1, new LogOptions { RetainMs = 0 });

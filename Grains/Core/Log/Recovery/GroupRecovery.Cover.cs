@@ -63,6 +63,12 @@ internal sealed partial class GroupRecovery
             return false;
         }
 
+        // After a snapshot, the log begins at an entry that it never had.
+        if (_hasStart && checkpoint.Index == Facts.BaseIndex)
+        {
+            return checkpoint.Term == Facts.BaseTerm;
+        }
+
         var found = _entries[checkpoint.Index];
         return found.IsLost ? checkpoint.IsOfLog : found.Term == checkpoint.Term;
     }
