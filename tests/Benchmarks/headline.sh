@@ -46,7 +46,10 @@ if [ -z "$silo" ]; then
         -p:RunAnalyzers=false -o artifacts/node
     silo=artifacts/node/TimeMachine.Silo.dll
 fi
+
+# The compilers' processes, and the files that the builds have left unwritten, would slow the first benchmark.
 dotnet build-server shutdown
+sync
 
 measure queues queues --rounds 3
 measure calls calls --rows required --rounds 3
