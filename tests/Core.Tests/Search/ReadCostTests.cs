@@ -56,6 +56,34 @@ public sealed class ReadCostTests
     });
 
     [Fact]
+    public void A_search_for_a_rare_tag_does_not_read_its_small_collection() => ShouldNotGrow(count =>
+    {
+        var vnode = new AVnode();
+        Add(vnode, count / 15, job => Tagged(vnode.CreateOf($"{job}", job), JobTags.Of([new("order", $"{job}")])));
+        var (collection, tags) = (vnode.CreateOf("7", 0).Key.Collection, JobTags.Of([new("order", "7")]));
+
+        var (ids, rowCount) = Measure(
+            vnode, () => Find(vnode, new() { Database = "shop", Collection = collection, Tags = tags }));
+
+        Assert.Equal(["7"], ids);
+        return rowCount;
+    });
+
+    [Fact]
+    public void A_search_in_a_small_collection_does_not_read_its_tag_in_other_collections() => ShouldNotGrow(count =>
+    {
+        var (vnode, tags) = (new AVnode(), JobTags.Of([new("customer", "7")]));
+        Add(vnode, count, job => Tagged(vnode.CreateOf($"{job}", job), tags));
+        Add(vnode, 1, _ => Tagged(vnode.CreateOf("own", HourMs), tags) with { Key = JobKey.Of("shop", "few", "own") });
+
+        var (ids, rowCount) = Measure(
+            vnode, () => Find(vnode, new() { Database = "shop", Collection = "few", Tags = tags }));
+
+        Assert.Equal(["own"], ids);
+        return rowCount;
+    });
+
+    [Fact]
     public void A_search_skips_the_hours_in_which_only_other_databases_have_jobs() => ShouldNotGrow(count =>
     {
         var vnode = new AVnode();

@@ -4,17 +4,26 @@ namespace TimeMachine.Core.Jobs.Search;
 /// between millions of others.</content>
 internal sealed partial class JobSearch
 {
-    /// <summary>Whether the steps read ids; null before the first step.</summary>
+    /// <summary>Whether the steps read ids; null until that is decided.</summary>
     private bool? _readsIds;
 
-    /// <summary>Set it to false if the filter's tags have fewer jobs than any range of ids.</summary>
-    public bool? ReadsIds { init => _readsIds = value; }
+    /// <summary>The index entries of other collections that the steps have read.</summary>
+    private int _foreignCount;
 
     private int IdsMax => 2 * RowsMax;
 
-    /// <returns>False if there are too many ids.</returns>
+    /// <summary>A tag usually has fewer jobs than a collection, and its entries are cheaper to read than rows. So a
+    /// search uses them until it finds that other collections have the tag too.</summary>
+    private bool PrefersTags => !filter.Tags.IsEmpty && filter.IdPrefix.Length == 0 && _foreignCount < RowsMin;
+
+    /// <returns>False if the ranges must be read instead.</returns>
     private bool TryReadIds()
     {
+        if (_readsIds is null && PrefersTags)
+        {
+            return false;
+        }
+
         _readsIds = (_readsIds ?? ShouldTryIds()) && TryScanIds();
         if (_readsIds == false)
         {

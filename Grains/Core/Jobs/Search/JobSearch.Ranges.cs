@@ -177,8 +177,9 @@ internal sealed partial class JobSearch
         var isCut = ScanRange(prefix, range, _matcher.Database.Length, rowsMax);
         foreach (var stored in _rows)
         {
-            var isWanted = !stored.IsDeleted
-                && _matcher.MatchesName(stored.Key.Span[(prefix.Length + RankBytes)..])
+            var isOwn = _matcher.MatchesName(stored.Key.Span[(prefix.Length + RankBytes)..]);
+            _foreignCount += isOwn ? 0 : 1;
+            var isWanted = isOwn && !stored.IsDeleted
                 && !Jobs.Floors.IsBelowFloor(stored.Key.Span, stored.Value.Span)
                 && (filter.Route.IsEmpty || JobIndex.RouteIdOf(stored.Value.Span).SequenceEqual(filter.Route.IdBytes));
             if (isWanted)

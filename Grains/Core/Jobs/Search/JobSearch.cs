@@ -52,13 +52,11 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
     private void Find(int jobsMax, List<FoundJob> into, int metaBytesMax)
     {
         _bytesRead = 0;
-        var readsIds = _readsIds;
-        var statesPresent = _statesPresent;
+        var before = (_readsIds, _statesPresent, _foreignCount);
         var reached = TryReadIds() ? JobPosition.End : ReadRanges();
         if (Jobs.Probe.HasMissed)
         {
-            _readsIds = readsIds;
-            _statesPresent = statesPresent;
+            (_readsIds, _statesPresent, _foreignCount) = before;
             return;
         }
 
