@@ -26,6 +26,9 @@ internal sealed class Memtable
     private readonly List<Address> _newest = [];
     private int _sortedCount;
 
+    /// <summary>The number of the newest keys at the last scan.</summary>
+    private int _scannedCount;
+
     /// <summary>The <see cref="IdPrefixes"/> of the keys; null until a schedule is written.</summary>
     private KeyFilter? _prefixes;
 
@@ -47,12 +50,14 @@ internal sealed class Memtable
         return _values[value];
     }
 
-    /// <summary>Sorts the few keys since the last call, so that frequent scans need not compare each of the newest
-    /// keys. It counts as a write.</summary>
+    /// <summary>Sorts the newest keys if only a few were added since the last call, so that frequent scans need not
+    /// compare each of them. It counts as a write.</summary>
     public void PrepareScan()
     {
         var keys = CollectionsMarshal.AsSpan(_newest);
-        if (keys.Length - _sortedCount > EarlySortRowsMax)
+        var addedCount = keys.Length - _scannedCount;
+        _scannedCount = keys.Length;
+        if (addedCount > EarlySortRowsMax)
         {
             return;
         }
@@ -149,6 +154,7 @@ internal sealed class Memtable
             _runs.Add([.. _newest]);
             _newest.Clear();
             _sortedCount = 0;
+            _scannedCount = 0;
         }
     }
 }
