@@ -125,6 +125,19 @@ public sealed class ReadCostTests
         return vnode.Store.ReadCount - before;
     });
 
+    [Fact]
+    public void A_query_for_the_jobs_of_a_tag_ends_although_another_collection_has_the_tag()
+    {
+        var (vnode, tags) = (new AVnode(), JobTags.Of([new("customer", "ada")]));
+        Add(vnode, 400, job => Tagged(vnode.CreateOf("x", job), tags) with { Key = JobKey.Of("shop", "x", $"{job}") });
+        Add(vnode, 300, job => Tagged(vnode.CreateOf($"{job}", HourMs + job), job == 299 ? tags : default));
+        var filter = new JobFilter { Database = "shop", Collection = "invoices", Tags = tags };
+
+        var result = vnode.Machine.Query(new(QueryKind.Tagged, filter) { Limit = 64 }).Last()!;
+
+        Assert.Equal((1, JobPosition.End), (result.Jobs.Count, result.Reached));
+    }
+
     private static void ShouldNotGrow(Func<int, long> countRowsBeside)
     {
         var (few, many) = (countRowsBeside(600), countRowsBeside(6_000));

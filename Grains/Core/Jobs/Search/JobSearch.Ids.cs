@@ -7,14 +7,18 @@ internal sealed partial class JobSearch
     /// <summary>Whether the steps read ids; null until that is decided.</summary>
     private bool? _readsIds;
 
-    /// <summary>The index entries of other collections that the steps have read.</summary>
-    private int _foreignCount;
+    /// <summary>The index entries that the steps have read in vain, such as tombstones and those of other collections.
+    /// </summary>
+    private int _wastedCount;
+
+    /// <summary>Set it to false if the search must end within a few steps. By ids, each job needs a lookup.</summary>
+    public bool? ReadsIds { init => _readsIds = value; }
 
     private int IdsMax => 2 * RowsMax;
 
     /// <summary>A tag usually has fewer jobs than a collection, and its entries are cheaper to read than rows. So a
-    /// search uses them until it finds that other collections have the tag too.</summary>
-    private bool PrefersTags => !filter.Tags.IsEmpty && filter.IdPrefix.Length == 0 && _foreignCount < RowsMin;
+    /// search uses them until it has read many in vain.</summary>
+    private bool PrefersTags => !filter.Tags.IsEmpty && filter.IdPrefix.Length == 0 && _wastedCount < RowsMax / 2;
 
     /// <returns>False if the ranges must be read instead.</returns>
     private bool TryReadIds()

@@ -177,11 +177,11 @@ internal sealed partial class JobSearch
         var isCut = ScanRange(prefix, range, _matcher.Database.Length, rowsMax);
         foreach (var stored in _rows)
         {
-            var isOwn = _matcher.MatchesName(stored.Key.Span[(prefix.Length + RankBytes)..]);
-            _foreignCount += isOwn ? 0 : 1;
-            var isWanted = isOwn && !stored.IsDeleted
+            var isWanted = !stored.IsDeleted
+                && _matcher.MatchesName(stored.Key.Span[(prefix.Length + RankBytes)..])
                 && !Jobs.Floors.IsBelowFloor(stored.Key.Span, stored.Value.Span)
                 && (filter.Route.IsEmpty || JobIndex.RouteIdOf(stored.Value.Span).SequenceEqual(filter.Route.IdBytes));
+            _wastedCount += isWanted ? 0 : 1;
             if (isWanted)
             {
                 var position = PositionOf(stored, prefix.Length, _matcher.Database);

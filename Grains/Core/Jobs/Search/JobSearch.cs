@@ -52,11 +52,11 @@ internal sealed partial class JobSearch(ApplyContext vnode, JobFilter filter, Jo
     private void Find(int jobsMax, List<FoundJob> into, int metaBytesMax)
     {
         _bytesRead = 0;
-        var before = (_readsIds, _statesPresent, _foreignCount);
+        var before = (_readsIds, _statesPresent, _wastedCount);
         var reached = TryReadIds() ? JobPosition.End : ReadRanges();
         if (Jobs.Probe.HasMissed)
         {
-            (_readsIds, _statesPresent, _foreignCount) = before;
+            (_readsIds, _statesPresent, _wastedCount) = before;
             return;
         }
 

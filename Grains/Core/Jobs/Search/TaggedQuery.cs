@@ -79,7 +79,7 @@ internal sealed class TaggedQuery(ApplyContext vnode, VNodeQuery query)
     /// <returns>Null if there may be further jobs.</returns>
     private List<JobView>? FindJobs()
     {
-        var search = new JobSearch(vnode, Filter, after: default, needsRows: true);
+        var search = new JobSearch(vnode, Filter, after: default, needsRows: true) { ReadsIds = false };
         var (found, jobs) = (new List<FoundJob>(), new List<JobView>());
         for (var step = 0; step < JobStepsMax && jobs.Count < query.Limit && !search.IsAtEnd; step++)
         {

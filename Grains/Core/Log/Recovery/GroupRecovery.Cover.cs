@@ -54,8 +54,7 @@ internal sealed partial class GroupRecovery
             : null;
     }
 
-    /// <summary>Returns whether the log has had the checkpoint's entry, so that the later entries continue it.
-    /// </summary>
+    /// <summary>Returns whether the log's later entries continue a checkpoint.</summary>
     private bool Contains(in LogCheckpoint checkpoint)
     {
         if (checkpoint.Index > _entries.Last)
@@ -63,7 +62,7 @@ internal sealed partial class GroupRecovery
             return false;
         }
 
-        // After a snapshot, the log begins at an entry that it never had.
+        // After a snapshot, the log begins after the checkpoint's entry, which it never had.
         if (_hasStart && checkpoint.Index == Facts.BaseIndex)
         {
             return checkpoint.Term == Facts.BaseTerm;
