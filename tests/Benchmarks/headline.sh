@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of docs/benchmarks.md with one build, and writes them to artifacts/headline.
+# Measures the figures of docs/benchmarks.md, and writes them to artifacts/headline.
 # On Debian and Ubuntu it installs the other systems, as root or through sudo. Nothing else should run meanwhile.
 # Usage: tests/Benchmarks/headline.sh [NODE [OLDER_NODE]]   Each is the TimeMachine.Silo.dll of a release's archive.
 set -euo pipefail

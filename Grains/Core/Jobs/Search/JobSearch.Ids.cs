@@ -11,13 +11,14 @@ internal sealed partial class JobSearch
     /// </summary>
     private int _wastedCount;
 
-    /// <summary>Set it to false if the search must end within a few steps. By ids, each job needs a lookup.</summary>
+    /// <summary>Set it to false if the search must end within a few steps. Reading ids takes more steps, because
+    /// each job then needs a lookup.</summary>
     public bool? ReadsIds { init => _readsIds = value; }
 
     private int IdsMax => 2 * RowsMax;
 
     /// <summary>A tag usually has fewer jobs than a collection, and its entries are cheaper to read than rows. So a
-    /// search uses them until it has read many in vain.</summary>
+    /// search uses them until many of them have not matched.</summary>
     private bool PrefersTags => !filter.Tags.IsEmpty && filter.IdPrefix.Length == 0 && _wastedCount < RowsMax / 2;
 
     /// <returns>False if the ranges must be read instead.</returns>
