@@ -12,14 +12,15 @@ internal sealed record ScheduleSpecRequest : ScheduleRequest, IJsonBody<Schedule
     [Required, Name]
     public string? Route { get; set; }
 
-    /// <summary>The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels.</summary>
-    [Required]
+    /// <summary>The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels. Default:
+    /// <c>{}</c>.</summary>
     public RawJson Meta { get; set; }
 
     /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
     public ErrorReply? Check(string? pathId, out ScheduleSpec schedule)
     {
-        schedule = ToSpec(pathId, Route, Meta);
+        // A response without a meta has lost it. If it is sent back, the default would hide that.
+        schedule = ToSpec(pathId, Route, Meta.Bytes.IsEmpty && State is null ? new RawJson("{}"u8.ToArray()) : Meta);
         return Refusals.CheckSameId(Id, pathId) ?? ScheduleRules.Check(schedule);
     }
 }

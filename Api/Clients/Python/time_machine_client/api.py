@@ -2442,8 +2442,8 @@ class ScheduleSpec(TypedDict):
     route: 'str'
     """The route that its jobs are sent to. 1 to 256 code points, no control characters, not one or two dots
     alone."""
-    meta: 'Any'
-    """The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels."""
+    meta: NotRequired['Any']
+    """The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels. Default: `{}`."""
 
 
 class ScheduleTime(TypedDict):

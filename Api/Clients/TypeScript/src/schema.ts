@@ -5326,8 +5326,8 @@ export interface components {
              * @example hook
              */
             route: string;
-            /** @description The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels. */
-            meta: unknown;
+            /** @description The data of each job, byte for byte: any JSON value of at most 256 KiB and 64 levels. Default: `{}`. */
+            meta?: unknown;
         };
         /** @description One time of a schedule. */
         ScheduleTime: {
