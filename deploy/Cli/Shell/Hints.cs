@@ -16,7 +16,9 @@ internal static class Hints
         {
             HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError),
         } => "The address accepts connections. Check its port, its scheme and its certificate.",
-        { Status: null } => "Start a cluster with 'tm dev', or choose another one with --url or --profile.",
+        { Status: null } when session.Target is { IsLocal: true } or { Urls: [Session.DefaultUrl] } =>
+            "Start the node, or a cluster for development with 'tm dev'. --url or --profile chooses another one.",
+        { Status: null } => "Check that the node runs, and that the address is right.",
         { Code: "E024" } when session.Target is { Key: null, TokenFile: { } path } => $"The token is from {path}.",
         { Code: "E024" } when session.Credentials.LastToken is not null => "To sign in again, run 'tm login'.",
         { Code: "E024" } => "Give a valid API key with --key, $TIME_MACHINE_KEY or 'tm profile set'. "

@@ -76,6 +76,16 @@ public sealed class UsageTests : IDisposable
     }
 
     [Theory]
+    [InlineData("http://127.0.0.1:8001", true)]
+    [InlineData("http://jobs.example", false)]
+    public async Task Only_the_default_address_suggests_a_cluster_for_development(string url, bool suggests)
+    {
+        var result = await _tm.RunAsync($"job cancel shop c a --retry-for 0s --url {url}");
+
+        Assert.Equal((3, suggests), (result.Status, result.Errors.Contains("tm dev", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("job cancel shop c a")]
     [InlineData("job list shop c")]
     [InlineData("key list")]
