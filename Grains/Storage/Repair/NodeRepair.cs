@@ -108,7 +108,7 @@ public sealed class NodeRepair(IFileSystem files, RepairOptions options)
         }
 
         var epoch = WriteLog(disk, points);
-        _paths.Commit(disk.Identity with { LogEpoch = epoch }, TextOf(SalvageResult.NamesMax));
+        _paths.Commit(disk.Identity with { LogEpoch = epoch }, TextOf(int.MaxValue));
         return new RepairReport
         {
             Groups = results,

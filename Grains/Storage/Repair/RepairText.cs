@@ -19,18 +19,14 @@ internal sealed class RepairText(int namesMax)
     {
         var hasLoss = groups.Any(static group => !group.IsExact);
         Line($"The node is repaired, {(hasLoss ? "but some data could not be read" : "and nothing was lost")}.");
-        foreach (var group in groups.Where(static group => !group.IsExact))
+        if (groups.Where(static group => group is { IsExact: false, Group.IsSystem: false }).ToList() is [_, ..] vnodes)
         {
-            Line("");
-            Line($"In {NameOf(group.Group)}:");
-            if (group.Group.IsSystem)
-            {
-                AddSystem(group);
-            }
-            else
-            {
-                AddVNode(group);
-            }
+            AddVNodes(vnodes);
+        }
+
+        if (groups.SingleOrDefault(static group => group is { IsExact: false, Group.IsSystem: true }) is { } system)
+        {
+            AddSystem(system);
         }
 
         Line("");
@@ -49,25 +45,42 @@ internal sealed class RepairText(int namesMax)
     private static string Printable(string name) =>
         string.Concat(name.Select(static letter => char.IsControl(letter) ? $"\\u{(int)letter:x4}" : $"{letter}"));
 
-    private void AddVNode(SalvageResult vnode)
+    private static string TextOfLost(long namedCount, long? unnamedMax) => (namedCount, unnamedMax) switch
     {
-        Line($"  unfinished jobs kept: {vnode.KeptCount}");
-        Line($"  jobs in doubt: {vnode.DoubtCount}");
-        var unnamedMax = vnode.UnnamedLostCountMax;
-        Line(unnamedMax switch
+        (_, 0) => $"{namedCount}",
+        (0, null) => "an unknown number. Their ids are lost too",
+        (0, _) => $"up to {unnamedMax}. Their ids are lost too",
+        (_, null) => $"the {namedCount} below, and an unknown number whose ids are lost too",
+        _ => $"the {namedCount} below, and up to {unnamedMax} whose ids are lost too",
+    };
+
+    private void AddVNodes(List<SalvageResult> vnodes)
+    {
+        var lostCount = vnodes.Sum(static vnode => vnode.LostCount);
+        var unnamedMax = vnodes.Exists(static vnode => vnode.UnnamedLostCountMax is null)
+            ? null
+            : vnodes.Sum(static vnode => vnode.UnnamedLostCountMax > 0 ? vnode.UnnamedLostCountMax : 0);
+        var numbers = string.Join(", ", vnodes.Select(static vnode => vnode.Group.Value - 1).Order());
+        Line("");
+        Line(vnodes switch
         {
-            null => $"  lost jobs: {vnode.LostCount}, and an unknown number whose ids are lost too",
-            <= 0 => $"  lost jobs: {vnode.LostCount}",
-            _ => $"  lost jobs: {vnode.LostCount}, and up to {unnamedMax} whose ids are lost too",
+            [var only] => $"In {NameOf(only.Group)}:",
+            _ when vnodes.Count > namesMax => $"In {vnodes.Count} vnodes together:",
+            _ => $"In the vnodes {numbers} together:",
         });
-        AddNames(vnode.LostJobs, vnode.LostCount);
-        AddList("schedules that are paused, because they may have been changed:", vnode.Paused);
-        if (vnode.MayHaveLostDefinitions)
+        Line($"  unfinished jobs kept as they were: {vnodes.Sum(static vnode => vnode.KeptCount)}");
+        Line($"  jobs in doubt, which wait for your decision: {vnodes.Sum(static vnode => vnode.DoubtCount)}");
+        Line($"  lost jobs: {TextOfLost(lostCount, unnamedMax)}");
+        AddNames([.. vnodes.SelectMany(static vnode => vnode.LostJobs)], lostCount);
+        AddList(
+            "schedules that are paused, because they may have been changed. Check them, and run tm schedule resume:",
+            [.. vnodes.SelectMany(static vnode => vnode.Paused)]);
+        if (vnodes.Exists(static vnode => vnode.MayHaveLostDefinitions))
         {
             Line("  Schedules may be lost.");
         }
 
-        if (vnode.MayHaveLostFinished)
+        if (vnodes.Exists(static vnode => vnode.MayHaveLostFinished))
         {
             Line("  Finished jobs may be lost, including dead ones.");
         }
@@ -75,6 +88,8 @@ internal sealed class RepairText(int namesMax)
 
     private void AddSystem(SalvageResult system)
     {
+        Line("");
+        Line($"In {NameOf(system.Group)}:");
         Line($"  routes kept as they were: {system.KeptCount}");
         AddList("routes that are paused, because they may have been changed. Check and resume them:", system.Paused);
         AddList("lost routes, whose jobs wait. Fill or define them, and then resume them:", system.LostRoutes);
@@ -101,9 +116,9 @@ internal sealed class RepairText(int namesMax)
             Line($"    {Printable(name)}");
         }
 
-        if (count > namesMax)
+        if (count - Math.Min(names.Count, namesMax) is > 0 and var moreCount)
         {
-            Line($"    and {count - namesMax} more");
+            Line($"    and {moreCount} more");
         }
     }
 

@@ -348,6 +348,27 @@ public sealed class RepairTests : IDisposable
         Assert.Equal(0, _node.OpenJobs().LiveCount);
     }
 
+    [Fact]
+    public void The_report_gives_the_totals_of_all_vnodes_and_claims_no_number_that_is_unknown()
+    {
+        StoreJobs();
+        _node.Stop();
+        _node.Files.DeleteDirectory(LoneNode.Log);
+
+        var report = new NodeRepair(_node.Files, LoneNode.Options with { VNodeCount = 64 }).Run();
+
+        Assert.Contains(
+            $"""
+            In 64 vnodes together:
+              unfinished jobs kept as they were: 0
+              jobs in doubt, which wait for your decision: {JobCount}
+              lost jobs: an unknown number. Their ids are lost too
+            """.ReplaceLineEndings("\n"),
+            report.Text,
+            StringComparison.Ordinal);
+        Assert.InRange(report.Text.Count('\n'), 1, 25);
+    }
+
     private static JobState? StateOf(JobStateMachine jobs, string id) => jobs.Get(LoneNode.KeyOf(id))?.State;
 
     private static void ShouldBeInDoubt(JobStateMachine jobs, string id)
