@@ -34,6 +34,9 @@ public sealed record NodeServiceOptions
     /// <summary>Distinguishes the cluster from others of the same name. It is not secret.</summary>
     public string ClusterIdentity { get; init; } = "";
 
+    /// <summary>The full path of the settings file, for the commands that messages suggest; empty for none.</summary>
+    public string SettingsFile { get; init; } = "";
+
     /// <summary>The purpose for which the node was started.</summary>
     public NodeUse Use { get; init; }
 

@@ -11,7 +11,9 @@ internal static class RepairCommand
     {
         if (options.Use == NodeUse.Cluster)
         {
-            return "tm node repair";
+            return options.SettingsFile.Length == 0
+                ? "tm node repair"
+                : ShellCommand.Of($"tm node repair --config {options.SettingsFile}");
         }
 
         var directory = Path.GetFullPath(Path.Combine(options.Node.DataDirectory, "..", ".."));

@@ -13,6 +13,7 @@ using TimeMachine.Grains.Placement;
 using TimeMachine.Grains.RaftLog;
 using TimeMachine.Grains.Routing;
 using TimeMachine.Storage.Files;
+using TimeMachine.Storage.RaftLog;
 
 namespace TimeMachine.Grains.Lifecycle;
 
@@ -103,6 +104,7 @@ internal sealed partial class NodeOpener(
     {
         readiness.Note("the node reads its disk");
         OfflineRepair.CheckFinished(_machine!, _files);
+        CheckOnlyCopy(_machine!, _plan!);
         if (migration.Run(_machine!, _files, token) || _plan!.Level is > 0 and < ClusterPlan.LevelFloor)
         {
             Use(await plans.RaiseToFloorAsync(token));
@@ -175,6 +177,22 @@ internal sealed partial class NodeOpener(
             throw new InvalidDataException(
                 $"The groups on this disk have members on node {unknown}, and the cluster's plan does not know it: the "
                 + "plan was lost. Restore the database that it was in.");
+        }
+    }
+
+    /// <summary>An empty node waits until others fill it, and the only node of a cluster would wait forever.</summary>
+    private void CheckOnlyCopy(NodeMachineOptions node, ClusterPlan plan)
+    {
+        if (plan is { IsFormed: true, Nodes.Count: 1 } && !ClusterCopy.IsUsed(node.DataDirectory)
+            && !_files.DirectoryExists(Path.Combine(node.DataDirectory, NodeDisk.StoreDirectory))
+            && !LogDirectory.HasSlots(_files, node.LogDirectory))
+        {
+            throw new InvalidDataException(
+                $"'{node.DataDirectory}' and '{node.LogDirectory}' have no data, but the SQL database belongs to a "
+                + "cluster whose only node had its data there. Nothing was changed. Mount the volumes, or put the "
+                + "directories back. If they are lost, save the encryption key, start with an empty SQL database, and "
+                + "restore a backup: see docs/backup.md. By default, the SQL database is the file cluster.db beside "
+                + "the data directory.");
         }
     }
 

@@ -40,13 +40,14 @@ internal static class SettingsReader
         var problems = new List<string>();
         var commandLine = CommandLine.Parse(args, problems);
         var variables = FromVariables(environment, problems);
-        var file = FromFile(commandLine.File ?? environment.GetValueOrDefault(FileVariable), problems);
+        var path = commandLine.File ?? environment.GetValueOrDefault(FileVariable);
+        var file = FromFile(path, problems);
         var named = Merge(file, variables, commandLine.Values);
         var name = named.GetValueOrDefault(NodeName) ?? new NodeSettings().Name;
         var ofNode = OfNode(file, name, problems);
         var merged = Merge(OfAllNodes(file), ofNode, variables, commandLine.Values);
 
-        var settings = new SiloSettings { Use = use };
+        var settings = new SiloSettings { Use = use, SettingsFile = path is null or "" ? "" : Path.GetFullPath(path) };
         var sections = settings.Sections();
         new SettingsBinder(problems).BindAll(SectionOf(merged), sections);
         TakeDefaults(settings, merged);

@@ -46,6 +46,9 @@ public sealed class SiloSettings
     /// <summary>One sentence for each setting that is probably not meant.</summary>
     internal List<string> Warnings { get; } = [];
 
+    /// <inheritdoc cref="NodeServiceOptions.SettingsFile"/>
+    internal string SettingsFile { get; init; } = "";
+
     /// <summary>Only a parent process chooses this.</summary>
     internal NodeUse Use { get; set; }
 

@@ -32,6 +32,7 @@ internal sealed class ProcessHost
         NodeOptions = settings.NodeOptions with
         {
             RestAddress = settings.Api.Enabled ? settings.RestUrl : "",
+            SettingsFile = settings.SettingsFile,
             Memory = settings.Memory,
             CannotStart = cannotStart,
             PlanOnDisk = _copy?.Plan,
