@@ -87,6 +87,7 @@ internal static class NodeServices
         services.AddSingleton(HistoryOf).AddSingleton<RouteWatch>().AddSingleton<HistoryLoop>();
         services.AddSingleton<IBackgroundLoop>(static provider => provider.GetRequiredService<HistoryLoop>());
         services.AddSingleton<IOwnCluster, OwnCluster>().AddSingleton<BackupStatus>().AddSingleton<NodeBackups>();
+        services.AddSingleton<RestoreNote>();
         services.AddSingleton<IBackgroundLoop, BackupLoop>();
         HealthServices.AddTo(services);
         services.AddSingleton<NodeService>();

@@ -18,13 +18,14 @@ internal sealed class BackupTimes(TimeSpan interval)
     private DateTimeOffset _pausedAt;
     private TimeSpan _pause;
     private int _failureCount;
+    private bool _isOutdated;
 
     /// <summary>When the last complete backup began; null if the directory has none.</summary>
     private DateTimeOffset? _last;
 
     /// <summary>After a failed attempt, a backup stays due until there is a new one.</summary>
     public bool IsDue(DateTimeOffset now) =>
-        _failureCount > 0 || _last is not { } last || now - last >= interval || last - now > SkewMax;
+        _failureCount > 0 || _isOutdated || _last is not { } last || now - last >= interval || last - now > SkewMax;
 
     /// <summary>Notes the newest complete backup in the directory, which another node may have made.</summary>
     public void NoteLast(DateTimeOffset? begunAt)
@@ -35,6 +36,17 @@ internal sealed class BackupTimes(TimeSpan interval)
         }
 
         _last = begunAt;
+        _isOutdated = false;
+    }
+
+    /// <summary>Makes a backup due at once, unless a failed attempt has begun a pause.</summary>
+    public void NoteOutdated()
+    {
+        _isOutdated = true;
+        if (_failureCount == 0)
+        {
+            _pause = TimeSpan.Zero;
+        }
     }
 
     /// <summary>Returns whether the retry delay is still running. A clock that is set back ends it.</summary>
@@ -44,6 +56,7 @@ internal sealed class BackupTimes(TimeSpan interval)
     public void NoteSuccess(DateTimeOffset begunAt)
     {
         _last = begunAt;
+        _isOutdated = false;
         _failureCount = 0;
         _pausedAt = begunAt;
         _pause = _retryMax;

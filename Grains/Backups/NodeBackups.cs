@@ -5,7 +5,12 @@ namespace TimeMachine.Grains.Backups;
 
 /// <summary>Keeps the series of backups in a node's <see cref="BackupSettings.Directory"/> current.</summary>
 internal sealed partial class NodeBackups(
-    NodeServiceOptions options, IOwnCluster cluster, BackupStatus status, TimeProvider time, ILogger<NodeBackups> log)
+    NodeServiceOptions options,
+    IOwnCluster cluster,
+    BackupStatus status,
+    RestoreNote restores,
+    TimeProvider time,
+    ILogger<NodeBackups> log)
 {
     private const int ReasonLengthMax = 300;
 
@@ -51,6 +56,10 @@ internal sealed partial class NodeBackups(
         if (last is not null)
         {
             status.NoteLast(last.Time);
+            if (restores.Outdates(last))
+            {
+                _times.NoteOutdated();
+            }
         }
         else if (held is not null && status.LastAt is null)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Activities;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Delivery;
@@ -67,7 +68,8 @@ internal sealed partial class DirectGrains(IServiceProvider services) : IGrainFa
     {
         nameof(IDatabasesGrain) => new DatabasesGrain(SystemGroup, Get<Searches>(), Get<NodeServiceOptions>()),
         nameof(IKeysGrain) => new KeysGrain(SystemGroup, Get<INode>(), Time),
-        nameof(IBackupGrain) => new BackupGrain(Get<INode>(), VNodes, SystemGroup, Time),
+        nameof(IBackupGrain) =>
+            new BackupGrain(Get<INode>(), VNodes, SystemGroup, Time, services.GetService<RestoreNote>()),
         nameof(IFillGrain) => new FillGrain(Get<INode>(), VNodes, SystemGroup, Time),
         nameof(IClusterGrain) => Get<ClusterGrain>(),
         nameof(IRecoveryGrain) => Get<RecoveryGrain>(),

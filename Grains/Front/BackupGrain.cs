@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Node;
+using TimeMachine.Grains.Backups;
 using TimeMachine.Grains.Cluster;
 using TimeMachine.Grains.Interfaces;
 using TimeMachine.Grains.Interfaces.Validation;
@@ -17,7 +18,8 @@ namespace TimeMachine.Grains.Front;
 [StatelessWorker]
 [Reentrant]
 internal sealed class BackupGrain(
-    INode node, IVNodes vnodes, ISystemGroup systemGroup, TimeProvider time) : Grain, IBackupGrain
+    INode node, IVNodes vnodes, ISystemGroup systemGroup, TimeProvider time, RestoreNote? restores = null)
+    : Grain, IBackupGrain
 {
     private const int RecordsPerPage = 1_000;
 
@@ -73,6 +75,18 @@ internal sealed class BackupGrain(
         if (vnodes.Count == 0 || await systemGroup.RoutesAsync() is not { } routes)
         {
             return new RestoreReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
+        }
+
+        try
+        {
+            if (!page.Data.IsEmpty)
+            {
+                restores?.NotePage(page.IsNewCluster);
+            }
+        }
+        catch (IOException error)
+        {
+            return new RestoreReply { Error = new ErrorReply(ErrorCodes.Unavailable, error.Message) };
         }
 
         var restore = new JobRestore

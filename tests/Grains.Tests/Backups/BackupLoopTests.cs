@@ -74,7 +74,8 @@ public sealed class BackupLoopTests : IDisposable
         readiness.Note("");
         readiness.NoteFilling("");
         var status = new BackupStatus(options, clock);
-        var backups = new NodeBackups(options, _cluster, status, clock, NullLogger<NodeBackups>.Instance);
+        var restores = new RestoreNote(options, clock);
+        var backups = new NodeBackups(options, _cluster, status, restores, clock, NullLogger<NodeBackups>.Instance);
         var meters = _services.GetRequiredService<IMeterFactory>();
         return new BackupLoop(options, backups, status, readiness, meters, clock).RunAsync(host: null!, _stop.Token);
     }

@@ -14,6 +14,7 @@ public sealed class NodeBackupsTests : IDisposable
     private readonly SkippingClock _clock = new();
     private NodeBackups _node = null!;
     private BackupStatus _status = null!;
+    private RestoreNote _restores = null!;
 
     public NodeBackupsTests()
     {
@@ -60,6 +61,34 @@ public sealed class NodeBackupsTests : IDisposable
         }
 
         Assert.Equal(["000001", "000002", "000003"], Numbers());
+    }
+
+    [Theory]
+    [InlineData(1, true, false, "000002")]
+    [InlineData(1, true, true, "000002")]
+    [InlineData(1, false, false, "000002")]
+    [InlineData(3, true, false, "000004")]
+    [InlineData(3, false, false, "000003")]
+    public async Task A_restore_is_followed_by_one_backup_unless_the_cluster_is_in_use_and_has_several(
+        int backupCount, bool isNewCluster, bool restarts, string newest)
+    {
+        await CheckEachAsync(Day, count: backupCount - 1);
+        await CheckEachAsync(TimeSpan.FromMinutes(1), count: 1);
+        for (var page = 0; page < 10; page++)
+        {
+            _restores.NotePage(isNewCluster);
+            await CheckEachAsync(TimeSpan.FromSeconds(10), count: 2);
+        }
+
+        var duringRestore = Numbers()[^1];
+        if (restarts)
+        {
+            Start();
+        }
+
+        await CheckEachAsync(TimeSpan.FromMinutes(1), count: 5);
+
+        Assert.Equal(($"00000{backupCount}", newest), (duringRestore, Numbers()[^1]));
     }
 
     [Fact]
@@ -456,7 +485,8 @@ public sealed class NodeBackupsTests : IDisposable
             ClusterIdentity = identity,
         };
         _status = new BackupStatus(options, _clock);
-        _node = new NodeBackups(options, _cluster, _status, _clock, NullLogger<NodeBackups>.Instance);
+        _restores = new RestoreNote(options, _clock);
+        _node = new NodeBackups(options, _cluster, _status, _restores, _clock, NullLogger<NodeBackups>.Instance);
     }
 
     private Task<TimeSpan> CheckAsync() => _node.CheckAsync(TestContext.Current.CancellationToken);

@@ -37,6 +37,35 @@ public sealed class OwnBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task After_a_restore_the_newest_backup_of_the_new_node_has_the_jobs()
+    {
+        var jobCount = await FillAsync(recyclesLog: false);
+        var saved = await RotateAsync(_place);
+        using var place = new NodePlace();
+        _tm.Variables["TIME_MACHINE_URLS"] = place.Url;
+        string[] settings = ["--Node:Replicas=1", $"--Backup:Directory={Backups}"];
+        await using (var empty = new RunningNode(place, settings))
+        {
+            await empty.WaitForNewestLevelAsync();
+            await empty.Probe.WaitForAsync("/metrics", static () => false, Complete);
+            await _tm.OutputAsync($"backup restore '{saved}'");
+        }
+
+        // Instead of a wait, the first backup and the restore are moved into the past.
+        var first = Assert.Single(Directory.GetFiles(Backups, "*.backup"));
+        var earlier = DateTime.UtcNow.AddHours(-2);
+        File.Move(first, $"{first[..first.LastIndexOf('-')]}-{earlier:yyyyMMdd'T'HHmmss}Z.backup");
+        File.SetLastWriteTimeUtc(Path.Combine(place.DataDirectory, "last-restore"), DateTime.UtcNow.AddHours(-1));
+        await using var node = new RunningNode(place, settings);
+        for (var poll = new Poll(); Directory.GetFiles(Backups, "*.backup").Length < 2;)
+        {
+            await poll.PauseAsync("No backup follows the restore.");
+        }
+
+        Assert.Equal(jobCount, await CountJobsAsync(Directory.GetFiles(Backups, "*.backup").Max()!));
+    }
+
+    [Fact]
     public async Task Beside_damage_the_node_and_tm_save_the_other_vnodes_and_report_a_failure()
     {
         var jobCount = await FillAsync(recyclesLog: true);
