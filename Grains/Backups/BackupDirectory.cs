@@ -97,6 +97,8 @@ public sealed class BackupDirectory(string path, string series)
         }
     }
 
+    internal int CountComplete() => List().Count(static name => name.State == BackupState.Complete);
+
     internal BackupName? FindLastComplete() => List().Find(static name => name.State == BackupState.Complete);
 
     /// <summary>A backup after a repair or a recovery is complete, but lacks the lost jobs. The earlier one is marked

@@ -39,11 +39,11 @@ internal sealed class BackupTimes(TimeSpan interval)
         _isOutdated = false;
     }
 
-    /// <summary>Makes a backup due at once, unless a failed attempt has begun a pause.</summary>
-    public void NoteOutdated()
+    /// <summary>Makes a backup due, because the cluster was restored. An attempt from before delays nothing.</summary>
+    public void NoteOutdated(DateTimeOffset restoredAt)
     {
         _isOutdated = true;
-        if (_failureCount == 0)
+        if (_pausedAt <= restoredAt)
         {
             _pause = TimeSpan.Zero;
         }

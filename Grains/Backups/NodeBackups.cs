@@ -56,14 +56,22 @@ internal sealed partial class NodeBackups(
         if (last is not null)
         {
             status.NoteLast(last.Time);
-            if (restores.Outdates(last))
-            {
-                _times.NoteOutdated();
-            }
+            CheckForRestore(last);
         }
         else if (held is not null && status.LastAt is null)
         {
             status.NoteNone(since: held.WrittenAt);
+        }
+    }
+
+    /// <summary>In a cluster that was in use, the extra backup must not displace one that the operator may still want
+    /// to restore.</summary>
+    private void CheckForRestore(BackupName last)
+    {
+        if (restores.FindComplete() is var (lastPageAt, isNewCluster) && last.Time <= lastPageAt
+            && (isNewCluster || Series.CountComplete() < options.Backup.Keep))
+        {
+            _times.NoteOutdated(lastPageAt);
         }
     }
 

@@ -34,7 +34,8 @@ public sealed record NodeServiceOptions
     /// <summary>Distinguishes the cluster from others of the same name. It is not secret.</summary>
     public string ClusterIdentity { get; init; } = "";
 
-    /// <summary>The full path of the settings file, for the commands that messages suggest; empty for none.</summary>
+    /// <summary>The full path of the settings file, for the commands that messages suggest. It is empty unless that
+    /// file alone determines the node's name and directories.</summary>
     public string SettingsFile { get; init; } = "";
 
     /// <summary>The purpose for which the node was started.</summary>

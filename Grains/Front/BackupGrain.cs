@@ -77,16 +77,9 @@ internal sealed class BackupGrain(
             return new RestoreReply { Error = Replies.ErrorOf(ErrorCode.Unavailable) };
         }
 
-        try
+        if (!page.Data.IsEmpty)
         {
-            if (!page.Data.IsEmpty)
-            {
-                restores?.NotePage(page.IsNewCluster);
-            }
-        }
-        catch (IOException error)
-        {
-            return new RestoreReply { Error = new ErrorReply(ErrorCodes.Unavailable, error.Message) };
+            restores?.NotePage(page.IsNewCluster);
         }
 
         var restore = new JobRestore

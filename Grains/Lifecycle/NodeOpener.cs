@@ -187,12 +187,14 @@ internal sealed partial class NodeOpener(
             && !_files.DirectoryExists(Path.Combine(node.DataDirectory, NodeDisk.StoreDirectory))
             && !LogDirectory.HasSlots(_files, node.LogDirectory))
         {
+            var afterLoss = options.Use == NodeUse.Cluster
+                ? "save the encryption key, start with an empty SQL database (for SQLite, move cluster.db away), and "
+                    + "restore a backup: see docs/backup.md"
+                : "move the local node's whole directory away, and restore a backup: see docs/guide/damage.md";
             throw new InvalidDataException(
-                $"'{node.DataDirectory}' and '{node.LogDirectory}' have no data, but the SQL database belongs to a "
-                + "cluster whose only node had its data there. Nothing was changed. Mount the volumes, or put the "
-                + "directories back. If they are lost, save the encryption key, start with an empty SQL database, and "
-                + "restore a backup: see docs/backup.md. By default, the SQL database is the file cluster.db beside "
-                + "the data directory.");
+                $"This is the only node of its cluster, but '{node.DataDirectory}' and '{node.LogDirectory}' have no "
+                + "data. Nothing was changed. Mount their volumes, or put the directories back. If they are lost, "
+                + $"{afterLoss}.");
         }
     }
 

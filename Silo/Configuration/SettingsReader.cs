@@ -47,7 +47,9 @@ internal static class SettingsReader
         var ofNode = OfNode(file, name, problems);
         var merged = Merge(OfAllNodes(file), ofNode, variables, commandLine.Values);
 
-        var settings = new SiloSettings { Use = use, SettingsFile = path is null or "" ? "" : Path.GetFullPath(path) };
+        var isNamedByFile = path is not (null or "") && !Merge(variables, commandLine.Values).Keys
+            .Intersect([NodeName, Root + "Node:DataDirectory", Root + "Node:LogDirectory"], file.Comparer).Any();
+        var settings = new SiloSettings { Use = use, SettingsFile = isNamedByFile ? Path.GetFullPath(path!) : "" };
         var sections = settings.Sections();
         new SettingsBinder(problems).BindAll(SectionOf(merged), sections);
         TakeDefaults(settings, merged);

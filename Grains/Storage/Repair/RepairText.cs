@@ -50,8 +50,8 @@ internal sealed class RepairText(int namesMax)
         (_, 0) => $"{namedCount}",
         (0, null) => "an unknown number. Their ids are lost too",
         (0, _) => $"up to {unnamedMax}. Their ids are lost too",
-        (_, null) => $"the {namedCount} below, and an unknown number whose ids are lost too",
-        _ => $"the {namedCount} below, and up to {unnamedMax} whose ids are lost too",
+        (_, null) => $"{namedCount} with known ids, and an unknown number whose ids are lost too",
+        _ => $"{namedCount} with known ids, and up to {unnamedMax} whose ids are lost too",
     };
 
     private void AddVNodes(List<SalvageResult> vnodes)

@@ -74,7 +74,7 @@ public sealed class BackupLoopTests : IDisposable
         readiness.Note("");
         readiness.NoteFilling("");
         var status = new BackupStatus(options, clock);
-        var restores = new RestoreNote(options, clock);
+        var restores = new RestoreNote(options, clock, NullLogger<RestoreNote>.Instance);
         var backups = new NodeBackups(options, _cluster, status, restores, clock, NullLogger<NodeBackups>.Instance);
         var meters = _services.GetRequiredService<IMeterFactory>();
         return new BackupLoop(options, backups, status, readiness, meters, clock).RunAsync(host: null!, _stop.Token);

@@ -67,9 +67,10 @@ public sealed class NodeBackupsTests : IDisposable
     [InlineData(1, true, false, "000002")]
     [InlineData(1, true, true, "000002")]
     [InlineData(1, false, false, "000002")]
+    [InlineData(2, false, false, "000003")]
     [InlineData(3, true, false, "000004")]
     [InlineData(3, false, false, "000003")]
-    public async Task A_restore_is_followed_by_one_backup_unless_the_cluster_is_in_use_and_has_several(
+    public async Task A_restore_is_followed_by_one_backup_unless_it_would_displace_one_of_a_cluster_in_use(
         int backupCount, bool isNewCluster, bool restarts, string newest)
     {
         await CheckEachAsync(Day, count: backupCount - 1);
@@ -485,7 +486,7 @@ public sealed class NodeBackupsTests : IDisposable
             ClusterIdentity = identity,
         };
         _status = new BackupStatus(options, _clock);
-        _restores = new RestoreNote(options, _clock);
+        _restores = new RestoreNote(options, _clock, NullLogger<RestoreNote>.Instance);
         _node = new NodeBackups(options, _cluster, _status, _restores, _clock, NullLogger<NodeBackups>.Instance);
     }
 

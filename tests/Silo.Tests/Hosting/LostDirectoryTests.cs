@@ -1,3 +1,4 @@
+using System.Text.Json;
 using TimeMachine.Silo.Hosting;
 
 namespace TimeMachine.Silo.Tests.Hosting;
@@ -19,7 +20,7 @@ public sealed class LostDirectoryTests : IDisposable
         Directory.Delete(Path.Combine(Home, "data"), recursive: true);
         Directory.Delete(Path.Combine(Home, "raft"), recursive: true);
 
-        string[] refusals = [await RefusalAsync(), await RefusalAsync()];
+        string[] refusals = [await RefusalAsync(_place.Args()), await RefusalAsync(_place.Args())];
 
         Assert.All(refusals, static refusal => Assert.Contains("start with an empty SQL database", refusal));
         Array.ForEach(Directory.GetFiles(Home, "cluster.db*"), File.Delete);
@@ -27,14 +28,17 @@ public sealed class LostDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_its_log_it_names_the_repair_with_its_settings_file()
+    public async Task Without_its_log_it_names_the_repair_with_the_settings_file_if_that_finds_the_node()
     {
         var file = Path.Combine(_place.Path, "settings.json");
-        await File.WriteAllTextAsync(file, "{}", TestContext.Current.CancellationToken);
+        var settings = _place.Args().Select(static arg => arg[2..].Split('=', 2))
+            .ToDictionary(static arg => "TimeMachine:" + arg[0], static arg => arg[1]);
+        await File.WriteAllTextAsync(file, JsonSerializer.Serialize(settings), TestContext.Current.CancellationToken);
         await RunAsync();
         Directory.Delete(Path.Combine(Home, "raft"), recursive: true);
 
-        Assert.Contains($"tm node repair --config {file}", await RefusalAsync($"--config={file}"));
+        Assert.Contains($"tm node repair --config {file}", await RefusalAsync([$"--config={file}"]));
+        Assert.DoesNotContain("--config", await RefusalAsync(_place.Args($"--config={file}")));
     }
 
     private async Task RunAsync()
@@ -43,9 +47,9 @@ public sealed class LostDirectoryTests : IDisposable
         await node.WaitForNewestLevelAsync();
     }
 
-    private async Task<string> RefusalAsync(params string[] settings)
+    private static async Task<string> RefusalAsync(List<string> args)
     {
-        using var node = new ChildProcess("TimeMachine.Silo.dll", _place.Args(settings));
+        using var node = new ChildProcess("TimeMachine.Silo.dll", args);
         Assert.Equal(SiloProcess.NeedsDecision, await node.StatusAsync());
         return node.Output;
     }

@@ -53,9 +53,10 @@ public sealed class OwnBackupTests : IDisposable
 
         // Instead of a wait, the first backup and the restore are moved into the past.
         var first = Assert.Single(Directory.GetFiles(Backups, "*.backup"));
-        var earlier = DateTime.UtcNow.AddHours(-2);
-        File.Move(first, $"{first[..first.LastIndexOf('-')]}-{earlier:yyyyMMdd'T'HHmmss}Z.backup");
-        File.SetLastWriteTimeUtc(Path.Combine(place.DataDirectory, "last-restore"), DateTime.UtcNow.AddHours(-1));
+        var note = Path.Combine(place.DataDirectory, "last-restore");
+        var restoredAt = File.GetLastWriteTimeUtc(note).AddHours(-1);
+        File.Move(first, $"{first[..first.LastIndexOf('-')]}-{restoredAt.AddHours(-1):yyyyMMdd'T'HHmmss}Z.backup");
+        File.SetLastWriteTimeUtc(note, restoredAt);
         await using var node = new RunningNode(place, settings);
         for (var poll = new Poll(); Directory.GetFiles(Backups, "*.backup").Length < 2;)
         {

@@ -53,7 +53,7 @@ public sealed class LocalRepairTests : IDisposable
 
         // A slow machine may stop the node before its last checkpoints, so the report gives the number.
         var reported = output.Split('\n')
-            .Where(static line => line.Contains("jobs in doubt:", StringComparison.Ordinal))
+            .Where(static line => line.Contains("jobs in doubt,", StringComparison.Ordinal))
             .Sum(static line => int.Parse(line.Split(':')[1], provider: null));
         Assert.Contains("some data could not be read", output, StringComparison.Ordinal);
         Assert.Equal(reported, await CountAsync("unknown"));
