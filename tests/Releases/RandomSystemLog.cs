@@ -1,4 +1,5 @@
 using TimeMachine.Core.Catalog;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Losses;
 using TimeMachine.Core.Primitives;
@@ -10,35 +11,62 @@ using TimeMachine.Simulation.Rows;
 namespace TimeMachine.Releases;
 
 /// <summary>A log of the system group, whose level rises step by step.</summary>
-internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
+internal sealed class RandomSystemLog(Dice dice)
 {
     private const int EntryCount = 200;
+    private const int KeyCount = 4;
     private const long RestartedIndex = 1L << 30;
 
     private readonly SystemStateMachine _machine = SystemStateMachine.Load(new MemoryRowStore(), new SystemOptions());
+    private readonly List<RecordedEntry> _entries = [];
     private UnixMs _now = new(1_800_000_000_000);
 
-    public RecordedLog Write()
+    /// <summary>The level at which a leader writes.</summary>
+    private FeatureLevel Level => _machine.Level > FeatureLevel.Floor ? _machine.Level : FeatureLevel.Floor;
+
+    /// <param name="hasManyKeys">Whether the log begins just below the lower limit of API keys.</param>
+    public RecordedLog Write(bool hasManyKeys)
     {
-        var entries = new List<RecordedEntry>();
-        while (entries.Count < EntryCount)
+        if (hasManyKeys)
+        {
+            var numbers = Enumerable.Range(KeyCount, CreateKey.FewKeysMax - 1);
+            Append([.. numbers.Select(number => new CreateKey { ApiKey = KeyOf(number, number), Time = _now })]);
+        }
+
+        while (_entries.Count < EntryCount)
         {
             _now += dice.OneIn(50) ? dice.Pick(200_000, -10_000) : 100 * dice.Below(4);
             var command = dice.Pick(OfRoute, OfRoute, OfRoute, OfCatalog, OfNode, OfLevel)();
-            if (command.LevelNeeded <= _machine.Level)
+            if (command.LevelNeeded <= Level)
             {
-                var payload = SystemCommandCodec.Encode(command with { Time = _now, RequestId = dice.NextRequest() });
-                _machine.Apply(_machine.Applied + 1, new Term(1), EntryKind.Commands, payload, new ApplyOutput());
-                entries.Add(new RecordedEntry(payload));
+                Append([command with { Time = _now, RequestId = dice.NextRequest() }]);
             }
         }
 
-        return new RecordedLog(dice.Seed, IsSystem: true, entries);
+        return new RecordedLog(dice.Seed, IsSystem: true, _entries);
+    }
+
+    private static ApiKey KeyOf(int number, int nameNumber) => new()
+    {
+        Id = $"id{number}",
+        Name = $"key{nameNumber}",
+        Sha256 = (byte[])[(byte)(number >> 8), (byte)number, .. new byte[30]],
+        Scopes = ["read:shop"],
+    };
+
+    private void Append(SystemCommand[] commands)
+    {
+        var writer = new ByteWriter();
+        SystemCommandCodec.Write(writer, commands);
+        var payload = writer.Written.ToArray();
+        _machine.Apply(_machine.Applied + 1, new Term(1), EntryKind.Commands, payload, new ApplyOutput());
+        _entries.Add(new RecordedEntry(payload));
     }
 
     private SystemCommand OfRoute()
     {
         var route = NextRoute();
+        var restored = route with { IsPausedByRestore = !dice.OneIn(3) };
         var key = route.Key;
         var revision = _machine.FindRoute(key)?.Revision;
         var ifMatch = dice.Pick(null, null, revision, SystemCommand.MustNotExist);
@@ -48,6 +76,7 @@ internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
             new PutRoute { Route = route, IfMatch = ifMatch, RoutesMax = dice.Pick(0, 2) },
             new PutRoute { Route = route },
             new PatchRoute { Route = route, Fields = fields, IfMatch = ifMatch },
+            new PatchRoute { Route = route with { IsPaused = dice.OneIn(2) }, Fields = RouteFields.IsPaused },
             new PauseRoute { Key = key },
             new ResumeRoute { Key = key },
             new MarkRouteDeleting { Key = key, IfMatch = ifMatch, IsForced = dice.OneIn(2) },
@@ -56,11 +85,11 @@ internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
             new GrantPermits { Grant = _machine.Applied.Value, Permits = [change] },
             new RestoreRoute
             {
-                Route = route with { Created = new CommandNumber(9) },
+                Route = restored with { Created = new CommandNumber(9) },
                 NumbersFrom = _machine.Applied + 5,
                 ChecksLimits = dice.OneIn(2),
             },
-            new FillCatalog { Source = new FillSource(_now - 300_000, ""), Route = route });
+            new FillCatalog { Source = new FillSource(_now - 300_000, ""), Route = restored });
     }
 
     private Route NextRoute()
@@ -92,20 +121,13 @@ internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
             RoutesMax = dice.Pick<int?>(null, 3),
             KeepsDelivered = dice.OneIn(3),
         };
-        var number = dice.Below(4);
-        var key = new ApiKey
-        {
-            Id = $"id{number}",
-            Name = $"key{dice.Below(4)}",
-            Sha256 = Enumerable.Repeat((byte)number, 32).ToArray(),
-            Scopes = ["read:shop"],
-            ExpiresAt = dice.Pick(default, _now + 2_000),
-        };
+        var expiresAt = dice.Pick(default, _now + 2_000);
+        var key = KeyOf(dice.Below(KeyCount), dice.Below(KeyCount)) with { ExpiresAt = expiresAt };
         return dice.Pick<SystemCommand>(
             new PutDatabase { Database = database },
             new DeleteDatabase { Name = database.Name },
             new CreateKey { ApiKey = key },
-            new CreateKey { ApiKey = key },
+            new CreateKey { ApiKey = key, AllowsMany = true },
             new DeleteKey { KeyId = key.Id },
             new FillCatalog { Source = new FillSource(_now - 300_000, ""), Database = database },
             new FillCatalog { Source = new FillSource(_now - 300_000, ""), IsEnd = true });
@@ -118,7 +140,7 @@ internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
             Name = $"node{dice.Below(4)}",
             Incarnation = dice.Pick(1UL, 2UL),
             SilentMs = dice.Pick(0, 600_000),
-            LevelMax = dice.Pick(levelMax, levelMax, new FeatureLevel((ushort)dice.Below(levelMax.Value))),
+            LevelMax = dice.Pick(FeatureLevel.Newest, FeatureLevel.Newest, FeatureLevel.Floor),
         };
         return dice.Pick<SystemCommand>(
             admit,
@@ -136,7 +158,7 @@ internal sealed class RandomSystemLog(Dice dice, FeatureLevel levelMax)
 
         return new RaiseLevel
         {
-            Level = new FeatureLevel((ushort)Math.Min(_machine.Level.Value + dice.Below(3), levelMax.Value)),
+            Level = dice.Pick(FeatureLevel.Floor, FeatureLevel.Newest),
             NewestAdmission = dice.OneIn(8) ? new CommandNumber(1) : _machine.Nodes.NewestAdmission,
         };
     }

@@ -1,5 +1,6 @@
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Jobs.Commands;
+using TimeMachine.Core.Jobs.Lanes;
 using TimeMachine.Core.Jobs.Schedules;
 using TimeMachine.Core.Primitives;
 using TimeMachine.Core.Timetables;
@@ -32,7 +33,7 @@ internal sealed class RandomSchedules(Dice dice, LeadingVNode vnode)
     public JobCommand? Step()
     {
         var key = NextKey();
-        var planner = new SchedulePlanner(UtcOnly.Instance) { Level = vnode.Level };
+        var planner = new SchedulePlanner(UtcOnly.Instance);
         return vnode.State.Schedules.Find(key) is { State: ScheduleState.Active } row
             ? planner.Plan(key, row, vnode.Now)
             : null;
@@ -78,7 +79,12 @@ internal sealed class RandomSchedules(Dice dice, LeadingVNode vnode)
     private ScheduleDefinition NextDefinition() => new()
     {
         Timetable = new Timetable { EveryMs = dice.Pick(1_000, 4_000) },
-        Content = new JobContent { Route = LeadingVNode.RouteOf("a"), Meta = "1"u8.ToArray() },
+        Content = new JobContent
+        {
+            Route = LeadingVNode.RouteOf("a"),
+            Meta = "1"u8.ToArray(),
+            Lane = dice.OneIn(3) ? dice.Pick(LaneTerms.Default, new LaneTerms(2)) : default,
+        },
         Missed = dice.Pick(MissedPolicy.Latest, MissedPolicy.All, MissedPolicy.None),
         MissedWindowMs = 10_000,
         Overlap = dice.Pick(OverlapPolicy.Allow, OverlapPolicy.Allow, OverlapPolicy.Skip, OverlapPolicy.Wait),

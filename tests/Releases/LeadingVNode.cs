@@ -15,6 +15,7 @@ internal sealed class LeadingVNode(Dice dice)
     private static readonly JobOptions Options = new() { SearchRowsMax = 16 };
 
     private readonly List<JobKey> _recentJobs = [];
+    private readonly bool _keepsDead = dice.OneIn(2);
 
     public JobStateMachine Machine { get; } = JobStateMachine.Load(new MemoryRowStore(), Options);
 
@@ -22,10 +23,11 @@ internal sealed class LeadingVNode(Dice dice)
 
     public UnixMs Now { get; set; } = new(1_800_000_000_000);
 
-    public FeatureLevel Level { get; set; }
-
     /// <summary>The revision of the route table, which each deleted route raises.</summary>
     public CommandNumber RouteRevision { get; set; } = new(1);
+
+    /// <summary>In some logs, dead and unknown jobs have no retention.</summary>
+    public DatabaseTerms UsualTerms => new(0, _keepsDead ? DatabaseTerms.Endless - Now : 0);
 
     public static RouteKey RouteOf(string name) => RouteKey.Of("shop", name);
 
@@ -52,7 +54,7 @@ internal sealed class LeadingVNode(Dice dice)
     }
 
     /// <summary>Returns the terms of a database that is sometimes full, or has another retention.</summary>
-    public DatabaseTerms NextTerms() => !dice.OneIn(20) ? default : dice.Pick(
+    public DatabaseTerms NextTerms() => !dice.OneIn(20) ? UsualTerms : dice.Pick(
         new DatabaseTerms(60_000, 120_000),
         new DatabaseTerms(0, 0, ErrorCode.DatabaseJobsFull),
         new DatabaseTerms(0, 0, ErrorCode.DatabaseBytesFull));

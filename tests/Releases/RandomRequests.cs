@@ -17,7 +17,7 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
     {
         var key = JobKey.Of("shop", "c", $"{{{dice.Pick("a", "a", "a", "b")}}}{dice.Below(_jobCount)}");
         vnode.Remember(key);
-        var write = dice.OneIn(_writesPerDebounce) && vnode.Level >= FeatureLevel.Debounce && !dice.OneIn(5)
+        var write = dice.OneIn(_writesPerDebounce) && !dice.OneIn(5)
             ? new DebounceJob { WaitMaxMs = dice.Pick<long?>(null, null, 1_000, 30_000) }
             : dice.Pick<WriteJob>(new CreateJob(), new UpsertJob(), new UpsertJob(), new EditJob());
         var content = NextContent();
@@ -28,7 +28,7 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
             Terms = vnode.NextTerms(),
             Salt = (ulong)dice.Below(4),
             TriggerTime = NextTriggerTime(),
-            HasDelay = content.Lane.IsSet && vnode.Level >= FeatureLevel.LaneOrder && dice.OneIn(2),
+            HasDelay = content.Lane.IsSet && dice.OneIn(2),
             Content = content,
             RouteRevision = vnode.RouteRevision,
             Fingerprint = (UInt128)dice.Below(2),
@@ -40,6 +40,8 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
     {
         var (command, condition) = dice.Pick<(ClientCommand, Func<JobRow, bool>)>(
             (new CancelJob(), static row => row.IsUnfinished || row.KeepsBody),
+            (new CancelJob { IfUnfinished = true }, static row => row.IsUnfinished),
+            (new CancelJob { IfUnfinished = true }, static row => row.KeepsBody),
             (new RunJobNow(), static row => row.IsUnfinished),
             (new MoveJob { TriggerTime = NextTriggerTime() }, static row => row.IsUnfinished),
             (new RedriveJob(), static row => row.KeepsBody),
@@ -53,7 +55,7 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
 
         if (command is RescheduleJob reschedule)
         {
-            var hasDelay = command is MoveJob && row.IsInLane && vnode.Level >= FeatureLevel.LaneOrder;
+            var hasDelay = command is MoveJob && row.IsInLane;
             command = reschedule with { RouteRevision = vnode.RouteRevision, HasDelay = hasDelay };
         }
 
@@ -71,8 +73,8 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
     private JobContent NextContent()
     {
         var lane = dice.OneIn(8) ? dice.Pick(default, new LaneTerms(1, 9_000), new LaneTerms(3)) : _usualLane;
-        var hasLane = _hasLanes && lane.IsSet && vnode.Level >= FeatureLevel.Lanes;
-        var content = new JobContent
+        var hasLane = _hasLanes && lane.IsSet;
+        return new JobContent
         {
             Route = LeadingVNode.RouteOf(dice.OneIn(12) ? "b" : "a"),
             Mode = dice.OneIn(12) ? DeliveryMode.AtMostOnce : DeliveryMode.RouteDefault,
@@ -83,6 +85,5 @@ internal sealed class RandomRequests(Dice dice, LeadingVNode vnode)
             Lane = hasLane ? lane : default,
             KeepsLaneLimits = hasLane && dice.OneIn(8),
         };
-        return content.AtLevel(vnode.Level);
     }
 }

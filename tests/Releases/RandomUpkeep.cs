@@ -68,10 +68,9 @@ internal sealed class RandomUpkeep(Dice dice, LeadingVNode vnode)
     /// <summary>Takes a backup of one job, and restores an earlier one.</summary>
     public JobCommand? Restore()
     {
-        var keepsWork = vnode.Level >= FeatureLevel.KeptWork;
         if (vnode.PickJob(static _ => true) is var (saved, _))
         {
-            _backups.Add((saved, JobRow.Decode(vnode.Machine.GetForBackup(saved, keepsWork)!.Row)!));
+            _backups.Add((saved, JobRow.Decode(vnode.Machine.GetForBackup(saved)!.Row)!));
         }
 
         if (_backups.Count == 0)

@@ -1,11 +1,11 @@
 using TimeMachine.Core.Jobs;
-using TimeMachine.Core.Primitives;
+using TimeMachine.Core.Jobs.Lanes;
 
 namespace TimeMachine.Releases;
 
 /// <summary>A log of a vnode. Each log has its own mix of commands and its own kind of clock, which reaches rare states
 /// sooner than one mix for all.</summary>
-internal sealed class RandomVNodeLog(Dice dice, FeatureLevel levelMax)
+internal sealed class RandomVNodeLog(Dice dice)
 {
     private const int EntryCount = 300;
     private const long DayMs = 86_400_000;
@@ -14,7 +14,6 @@ internal sealed class RandomVNodeLog(Dice dice, FeatureLevel levelMax)
     private readonly List<JobCommand> _overtaken = [];
     private readonly int _entriesPerStep = dice.Pick(15, 40, int.MaxValue);
     private readonly long _stepMs = dice.Pick(8_000, 20_000, 600_000, 40 * DayMs);
-    private readonly int _entriesPerLevel = dice.Pick(EntryCount, EntryCount, EntryCount / 2, 20);
     private bool _isClockAhead;
 
     public RecordedLog Write()
@@ -23,12 +22,12 @@ internal sealed class RandomVNodeLog(Dice dice, FeatureLevel levelMax)
         var entries = new List<RecordedEntry>();
         while (entries.Count < EntryCount)
         {
-            _vnode.Level = LevelAt(entries.Count);
             MoveClock();
-            var batch = new CommandBatch { Level = _vnode.Level };
+            var batch = new CommandBatch();
+            PlanRenewal()?.ForEach(command => batch.TryAdd(command));
             for (var count = dice.Pick(1, 1, 2, 3); batch.Count < count;)
             {
-                if (NextCommand(mix) is { } command && command.LevelNeeded <= batch.Level)
+                if (NextCommand(mix) is { } command)
                 {
                     batch.TryAdd(command with { Time = _vnode.Now });
                 }
@@ -41,11 +40,11 @@ internal sealed class RandomVNodeLog(Dice dice, FeatureLevel levelMax)
         return new RecordedLog(dice.Seed, IsSystem: false, entries);
     }
 
-    /// <summary>Some logs begin one level lower. Some also return to it, as they do under a leader that has not
-    /// learned of the new level yet.</summary>
-    private FeatureLevel LevelAt(int position) => (EntryCount - 1 - position) / _entriesPerLevel % 2 == 0
-        ? levelMax
-        : new FeatureLevel((ushort)(levelMax.Value - 1));
+    /// <summary>These commands must begin an entry, and no other command may overtake them.</summary>
+    private List<JobCommand>? PlanRenewal() =>
+        _vnode.State.Jobs.Lanes.Find(LaneRow.KeyOf(JobKey.Of("shop", "c", "{a}0"))) is { } lane && dice.OneIn(2)
+            ? LaneMarks.PlanRenewal(_vnode.Machine, lane, _vnode.Now)
+            : null;
 
     /// <summary>Returns the sources of commands, each as often as its weight says.</summary>
     private Func<JobCommand?>[] NextMix()

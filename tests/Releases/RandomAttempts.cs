@@ -23,7 +23,7 @@ internal sealed class RandomAttempts(Dice dice, LeadingVNode vnode)
             return null;
         }
 
-        var isPulled = vnode.Level >= FeatureLevel.Pull && dice.OneIn(2);
+        var isPulled = dice.OneIn(2);
         return new ClaimJob
         {
             Key = key,
@@ -88,7 +88,7 @@ internal sealed class RandomAttempts(Dice dice, LeadingVNode vnode)
             new ExpireJob(),
             new RefileJob { ToBacklog = !row.InBacklog },
             new EndJobWithoutRoute { RouteCreated = dice.Pick(CommandNumber.None, vnode.RouteRevision) });
-        return command with { Key = key, Version = row.Version };
+        return command with { Key = key, Version = row.Version, Terms = vnode.UsualTerms };
     }
 
     private (OutcomeKind Kind, AttemptError Error) NextFailure(bool isLease) => isLease
@@ -109,17 +109,18 @@ internal sealed class RandomAttempts(Dice dice, LeadingVNode vnode)
 
     private RecordOutcome ReportOf(JobKey key, JobRow row, bool isLease)
     {
-        var hasDetails = isLease && vnode.Level >= FeatureLevel.WorkDetails && dice.OneIn(2);
+        var hasDetails = isLease && dice.OneIn(2);
         var report = isLease ? new SettleLease { Route = row.Route, Salt = row.Salt } : new RecordOutcome();
         return report with
         {
             Key = key,
             Version = row.Version,
+            Terms = vnode.UsualTerms,
             At = vnode.Now - 100,
             DurationMs = 100,
             Due = vnode.Now + dice.Pick(0, 1_000, 1_000, 4_000, 15_000),
             WroteNothing = !isLease && dice.OneIn(12),
-            KeepsDelivered = vnode.Level >= FeatureLevel.History && dice.OneIn(2),
+            KeepsDelivered = dice.OneIn(2),
             Details = hasDetails ? AttemptDetails.Of("packer") : null,
             Progress = hasDetails ? dice.Pick(null, "4") : null,
         };
