@@ -1,8 +1,8 @@
 """Records the files of an application that uses the packages of a release, as tests/Releases/COMMIT-application.tar.gz.
 
-usage: python3 tests/Releases/record_application.py COMMIT CHECKOUT
+usage: python3 -B tests/Releases/record_application.py COMMIT CHECKOUT
 
-It builds today's tests/ReleasedApplication within a CHECKOUT of the commit, in which the node is built. The archive
+It builds today's tests/ReleasedApplication within a CHECKOUT of the commit, in which tm is built. The archive
 holds the directory of the application's local node, and the SQLite database with its outbox. The application's silo
 listens on the port TIME_MACHINE_REST_PORT (8001).
 """
@@ -20,11 +20,14 @@ PROJECT = "tests/ReleasedApplication"
 
 def build(checkout: Path, directory: Path) -> list[str]:
     """Returns the command that runs the application."""
-    shutil.copytree(HERE.parent.parent / PROJECT, checkout / PROJECT, dirs_exist_ok=True)
+    if checkout != HERE.parent.parent:
+        shutil.copytree(HERE.parent.parent / PROJECT, checkout / PROJECT, dirs_exist_ok=True)
     subprocess.run(["dotnet", "build", "-c", "Release", PROJECT], cwd=checkout, check=True)
     shutil.copytree(checkout / "artifacts/bin/TimeMachine.ReleasedApplication/release", directory)
+    # The test may run the same build. The node would take it for another role, and delete none of its schedules.
+    shutil.copy(directory / "TimeMachine.ReleasedApplication.dll", directory / "OldDeployment.dll")
     (directory / "time-machine-node").mkdir()
-    (directory / "time-machine-node/portable").symlink_to(checkout / "artifacts/bin/TimeMachine.Silo/release")
+    (directory / "time-machine-node/portable").symlink_to(checkout / "artifacts/bin/TimeMachine.Cli/release")
     return ["dotnet", str(directory / "TimeMachine.ReleasedApplication.dll"), f"--Port={PORT}"]
 
 

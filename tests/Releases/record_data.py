@@ -22,6 +22,7 @@ import http.client
 import itertools
 import json
 import os
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -52,6 +53,7 @@ TEST_KEY = "ThisIsOnlyATestKeyOfARecordedRelease0000000="
 SET_TEST_KEYS = f"UPDATE TimeMachineSecrets SET Value = '{TEST_KEY}' WHERE Name IN ('nodes', 'routes')"
 LOCAL_PROJECT = "Api/Clients/Local"
 REPAIR_FORMAT = "docs/formats/repair.md"
+FEW_KEYS_MAX = 1_000
 HOUR_MS = 3_600_000
 YEAR_2100_MS = 4_102_444_800_000
 REASON = b"the recipient's reason"
@@ -383,6 +385,54 @@ def write_level_6() -> dict[str, Any]:
     return {"upgraded": both | read_fields(running, "state", "started_at"), "restored": both, "lease": held}
 
 
+def write_many_keys() -> dict[str, Any]:
+    def create(number: int) -> str:
+        return str(call("POST", "/key", {"name": f"tenant-{number}", "scopes": ["read:tenant"]})["id"])
+
+    with ThreadPoolExecutor(16) as threads:
+        list(threads.map(create, range(FEW_KEYS_MAX)))
+    return read_fields(f"/key/{create(FEW_KEYS_MAX)}", "name", "scopes")
+
+
+def write_restore_pause(tm: list[str]) -> dict[str, Any]:
+    """A restore brings a deleted route back."""
+    path = "/route/revived/pulled"
+    call("PUT", path, {"type": "pull"})
+    with tempfile.TemporaryDirectory() as scratch:
+        options = [f"{scratch}/backup", "--db", "revived", "--url", f"http://127.0.0.1:{PORT}"]
+        subprocess.run([*tm, "backup", "create", *options], check=True)
+        call("DELETE", path)
+        subprocess.run([*tm, "backup", "restore", *options], check=True)
+    return read_fields(path, "paused", "paused_by_restore")
+
+
+def write_direct_cancel() -> dict[str, Any]:
+    path = put_flow_job("direct", "paused", tags={"cancel": "direct"})
+    operation = {"action": "cancel", "filter": {"tags": {"cancel": "direct"}}}
+    if call("POST", "/operation/shop", operation, {"Time-Machine-Direct": "true"}).get("id"):
+        raise RuntimeError("the cancel was stored as an operation")
+    return read_fields(path, "state", "version")
+
+
+def write_prefixed_schedules() -> dict[str, Any]:
+    """The filter of a segment holds the prefixes of these ids. The schedules also have lanes."""
+    collection = "/schedule/shop/prefixed"
+    schedule = {"every_ms": 24 * HOUR_MS, "start_at": YEAR_2100_MS, "route": "paused", "meta": 1}
+    for number in range(16):
+        call("PUT", f"{collection}/order:7:step:{number}", {**schedule, "lane": {"concurrency": 2}})
+    reads = read_fields(f"{collection}/order:7:step:0", "lane")
+    for prefix in ("order:", "order:7:", "order:7:step:"):
+        path = f"{collection}?id_prefix={prefix}"
+        reads[path] = {"schedules": [{"id": found["id"]} for found in call("GET", path)["schedules"]]}
+    return reads
+
+
+def write_level_7(tm: list[str]) -> dict[str, Any]:
+    """Writes what version 0.5.0 does not have. Returns the expected reads after an upgrade and after a restore."""
+    both = write_prefixed_schedules() | write_direct_cancel() | write_many_keys()
+    return {"upgraded": both | write_restore_pause(tm), "restored": both}
+
+
 def write_repeats() -> list[dict[str, Any]]:
     """Sends requests with idempotency keys, whose repeats must get the same versions after an upgrade."""
     job = {"id": "keyed", "trigger_time": YEAR_2100_MS, "route": "paused", "meta": 1}
@@ -427,6 +477,10 @@ def node_command(programs: Path, number: int, sql: list[str]) -> list[str]:
         *("--Log:RetainMib=8", f"--Checkpoints:AgeSecondsMax={3600 if number == 2 else 5}"),
         *("--Api:AllowAnonymous=true", "--Webhooks:AllowLoopback=true", "--Console:Level=error"),
     ]
+
+
+def tm_command(programs: Path) -> list[str]:
+    return ["dotnet", str(programs / "TimeMachine.Cli.dll")]
 
 
 def forget_node(programs: Path, directory: Path, sql: list[str]) -> None:
@@ -536,6 +590,8 @@ def record_cluster(
         more = [] if commit == FORMAT_1 else write_format_2()
         if has_level(3):
             more += write_level_3(expected)
+        if has_level(7):
+            expected["level_7"] = write_level_7(tm_command(programs))
         if has_level(6):
             expected["level_6"] = write_level_6()
         # Level 4 comes last, because it records the list of all lanes.
@@ -563,7 +619,7 @@ def record_cluster(
 
 
 def back_up(programs: Path, directory: Path, sql: list[str]) -> None:
-    tm = ["dotnet", str(programs / "TimeMachine.Cli.dll")]
+    tm = tm_command(programs)
     subprocess.run([*tm, "backup", "create", "backup", "--url", f"http://127.0.0.1:{PORT}"], cwd=directory, check=True)
     config = directory.parent / "sql.json"
     config.write_text(json.dumps({"TimeMachine": dict(setting[2:].split("=", 1) for setting in sql)}))
@@ -613,16 +669,37 @@ def record_entries(programs: Path, project: Path, target: Path) -> None:
     subprocess.run([*program, target], check=True)
 
 
+def crc32c(content: bytes) -> int:
+    crc = 0xFFFFFFFF
+    for byte in content:
+        crc ^= byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ (0x82F63B78 * (crc & 1))
+    return crc ^ 0xFFFFFFFF
+
+
+def set_plan_keys(plan: Path) -> None:
+    """Format: docs/formats/local-directory.md."""
+    keys = f'"RouteKeys":["{TEST_KEY}"]'.encode()
+    content, count = re.subn(rb'"RouteKeys":\["[^"]+"\]', keys, plan.read_bytes()[:-4])
+    if count != 1:
+        raise RuntimeError(f"{plan} does not have exactly one key")
+    plan.write_bytes(content + crc32c(content).to_bytes(4, "little"))
+
+
 def set_local_keys(directory: Path) -> None:
-    set_sqlite_keys(directory)
+    if (directory / "cluster.plan").exists():
+        set_plan_keys(directory / "cluster.plan")
+    else:
+        set_sqlite_keys(directory)
     for file in (directory / "key", directory / "encryption.key"):
         text = file.read_text()
         file.write_text(text.replace(text.split()[-1], TEST_KEY))
 
 
 def record_local(checkout: Path, programs: Path, project: Path, directory: Path) -> None:
-    local = checkout / "artifacts/bin/TimeMachine.Local/release/TimeMachine.Local.dll"
-    libraries = [local, programs / "TimeMachine.Client.dll", programs / "System.IO.Hashing.dll"]
+    local = checkout / "artifacts/bin/TimeMachine.Local/release"
+    libraries = [*local.glob("TimeMachine.*.dll"), programs / "System.IO.Hashing.dll"]
     application = build_program([HERE / "LocalRecorder.cs"], libraries, project)
     (project / "bin/time-machine-node").mkdir()
     (project / "bin/time-machine-node/portable").symlink_to(programs)
@@ -635,7 +712,7 @@ def record_local(checkout: Path, programs: Path, project: Path, directory: Path)
 
 def repair_and_fill(programs: Path, directory: Path) -> None:
     """Destroys the rows and the log of a local node, so that the fill puts its job in doubt."""
-    tm = ["dotnet", str(programs / "TimeMachine.Cli.dll")]
+    tm = tm_command(programs)
     local = ["--local", "."]
     subprocess.run([*tm, "backup", "create", "backup", *local], cwd=directory, check=True)
     for file in [*directory.glob("node1/raft/*.log"), *directory.glob("node1/data/store/*/*/*.data.z")]:
@@ -700,7 +777,7 @@ def record_only_local(commit: str, checkout: Path) -> None:
 
 
 def record_killed(commit: str, checkout: Path) -> None:
-    programs = checkout / f"artifacts/bin/TimeMachine.{'Cli' if commit in KILLED_WITH_BACKUP else 'Silo'}/release"
+    programs = checkout / f"artifacts/bin/TimeMachine.{'Silo' if commit == FORMAT_1 else 'Cli'}/release"
     start_recipient()
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(tempfile.mkdtemp(dir=scratch))

@@ -10,6 +10,9 @@ namespace TimeMachine.Silo.Tests.Releases;
 [Extended]
 public sealed class LocalDirectoryTests : IDisposable
 {
+    /// <summary>The name of the recorded application. Another one may not handle its jobs with another class.</summary>
+    internal const string AsRecorder = "Application=Record";
+
     private readonly TmShell _tm = new();
 
     public static TheoryData<string> Releases => [.. UnpackedDirectory.Archives];
@@ -33,7 +36,8 @@ public sealed class LocalDirectoryTests : IDisposable
             return Task.CompletedTask;
         });
         var proxy = $"LocalNode:Webhooks:Proxy=http://{new Uri(recipient.Url).Authority}";
-        await using var application = new LocalApplication(directory, "LocalNode:Webhooks:AllowLoopback=true", proxy);
+        await using var application = new LocalApplication(
+            directory, AsRecorder, "LocalNode:Webhooks:AllowLoopback=true", proxy);
 
         await application.StartAsync();
         await application.Jobs.RunAsync<Greeting>("ada", Token);

@@ -18,7 +18,7 @@ public sealed class RepairedDirectoryTests : IDisposable
     public async Task The_fill_of_a_release_is_remembered_and_its_job_stays_in_doubt(string release)
     {
         var directory = UnpackedDirectory.Create(release, _tm.Directory);
-        await using var application = new LocalApplication(directory);
+        await using var application = new LocalApplication(directory, LocalDirectoryTests.AsRecorder);
         await application.StartAsync();
         var local = $"--local '{directory}'";
 
@@ -35,7 +35,7 @@ public sealed class RepairedDirectoryTests : IDisposable
     {
         var directory = UnpackedDirectory.Create(release, _tm.Directory);
         var routeOfRelease = await _tm.OutputAsync($"route get default greeting --local '{directory}' -o json");
-        await using var application = new LocalApplication(directory, "Application=Record");
+        await using var application = new LocalApplication(directory, LocalDirectoryTests.AsRecorder);
 
         await application.StartAsync();
 

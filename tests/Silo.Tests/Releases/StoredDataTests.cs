@@ -117,6 +117,11 @@ public sealed partial class StoredDataTests(PostgresServer postgres) : IClassFix
             await AssertFieldsAsync(level6["restored"]!, node);
         }
 
+        if (cluster.Expected["level_7"] is { } level7)
+        {
+            await AssertFieldsAsync(level7["restored"]!, node);
+        }
+
         await ResumeAsync(node, "paused");
         await SendAsync(node, HttpMethod.Post, "/job/shop/orders/tagged/run", null);
         AssertSigned(cluster, await WebhookOfAsync("tagged"));
@@ -144,6 +149,11 @@ public sealed partial class StoredDataTests(PostgresServer postgres) : IClassFix
         if (cluster.Expected["level_6"] is { } level6)
         {
             await AssertLevel6Async(level6, cluster.Nodes[2]);
+        }
+
+        if (cluster.Expected["level_7"] is { } level7)
+        {
+            await AssertLevel7Async(level7["upgraded"]!, cluster.Nodes[2]);
         }
     }
 
@@ -241,6 +251,17 @@ public sealed partial class StoredDataTests(PostgresServer postgres) : IClassFix
         await node.Probe.PostAsWorkerAsync("/route/shop/endless/settle", report);
         var job = await SendAsync(node, HttpMethod.Get, "/job/shop/orders/endless", null);
         Assert.Equal("delivered", (string?)job["state"]);
+    }
+
+    /// <summary>An operator's pause replaces the one that a restore has left.</summary>
+    private static async Task AssertLevel7Async(JsonNode reads, RunningNode node)
+    {
+        await AssertFieldsAsync(reads, node);
+
+        await SendAsync(node, HttpMethod.Post, "/route/revived/pulled/pause", null);
+        var route = await SendAsync(node, HttpMethod.Get, "/route/revived/pulled", null);
+        Assert.True((bool)route["paused"]!);
+        Assert.Null(route["paused_by_restore"]);
     }
 
     private static async Task AssertForgottenAsync(RecordedCluster cluster)
