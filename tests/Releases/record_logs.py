@@ -16,7 +16,7 @@ from record_data import HERE, build_program
 WRITER = [HERE / "Dice.cs", HERE / "LeadingVNode.cs", HERE / "RecordedLog.cs", *HERE.glob("Random*.cs")]
 
 # The seeds of the vnodes' logs. The larger ones reach rare branches.
-SEEDS = [*range(1, 15), 25, 264]
+SEEDS = [*range(1, 15), 25, 81, 264]
 
 
 def main(commit: str, checkout: Path) -> None:

@@ -44,6 +44,39 @@ public sealed class LaneMarkTests
         Assert.Equal(ids, _vnode.RunDue());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lane_with_a_gap_is_renewed_only_after_the_gap_and_keeps_it(bool isFixed)
+    {
+        const int GapMs = 3_600_000;
+        var ids = Enumerable.Range(0, JobCount).Select(static job => $"{{k}}{job:00}").ToList();
+        ids.ForEach(id => _vnode.Enter(id, gapMs: isFixed ? 0 : GapMs));
+        if (isFixed)
+        {
+            _vnode.Fix(new LaneTerms(1, GapMs));
+        }
+
+        _vnode.Run(ids[0]);
+        Remove([_vnode.LaneOf()!.Frontier.Job.Id]);
+        var duringGap = Plan();
+        _vnode.Now += GapMs;
+        var before = _vnode.LaneOf()!;
+        var jobs = ids.ConvertAll(Summary);
+
+        Assert.All(_vnode.ApplyAll([.. Plan()!]), static answer => Assert.True(answer.IsOk));
+
+        var after = _vnode.LaneOf()!;
+        Assert.Null(duringGap);
+        Assert.Null(Plan());
+        Assert.Equal((before.Terms, before.FixedTerms, before.GapEnd), (after.Terms, after.FixedTerms, after.GapEnd));
+        Assert.Equal(before.Holders, after.Holders);
+        Assert.Equal(before.Listed, after.Listed);
+        Assert.Equal(jobs, ids.ConvertAll(Summary));
+        _vnode.Run(ids[1]);
+        Assert.Equal(_vnode.Now + GapMs, _vnode.Get(ids[2])!.Due);
+    }
+
     [Fact]
     public void A_frontier_whose_job_waits_stays_when_only_the_other_mark_is_removed()
     {

@@ -10,7 +10,7 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// commands: the first gives the listed jobs places, the second is a refill that finds nothing, and the third brings
 /// back the limits, which parks the jobs again. An entry is applied as a whole, so no job can begin in between.
 /// A lane that has almost the most places instead parks some holders for a moment. Its list then overflows, which moves
-/// both marks to a job that waits.
+/// both marks to a job that waits. Several places allow no gap, so a renewal would end a gap that is running.
 /// </remarks>
 internal static class LaneMarks
 {
@@ -21,12 +21,12 @@ internal static class LaneMarks
 
     /// <summary>Plans the entry. It must directly follow the applied ones, or it could undo an operator's limits, and
     /// pass a new job. It must be discarded if the probe has missed.</summary>
-    /// <returns>Null if the marks name no removed job, or if the lane can neither add nor free enough places.
-    /// </returns>
+    /// <returns>Null if the marks name no removed job, if the lane's gap is running, or if the lane can neither add
+    /// nor free enough places.</returns>
     public static List<JobCommand>? PlanRenewal(JobStateMachine machine, LaneRow lane, UnixMs time)
     {
         var vnode = machine.VNode;
-        if (lane.UnlistedCount == 0 || lane.NeedsRefill)
+        if (lane.UnlistedCount == 0 || lane.NeedsRefill || lane.GapEnd > time)
         {
             return null;
         }
@@ -47,7 +47,7 @@ internal static class LaneMarks
         var end = isFrontierRemoved ? After(vnode, lane) : lane.Frontier;
         return
         [
-            new FixLane { Time = time, Key = lane.Key, Limits = lane.Terms with { Concurrency = places } },
+            new FixLane { Time = time, Key = lane.Key, Limits = new LaneTerms(places) },
             new AdvanceLane { Time = time, Key = lane.Key, Step = step, End = end },
             new FixLane { Time = time, Key = lane.Key, Limits = lane.FixedTerms },
         ];
@@ -66,7 +66,7 @@ internal static class LaneMarks
         var places = lane.Holders.Count - parkedCount;
         return
         [
-            new FixLane { Time = time, Key = lane.Key, Limits = lane.Terms with { Concurrency = places } },
+            new FixLane { Time = time, Key = lane.Key, Limits = new LaneTerms(places) },
             new FixLane { Time = time, Key = lane.Key, Limits = lane.FixedTerms },
         ];
     }
