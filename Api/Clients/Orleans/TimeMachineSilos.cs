@@ -24,7 +24,8 @@ public static partial class TimeMachineSilos
         return AddTo(silo, worker, silo.Services.AddTimeMachine());
     }
 
-    /// <inheritdoc cref="AddTimeMachine(ISiloBuilder, WorkerOptions)"/>
+    /// <summary>Like <see cref="AddTimeMachine(ISiloBuilder, WorkerOptions)"/>, with the settings from another section.
+    /// </summary>
     /// <param name="silo">The application's silo.</param>
     /// <param name="section">The client's settings, such as <c>Urls</c> and <c>ApiKey</c>.</param>
     /// <param name="worker">The settings of the worker of each route. Default: 128 slots.</param>
