@@ -363,7 +363,9 @@ internal sealed class Leases(NodeContext node) : Duty, IWaiterOwner
     {
         var lapseCount = lease.LapseCount + 1;
         var hasAdvanced = note.Progress is not null && note.Progress != lease.EarlierProgress;
-        var isGuilty = Suspects.IsGuilty(lapseCount, hasAdvanced);
+
+        // An at-most-once job may have done its work, and runs again only if an operator says so.
+        var isGuilty = lease.Mode != DeliveryMode.AtMostOnce && Suspects.IsGuilty(lapseCount, hasAdvanced);
         var verdict = isGuilty ? AttemptVerdict.Never : AttemptVerdict.Unknown;
         var crash = command with
         {

@@ -6,7 +6,7 @@ namespace TimeMachine.Core.Tests.Node;
 /// <summary>A job whose worker is lost, right after its receipt.</summary>
 public sealed class CrashingJobTests
 {
-    private readonly PullWorld _pull = new(leaseMs: 1_000);
+    private PullWorld _pull = new(leaseMs: 1_000);
 
     [Theory]
     [InlineData(1, false)]
@@ -23,6 +23,20 @@ public sealed class CrashingJobTests
 
         Assert.Equal([false, false, true, true], pulled.Select(static job => job.IsSuspect));
         Assert.Equal((JobState.Dead, AttemptError.LeaseExpired), (_pull.State(), _pull.LastAttempt()?.Error));
+    }
+
+    [Fact]
+    public void An_at_most_once_job_is_unknown_after_each_crash_however_often_it_is_redriven()
+    {
+        _pull = new PullWorld(DeliveryMode.AtMostOnce, leaseMs: 1_000);
+        _pull.CreateDue();
+
+        for (var i = 0; i < 5; i++)
+        {
+            var job = Crash(new("w"));
+            Assert.Equal(JobState.Unknown, _pull.State());
+            Assert.True(_pull.Redrive(job).IsOk);
+        }
     }
 
     [Fact]

@@ -90,9 +90,12 @@ internal sealed class PullWorld
     public JobAnswer Finish(PulledJob job) =>
         Call(new EndLease { Key = job.Key, Lease = job.Lease, Result = WorkResult.Done });
 
+    public JobAnswer Redrive(PulledJob job) =>
+        Call(new JobRequest { Kind = JobRequestKind.Redrive, Key = job.Key, RequestId = new RequestId(_token) });
+
     public void Isolate(TestNode node) => World.IsLost = message => message.From == node.Id || message.To == node.Id;
 
-    private JobAnswer Call(LeaseCall call)
+    private JobAnswer Call(GroupCall call)
     {
         Leader.Core.Call(++_token, Group, call, World.Now, Leader.Output);
         return World.Answer(_token);
