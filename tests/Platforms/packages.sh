@@ -122,7 +122,7 @@ install() {
     install_scripts file "$work"/*.tgz "$work"/*.whl
     dotnet tool install TimeMachine.Cli --version "$version" --tool-path tool --source file/packages
     local name
-    for name in Microsoft.Orleans.Core Npgsql SQLitePCLRaw.lib preact; do
+    for name in Microsoft.Orleans.Core Npgsql 'SQLite 3' preact; do
         grep -rq --include THIRD-PARTY-NOTICES.txt "^$name" tool || fail "tm lacks the notice of $name"
     done
 
