@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Jobs;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
@@ -230,6 +232,39 @@ public sealed class RepairTests : IDisposable
         Assert.Empty(routes.Keys.ByName.Values);
         Assert.Equal(["till"], report.Groups.Single(static group => group.Group.IsSystem).RevokedKeys);
         Assert.True(Assert.Single(routes.List()).IsPausedOnPurpose);
+    }
+
+    [Fact]
+    public void A_key_whose_revocation_is_lost_stays_revoked_beside_a_new_key_of_its_name()
+    {
+        _node.Change(new RaiseLevel { Level = FeatureLevel.Newest, NewestAdmission = CommandNumber.None });
+        _node.Change(new CreateKey { ApiKey = new() { Id = "1", Name = "till", Sha256 = new byte[32] } });
+        WriteSegment(1);
+        _node.Change(new DeleteKey { KeyId = "1" });
+        WriteSegment(2);
+        byte[] otherHash = [1, .. new byte[31]];
+        _node.Change(new CreateKey { ApiKey = new() { Id = "2", Name = "till", Sha256 = otherHash } });
+        WriteSegment(3);
+        _node.Stop();
+        _node.Files.DeleteFile(_node.SegmentFile(GroupId.System, age: 1));
+
+        var report = _node.Repair();
+
+        Assert.Equal("2", Assert.Single(_node.OpenSystem().Routes.Keys.ByName.Values).Id);
+        Assert.Empty(report.Groups.Single(static group => group.Group.IsSystem).RevokedKeys);
+
+        // A checkpoint merges a segment of less than 1 KiB into the next one.
+        void WriteSegment(int number)
+        {
+            for (var i = 0; i < 50; i++)
+            {
+                var noise = Convert.ToHexString(SHA256.HashData([(byte)number, (byte)i]));
+                var route = new Route { Key = RouteKey.Of("shop", noise), WebhookUrl = "http://recipient.test/" };
+                _node.Change(new PutRoute { Route = route });
+            }
+
+            _node.Checkpoint(GroupId.System);
+        }
     }
 
     [Theory]

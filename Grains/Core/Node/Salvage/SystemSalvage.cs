@@ -1,6 +1,7 @@
 using System.Linq;
 using TimeMachine.Core.Catalog;
 using TimeMachine.Core.Cluster;
+using TimeMachine.Core.Encoding;
 using TimeMachine.Core.Raft;
 using TimeMachine.Core.Replication;
 using TimeMachine.Core.SystemGroup;
@@ -21,6 +22,7 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
     {
         var hasAllRows = !rows.Gaps.Any();
         RowPages.Copy(rows, store);
+        var revoked = DeleteUncertainKeys(store);
         var system = SystemStateMachine.LoadIncomplete(store, options);
 
         // Without the meta row, entries are applied again that the rows may include. The last change of a route wins.
@@ -37,7 +39,7 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         {
             system.SkipTo(lastLost ?? default);
             Finish(system, findUsed(), hasLostEntries: lastLost is not null, result);
-            RevokeUncertainKeys(system, hasLostEntries: lastLost is not null, result);
+            RevokeKeys(system, revoked, hasLostEntries: lastLost is not null, result);
         }
 
         result.KeptCount = system.Routes.Count - result.Paused.Count - result.LostRoutes.Count;
@@ -51,18 +53,37 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         system.Put(route with { Revision = revision, IsPaused = true, IsPausedByRestore = isOwnPause });
     }
 
-    /// <summary>A lost row or entry may have revoked a key, which must then not work again.</summary>
-    private void RevokeUncertainKeys(SystemStateMachine system, bool hasLostEntries, SalvageResult result)
+    /// <summary>A lost entry may have revoked any key. A name that the log has given to a new key is not reported.
+    /// </summary>
+    private static void RevokeKeys(
+        SystemStateMachine system, List<string> revoked, bool hasLostEntries, SalvageResult result)
     {
-        foreach (var key in system.Routes.Keys.ByName.Values)
+        foreach (var key in system.Routes.Keys.ByName.Values.Where(_ => hasLostEntries))
         {
-            byte[] rowKey = [SystemRows.ApiKeySpace, .. System.Text.Encoding.UTF8.GetBytes(key.Id)];
-            if (hasLostEntries || !rows.IsCertain(rowKey))
-            {
-                system.Remove(key);
-                result.AddRevokedKey(key.Name);
-            }
+            system.Remove(key);
+            revoked.Add(key.Name);
         }
+
+        foreach (var name in revoked.Distinct().Where(name => !system.Routes.Keys.ByName.ContainsKey(name)))
+        {
+            result.AddRevokedKey(name);
+        }
+    }
+
+    /// <summary>A lost row may have revoked a key, which must then not work again. Such a key is deleted before the
+    /// rows are loaded, because a newer key may have its name.</summary>
+    /// <returns>The names of the deleted keys.</returns>
+    private List<string> DeleteUncertainKeys(IRowStore store)
+    {
+        var names = new List<string>();
+        foreach (var row in RowPages.Read(store, SystemRows.ApiKeySpace).Where(row => !rows.IsCertain(row.Key.Span)))
+        {
+            var reader = new ByteReader(row.Value.Span);
+            names.Add(ApiKeyCodec.Read(ref reader)!.Name);
+            store.Delete(row.Key.Span);
+        }
+
+        return names;
     }
 
     private void Finish(SystemStateMachine system, UsedRoutes used, bool hasLostEntries, SalvageResult result)
@@ -72,9 +93,8 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         var numbered = system.Applied + system.NumbersAhead;
         var numbersFrom = (highest > numbered ? highest : numbered) + MajorityRecovery.NumbersApart;
 
-        // The level may be lost. A node that is alone has no older peer, so it need not wait for its next start.
-        var isAlone = !rows.HasGapIn(SystemRows.NodeSpace) && system.Nodes.List().Count() == 1;
-        system.Raise(isAlone && system.Level == FeatureLevel.None ? FeatureLevel.RestorePauses : FeatureLevel.Floor);
+        // The level may be lost. The node raises it at its start, as far as its settings allow.
+        system.Raise(FeatureLevel.Floor);
         system.RecordLoss(now);
         var uncertain = system.Routes.List()
             .Where(route => hasLostEntries || !rows.IsCertain([SystemRows.RouteSpace, .. route.Key.Bytes]))
