@@ -75,6 +75,14 @@ internal sealed class KeptLimits(IVNodes vnodes)
     private static async Task<JobAnswer> AnswerAtAsync(Task<JobAnswer[]> all, int turn) => (await all)[turn];
 #pragma warning restore VSTHRD003
 
+    /// <summary>Returns the refusals, with the answers to the sent calls in the places between them.</summary>
+    private static async Task<JobAnswer[]> SendAsync(
+        List<KeyedCall> sent, Task<JobAnswer>?[] refusals, Func<List<KeyedCall>, Task<JobAnswer[]>> send)
+    {
+        var answers = new Queue<JobAnswer>(sent.Count == 0 ? [] : await send(sent));
+        return await Task.WhenAll(refusals.Select(refusal => refusal ?? Task.FromResult(answers.Dequeue())));
+    }
+
     private Task<JobAnswer[]> SendEachAsync(List<KeyedCall> calls) => Task.WhenAll(vnodes.AskEach(calls));
 
     private async Task<JobAnswer[]> ReadAndAskAsync(List<Write> writes, Func<List<KeyedCall>, Task<JobAnswer[]>> send)
@@ -92,6 +100,11 @@ internal sealed class KeptLimits(IVNodes vnodes)
             {
                 refusals[item] = Task.FromResult(lane.Read);
             }
+            else if (lane.ReliesOnEarlierJob(given))
+            {
+                var earlier = await SendAsync(sent, refusals[..item], send);
+                return [.. earlier, .. await ReadAndAskAsync(writes[item..], send)];
+            }
             else if (lane.Fit(request, given) is { } fitted)
             {
                 sent.Add(fitted);
@@ -102,8 +115,7 @@ internal sealed class KeptLimits(IVNodes vnodes)
             }
         }
 
-        var answers = new Queue<JobAnswer>(sent.Count == 0 ? [] : await send(sent));
-        return await Task.WhenAll(refusals.Select(refusal => refusal ?? Task.FromResult(answers.Dequeue())));
+        return await SendAsync(sent, refusals, send);
     }
 
     private async Task<Dictionary<JobKey, ReadLane>> ReadAsync(IEnumerable<JobKey> lanes)
@@ -146,6 +158,11 @@ internal sealed class KeptLimits(IVNodes vnodes)
         private LaneView View => (LaneView)read.Body!;
 
         private LaneTerms Terms => _written ?? View.Terms;
+
+        /// <summary>Returns whether a job would drop a limit, unless an earlier one has removed it. That one may still
+        /// be refused.</summary>
+        public bool ReliesOnEarlierJob(LaneSpec given) =>
+            NeedsRead(given) && WouldDrop(given, View.Terms) && !WouldDrop(given, Terms);
 
         /// <returns>Null if the job wants several slots, and does not name the lane's gap.</returns>
         public JobRequest? Fit(JobRequest request, LaneSpec given)

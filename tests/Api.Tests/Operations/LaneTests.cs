@@ -131,6 +131,21 @@ public sealed class LaneTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("{k}a", 1, 1, 3_000)]
+    [InlineData("{k}a", 4, 1, 3_000)]
+    [InlineData("{k}new", 4, 4, 0)]
+    public async Task A_job_relies_on_the_removal_of_a_gap_only_if_that_job_is_accepted(
+        string removerId, int slots, int expectedSlots, int expectedGapMs)
+    {
+        await PutAsync("{k}a", """{"gap_ms":3000}""");
+        var remover = JobWith("gap_ms", 0).Insert(1, $"\"id\":\"{removerId}\",");
+
+        await _host.SendAsync("POST", Jobs + "/batch", $"[{remover},{JobWith("concurrency", slots)}]");
+
+        Assert.Equal((expectedSlots, expectedGapMs), await LimitsAsync());
+    }
+
+    [Theory]
     [InlineData("POST", "", 1)]
     [InlineData("POST", "", 4)]
     [InlineData("PUT", "/{k}a", 1)]
