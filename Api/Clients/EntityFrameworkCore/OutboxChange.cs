@@ -95,10 +95,12 @@ internal sealed class OutboxChange(
             return conflict;
         }
 
-        // A debounce stores the job as the successor of one that is running.
+        // A debounce stores the job as the successor of one that is running. A cancel then brings the old version
+        // back, so all relays use one key, which makes a late request a repeat.
         var unchanged = Traced with { IfVersion = other.Version!.Value };
+        var key = FormattableString.Invariant($"outbox-{entry.Id}-{entry.TriggerTimeMs}-{other.Version}");
         await (other.State == JobState.Running
-            ? jobs.DebounceAsync(JobOf(id), waitMax: null, unchanged, token)
+            ? jobs.DebounceAsync(JobOf(id), waitMax: null, unchanged with { IdempotencyKey = key }, token)
             : jobs.PutAsync(JobOf(id), unchanged, token)).ConfigureAwait(false);
         return null;
     }

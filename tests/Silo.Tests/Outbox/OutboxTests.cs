@@ -161,6 +161,33 @@ public class OutboxTests(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_relay_that_was_paused_cannot_undo_the_cancel_of_a_running_job()
+    {
+        var client = _app.Cluster.Client;
+        var route = RouteSpec.ForWorkers with { Lease = TimeSpan.FromMinutes(10) };
+        await client.Routes().DeleteAsync("shop", cancellationToken: Token);
+        await client.Routes().PutAsync("shop", route, cancellationToken: Token);
+        var running = new JobSpec { Id = "a", Route = "shop", Meta = "1", Delay = TimeSpan.Zero };
+        await client.Jobs("payment-timeouts").CreateAsync(running, null, Token);
+        await _app.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await client.SendAsync(new(HttpMethod.Post, "/route/default/shop/pull", "{}"), Token);
+        Assert.Equal(JobState.Running, (await client.Jobs("payment-timeouts").GetAsync("a", Token))!.State);
+        await SaveAsync("2 cancel");
+        _network.Before[2] = async () =>
+        {
+            await _app.Cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+            await Relay.FlushAsync(Token);
+            Assert.Empty(await EntriesAsync());
+        };
+
+        await Relay.FlushAsync(Token);
+
+        Assert.Empty(_network.Before);
+        var job = await client.Jobs("payment-timeouts").GetAsync("a", Token);
+        Assert.Null(job!.Successor);
+    }
+
+    [Fact]
     public async Task A_refused_job_stays_until_its_route_exists_and_blocks_no_other_entry()
     {
         await _app.Cluster.Client.Routes().DeleteAsync("shop", cancellationToken: Token);
