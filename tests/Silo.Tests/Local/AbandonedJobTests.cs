@@ -74,6 +74,32 @@ public sealed class AbandonedJobTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_directory_is_refused_while_the_old_instance_still_runs()
+    {
+        await LeaveJobAsync(Data);
+        await using var old = new LocalApplication(Data);
+        await old.StartAsync();
+        await using var application = new LocalApplication(Data, $"LocalNode:Directory={Path.Combine(_root, "new")}");
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
+
+        Assert.Contains("Unfinished jobs: 1", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_start_during_an_unfinished_move_is_refused_and_creates_no_store()
+    {
+        await LeaveJobAsync(Data);
+        Directory.Move(Data, Data + ".moving");
+        await using var application = new LocalApplication(Data);
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
+
+        Assert.Contains("Repeat 'tm backup move'", refusal.Message);
+        Assert.False(Path.Exists(Data));
+    }
+
+    [Fact]
     public async Task The_due_job_of_a_renamed_type_shows_in_the_health_of_the_node()
     {
         await using (var former = new LocalApplication(Data, AddFormerType))

@@ -7,21 +7,24 @@ namespace TimeMachine.Local;
 /// <remarks>Each search returns the reason to refuse the start, or null.</remarks>
 internal sealed partial class AbandonedStores(DirectoryChoice choice, ILogger log)
 {
+    /// <summary>The directory has this suffix while <c>tm backup move</c> works on it.</summary>
+    private const string MovingSuffix = ".moving";
+
     public Task<string?> FindBesideClusterAsync(CancellationToken token) => FindAsync(
         StoresIn(choice.ListUnderOtherRoots().Prepend(choice.FullPath)),
         "the settings name a cluster",
         "Move its jobs to the cluster as docs/local-node.md describes, or remove Urls.",
         token);
 
-    /// <summary>Instances of one program may each have a directory, and a store that one of them uses is not abandoned.
-    /// But a new store beside it, under the same relative path, comes from a start in the wrong directory.</summary>
+    /// <summary>Instances of one program may each have a store, and one that is in use is not abandoned. But no new
+    /// store is created beside it, because its holder may be the old instance of a rolling update.</summary>
     public Task<string?> FindBesideNodeAsync(CancellationToken token)
     {
         var own = new LocalDirectory(choice.FullPath);
         var misplaced = StoresIn(choice.ListUnderOtherRoots());
         var others = HasStore(own.FullPath)
             ? misplaced.Where(other => !other.HasHolder && !AreOneStore(own, other))
-            : misplaced.Concat(StoresIn(choice.ListReplaced()).Where(static other => !other.HasHolder));
+            : misplaced.Concat(StoresIn(choice.ListReplaced()));
         return FindAsync(
             others,
             $"this start would use '{own.FullPath}'",
@@ -41,6 +44,12 @@ internal sealed partial class AbandonedStores(DirectoryChoice choice, ILogger lo
     private async Task<string?> FindAsync(
         IEnumerable<LocalDirectory> stores, string cause, string remedy, CancellationToken token)
     {
+        if (Path.TrimEndingDirectorySeparator(choice.FullPath) + MovingSuffix is var moving && HasStore(moving))
+        {
+            return $"The application does not start, because the jobs in '{moving}' have not all reached their "
+                + "cluster. Repeat 'tm backup move' until it succeeds.";
+        }
+
         foreach (var store in stores)
         {
             if (await DescribeWorkAsync(store, token).ConfigureAwait(false) is { } work)
