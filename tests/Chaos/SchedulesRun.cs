@@ -13,6 +13,7 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
     private const int SchedulesUsual = 300;
     private const int CalmMs = 10_000;
     private const int StoreMsMin = 2_000;
+    private const int KeepLastMax = 1_000;
     private readonly RunClock _clock = new();
     private readonly Report _report = new(Name);
 
@@ -72,6 +73,9 @@ internal sealed class SchedulesRun(ChaosOptions options, ChaosCluster cluster, T
         StartAt = DateTimeOffset.FromUnixTimeMilliseconds(startMs + (number % 1_000)),
         Count = options.Seconds,
         Missed = MissedPolicy.All,
+
+        // The history of a repeated job shows the cause.
+        KeepLast = Math.Min(options.Seconds, KeepLastMax),
     };
 
     private async Task<int> KillLeadersAsync(long startMs)
