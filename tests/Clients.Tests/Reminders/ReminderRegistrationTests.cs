@@ -63,6 +63,22 @@ public sealed class ReminderRegistrationTests : TwoSiloTests
         Assert.Empty(Shop.Ticks);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7_200)]
+    public async Task A_paused_reminder_can_be_registered_again_and_stays_paused(int dueSeconds)
+    {
+        await StartAsync();
+        await Shop.Bell("a").SetAsync("x", Hour, Hour);
+        await Schedules.PauseAsync("bell:a:x");
+
+        await Shop.Bell("a").SetAsync("x", dueSeconds * Second, Hour);
+        await Server.AdvanceAsync(3 * Hour);
+
+        Assert.Empty(Shop.Ticks);
+        Assert.Equal(ScheduleState.Paused, (await Schedules.GetAsync("bell:a:x"))!.State);
+    }
+
     [Fact]
     public async Task A_handle_removes_a_reminder_that_an_operator_has_paused()
     {

@@ -109,7 +109,7 @@ internal sealed class ReminderStore(
                 ? (await Schedules.PauseAsync(spec.Id!, target.IfUnchanged, token).ConfigureAwait(false)).Version
                 : target.Version;
             var stored = await Schedules.PutAsync(spec, new() { IfVersion = version }, token).ConfigureAwait(false);
-            await (isPaused ? Task.CompletedTask : CatchUpAsync(stored, start, token)).ConfigureAwait(false);
+            await CatchUpAsync(stored, start, token).ConfigureAwait(false);
             return true;
         }
         catch (TimeMachineException refusal) when (refusal.Code == VersionMismatch)
@@ -178,7 +178,7 @@ internal sealed class ReminderStore(
 
     /// <summary>The first time may have passed while the request was on its way. A time gets only one job.</summary>
     private Task CatchUpAsync(Schedule stored, DateTimeOffset first, CancellationToken token) =>
-        stored.Next is [var next, ..] && next.At <= first
+        stored.State == ScheduleState.Paused || (stored.Next is [var next, ..] && next.At <= first)
             ? Task.CompletedTask
             : BackfillAsync(stored.Id!, first, token);
 
