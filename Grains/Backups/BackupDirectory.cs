@@ -82,8 +82,7 @@ public sealed class BackupDirectory(string path, string series)
     /// also before a backup, so that a lower number frees a full disk. The caller must have the lock.</summary>
     public void Rotate(int keptCount)
     {
-        var marks = Directory.EnumerateFiles(path, "*" + KeepSuffix).Select(Path.GetFileName).ToHashSet();
-        var files = List().FindAll(name => !marks.Contains(name.Text + KeepSuffix));
+        var files = ListRotated();
         var completes = files.FindAll(static name => name.State == BackupState.Complete);
         var oldestKept = completes.ElementAtOrDefault(keptCount - 1)?.Number ?? 0;
         var partials = files.Where(static name => name.State == BackupState.Partial)
@@ -97,7 +96,8 @@ public sealed class BackupDirectory(string path, string series)
         }
     }
 
-    internal int CountComplete() => List().Count(static name => name.State == BackupState.Complete);
+    /// <summary>Counts the complete backups that are in the rotation.</summary>
+    internal int CountComplete() => ListRotated().Count(static name => name.State == BackupState.Complete);
 
     internal BackupName? FindLastComplete() => List().Find(static name => name.State == BackupState.Complete);
 
@@ -142,6 +142,12 @@ public sealed class BackupDirectory(string path, string series)
             .OfType<BackupName>().Where(name => name.Series == series)
             .OrderByDescending(static name => (name.Number, name.Time)),
     ];
+
+    private List<BackupName> ListRotated()
+    {
+        var marks = Directory.EnumerateFiles(path, "*" + KeepSuffix).Select(Path.GetFileName).ToHashSet();
+        return List().FindAll(name => !marks.Contains(name.Text + KeepSuffix));
+    }
 
     private void Delete(IEnumerable<BackupName> files)
     {

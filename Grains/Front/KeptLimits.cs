@@ -75,35 +75,28 @@ internal sealed class KeptLimits(IVNodes vnodes)
     private static async Task<JobAnswer> AnswerAtAsync(Task<JobAnswer[]> all, int turn) => (await all)[turn];
 #pragma warning restore VSTHRD003
 
-    /// <summary>Returns the refusals, with the answers to the sent calls in the places between them.</summary>
-    private static async Task<JobAnswer[]> SendAsync(
-        List<KeyedCall> sent, Task<JobAnswer>?[] refusals, Func<List<KeyedCall>, Task<JobAnswer[]>> send)
-    {
-        var answers = new Queue<JobAnswer>(sent.Count == 0 ? [] : await send(sent));
-        return await Task.WhenAll(refusals.Select(refusal => refusal ?? Task.FromResult(answers.Dequeue())));
-    }
-
     private Task<JobAnswer[]> SendEachAsync(List<KeyedCall> calls) => Task.WhenAll(vnodes.AskEach(calls));
 
     private async Task<JobAnswer[]> ReadAndAskAsync(List<Write> writes, Func<List<KeyedCall>, Task<JobAnswer[]>> send)
     {
         var lanes = await ReadAsync(writes.Where(NeedsRead).Select(LaneOf));
         var sent = new List<KeyedCall>(writes.Count);
-        var refusals = new Task<JobAnswer>?[writes.Count];
+        var deferred = new List<int>();
+        var unsent = new Task<JobAnswer>?[writes.Count];
         foreach (var (item, (request, given)) in writes.Index())
         {
-            if (given is null || lanes.GetValueOrDefault(LaneOf(writes[item])) is not { } lane)
+            var lane = lanes.GetValueOrDefault(LaneOf(writes[item]));
+            if (lane?.Defers(given) == true)
+            {
+                deferred.Add(item);
+            }
+            else if (given is null || lane is null)
             {
                 sent.Add(request);
             }
             else if (!lane.Read.IsOk)
             {
-                refusals[item] = Task.FromResult(lane.Read);
-            }
-            else if (lane.ReliesOnEarlierJob(given))
-            {
-                var earlier = await SendAsync(sent, refusals[..item], send);
-                return [.. earlier, .. await ReadAndAskAsync(writes[item..], send)];
+                unsent[item] = Task.FromResult(lane.Read);
             }
             else if (lane.Fit(request, given) is { } fitted)
             {
@@ -111,11 +104,18 @@ internal sealed class KeptLimits(IVNodes vnodes)
             }
             else
             {
-                refusals[item] = RefuseAsync(Keeping(request), lane.Refusal);
+                unsent[item] = RefuseAsync(Keeping(request), lane.Refusal);
             }
         }
 
-        return await SendAsync(sent, refusals, send);
+        var answers = new Queue<JobAnswer>(sent.Count == 0 ? [] : await send(sent));
+        var later = deferred.Count == 0 ? [] : await ReadAndAskAsync(deferred.ConvertAll(item => writes[item]), send);
+        foreach (var (item, answer) in deferred.Zip(later))
+        {
+            unsent[item] = Task.FromResult(answer);
+        }
+
+        return await Task.WhenAll(unsent.Select(answer => answer ?? Task.FromResult(answers.Dequeue())));
     }
 
     private async Task<Dictionary<JobKey, ReadLane>> ReadAsync(IEnumerable<JobKey> lanes)
@@ -150,6 +150,7 @@ internal sealed class KeptLimits(IVNodes vnodes)
     private sealed class ReadLane(JobAnswer read)
     {
         private LaneTerms? _written;
+        private bool _isDeferring;
 
         public JobAnswer Read => read;
 
@@ -159,10 +160,10 @@ internal sealed class KeptLimits(IVNodes vnodes)
 
         private LaneTerms Terms => _written ?? View.Terms;
 
-        /// <summary>Returns whether a job would drop a limit, unless an earlier one has removed it. That one may still
-        /// be refused.</summary>
-        public bool ReliesOnEarlierJob(LaneSpec given) =>
-            NeedsRead(given) && WouldDrop(given, View.Terms) && !WouldDrop(given, Terms);
+        /// <summary>Returns whether a request must wait for another read. That holds from the first job that would
+        /// drop a limit if an earlier one, which removes that limit, were refused.</summary>
+        public bool Defers(LaneSpec? given) => _isDeferring |=
+            _written is { } written && NeedsRead(given) && WouldDrop(given!, View.Terms) && !WouldDrop(given!, written);
 
         /// <returns>Null if the job wants several slots, and does not name the lane's gap.</returns>
         public JobRequest? Fit(JobRequest request, LaneSpec given)

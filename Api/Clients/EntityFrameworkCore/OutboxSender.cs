@@ -11,7 +11,8 @@ namespace TimeMachine.EntityFrameworkCore;
 /// <see cref="OutboxOrder"/>.</item>
 /// <item>A schedule first tries to create the job, which changes nothing if the job exists.</item>
 /// <item>A replace or a cancel names the job's version, which was read while the entry still existed. So it cannot
-/// affect the job of a later entry.</item>
+/// affect the job of a later entry. A running job gets its version back when its successor is cancelled, so the request
+/// for a successor also has an idempotency key that all relays share.</item>
 /// </list>
 /// </remarks>
 internal sealed class OutboxSender(

@@ -93,7 +93,9 @@ internal sealed class RepairText(int namesMax)
         Line($"  routes kept as they were: {system.KeptCount}");
         AddList("routes that are paused, because they may have been changed. Check and resume them:", system.Paused);
         AddList("lost routes, whose jobs wait. Fill or define them, and then resume them:", system.LostRoutes);
-        AddList("API keys that are deleted, because they may have been revoked. Create new ones:", system.RevokedKeys);
+        AddList(
+            "API keys that are deleted, because they may have been revoked. Replace those that you still need:",
+            system.RevokedKeys);
         if (system.MayHaveLostDefinitions)
         {
             Line("  Other routes, databases and API keys may be lost.");

@@ -83,7 +83,7 @@ public sealed class AbandonedJobTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(application.StartAsync);
 
-        Assert.Contains("Unfinished jobs: 1", refusal.Message);
+        Assert.Matches("Unfinished jobs: 1.*Another process is using that store", refusal.Message);
     }
 
     [Fact]

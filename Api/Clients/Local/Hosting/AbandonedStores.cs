@@ -44,18 +44,23 @@ internal sealed partial class AbandonedStores(DirectoryChoice choice, ILogger lo
     private async Task<string?> FindAsync(
         IEnumerable<LocalDirectory> stores, string cause, string remedy, CancellationToken token)
     {
-        if (Path.TrimEndingDirectorySeparator(choice.FullPath) + MovingSuffix is var moving && HasStore(moving))
+        var path = Path.TrimEndingDirectorySeparator(choice.FullPath);
+        if (HasStore(path + MovingSuffix))
         {
-            return $"The application does not start, because the jobs in '{moving}' have not all reached their "
-                + "cluster. Repeat 'tm backup move' until it succeeds.";
+            return $"The application does not start, because the move of '{path}' to a cluster is incomplete. Repeat "
+                + "'tm backup move' with the same arguments until it succeeds.";
         }
 
         foreach (var store in stores)
         {
             if (await DescribeWorkAsync(store, token).ConfigureAwait(false) is { } work)
             {
+                var alternative = store.HasHolder
+                    ? "Another process is using that store. If each instance needs its own, stop that process, move "
+                        + $"its directory, and set {DirectoryChoice.Setting} for both."
+                    : "If you no longer need these jobs, rename their directory.";
                 return $"The application does not start, because {cause}, and the jobs in '{store.FullPath}' would "
-                    + $"never run. {work} {remedy} If you no longer need these jobs, rename their directory.";
+                    + $"never run. {work} {remedy} {alternative}";
             }
         }
 
@@ -73,7 +78,12 @@ internal sealed partial class AbandonedStores(DirectoryChoice choice, ILogger lo
                 return $"Unfinished jobs: {left.UnfinishedCount}, schedules: {left.ScheduleCount}.";
             }
 
-            LogFinished(left.DeadCount > 0 ? LogLevel.Warning : LogLevel.Information, store.FullPath, left.DeadCount);
+            if (!store.HasHolder)
+            {
+                var level = left.DeadCount > 0 ? LogLevel.Warning : LogLevel.Information;
+                LogFinished(level, store.FullPath, left.DeadCount);
+            }
+
             return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or TimeMachineException)

@@ -10,7 +10,8 @@ namespace TimeMachine.Core.Jobs.Lanes;
 /// commands: the first gives the listed jobs places, the second is a refill that finds nothing, and the third brings
 /// back the limits, which parks the jobs again. An entry is applied as a whole, so no job can begin in between.
 /// A lane that has almost the most places instead parks some holders for a moment. Its list then overflows, which moves
-/// both marks to a job that waits. Several places allow no gap, so a renewal would end a gap that is running.
+/// both marks to a job that waits. A lane with several places cannot have a gap, so a renewal would end
+/// one that is running.
 /// </remarks>
 internal static class LaneMarks
 {
