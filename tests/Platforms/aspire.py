@@ -19,6 +19,7 @@ from pathlib import Path
 from xml.sax.saxutils import quoteattr
 
 ROOT = Path(__file__).resolve().parents[2]
+SDK = Path(shutil.which("dotnet")).resolve().parent
 DASHBOARD, API, SILO = (f"http://127.0.0.1:{port}" for port in (19180, 19181, 19182))
 DASHBOARD_KEY = secrets.token_hex(16)
 PATIENCE_SECONDS = 600
@@ -46,8 +47,18 @@ def pack(work):
            *QUIET)
 
 
+def link_programs(work):
+    """The script dnx needs these."""
+    (work / "programs").mkdir()
+    for name in ("sh", "cut", "dirname", "tail"):
+        (work / "programs" / name).symlink_to(shutil.which(name))
+
+
 def user_environment(work):
-    """Our packages get a cache of their own. Other packages come from the machine's cache, or from NuGet."""
+    """Our packages get a cache of their own. Other packages come from the machine's cache, or from NuGet.
+
+    The PATH has neither Docker nor the Aspire CLI, so Aspire gets its CLI from NuGet, through the SDK's dnx.
+    """
     inherited = {name: value for name, value in os.environ.items() if not name.startswith("OTEL_")}
     return inherited | {
         "TimeMachineVersion": VERSION,
@@ -55,23 +66,29 @@ def user_environment(work):
         "NUGET_FALLBACK_PACKAGES": os.environ.get("NUGET_PACKAGES", str(Path.home() / ".nuget/packages")),
         "RestoreAdditionalProjectSources": str(work / "nuget"),
         "NuGetAudit": "false",
+        "PATH": f"{SDK}{os.pathsep}{work / 'programs'}",
+        "ASPIRE_HOME": str(work / "aspire"),
+        "ASPIRE_CLI_TELEMETRY_OPTOUT": "true",
+        "DOTNET_CLI_TELEMETRY_OPTOUT": "true",
+        "features__updateNotificationsEnabled": "false",
     }
 
 
 def start_app_host(work, shop, log):
     for port in range(19180, 19185):
         socket.create_server(("127.0.0.1", port)).close()
-    programs = Path(shutil.which("dotnet")).resolve().parent
     environment = user_environment(work) | {
-        "PATH": str(programs),
         "HOME": tempfile.mkdtemp(dir=work),
         "AppHost__DashboardApiKey": DASHBOARD_KEY,
         "DcpPublisher__WaitForResourceCleanup": "true",
+        "ASPIRE_CLI_GENERATE_HTTPS_CERTIFICATE": "false",
+        "ASPIRE_CLI_START_TIMEOUT": str(PATIENCE_SECONDS),
         "ASPIRE_DASHBOARD_TELEMETRY_OPTOUT": "true",
+        "ASPIRE_NON_INTERACTIVE": "true",
         "ASPIRE_VERSION_CHECK_DISABLED": "true",
         "DOTNET_GENERATE_ASPNET_CERTIFICATE": "false",
     }
-    command = [programs / "dotnet", "run", "--no-build", "--project", "Shop.AppHost"]
+    command = [SDK / "dotnet", "run", "--no-build", "--project", "Shop.AppHost"]
     return subprocess.Popen(command, cwd=shop, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
 
@@ -130,6 +147,15 @@ def follow(app_host, url, message, first, last):
     print(f"POST {url}", *(f"{span['service']}: {span['name']}" for span in path), message, sep="\n  > ", flush=True)
 
 
+def wait_for_cleanup(work):
+    """The Aspire CLI gives the app host only a few seconds to stop, so its projects may outlive it."""
+    end = time.monotonic() + PATIENCE_SECONDS
+    while str(work) in subprocess.check_output(["ps", "-A", "-ww", "-o", "args"], text=True, errors="replace"):
+        if time.monotonic() > end:
+            sys.exit(f"FAILED: programs of {work} are still running.")
+        time.sleep(0.5)
+
+
 def run(work, shop):
     with open(work / "app-host.log", "w") as log:
         app_host = start_app_host(work, shop, log)
@@ -142,12 +168,14 @@ def run(work, shop):
     finally:
         app_host.send_signal(signal.SIGTERM)
         app_host.wait(PATIENCE_SECONDS)
+        wait_for_cleanup(work)
 
 
 def main():
     with tempfile.TemporaryDirectory(prefix="time-machine-aspire-", ignore_cleanup_errors=True) as directory:
         work = Path(directory)
         pack(work)
+        link_programs(work)
         shop = shutil.copytree(ROOT / "docs/samples/aspire", work / "shop", ignore=shutil.ignore_patterns("bin", "obj"))
         dotnet("build", "-warnaserror", *QUIET, cwd=shop, env=user_environment(work))
         dotnet("run", "--no-build", "--project", "Shop.Tests", cwd=shop, env=user_environment(work))
