@@ -169,7 +169,7 @@ public class OutboxTests(PostgresServer server) : IAsyncLifetime
         await client.Routes().PutAsync("shop", route, cancellationToken: Token);
         var running = new JobSpec { Id = "a", Route = "shop", Meta = "1", Delay = TimeSpan.Zero };
         await client.Jobs("payment-timeouts").CreateAsync(running, null, Token);
-        await _app.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await _app.Cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Token);
         await client.SendAsync(new(HttpMethod.Post, "/route/default/shop/pull", "{}"), Token);
         Assert.Equal(JobState.Running, (await client.Jobs("payment-timeouts").GetAsync("a", Token))!.State);
         await SaveAsync("2 cancel");
