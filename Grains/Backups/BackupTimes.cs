@@ -39,7 +39,8 @@ internal sealed class BackupTimes(TimeSpan interval)
         _isOutdated = false;
     }
 
-    /// <summary>Makes a backup due, because the cluster was restored. An attempt from before delays nothing.</summary>
+    /// <summary>Makes a backup due, because the cluster was restored. This ends the pause after any attempt
+    /// that came before the restore.</summary>
     public void NoteOutdated(DateTimeOffset restoredAt)
     {
         _isOutdated = true;

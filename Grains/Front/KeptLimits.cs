@@ -160,8 +160,8 @@ internal sealed class KeptLimits(IVNodes vnodes)
 
         private LaneTerms Terms => _written ?? View.Terms;
 
-        /// <summary>Returns whether a request must wait for another read. That holds from the first job that would
-        /// drop a limit if an earlier one, which removes that limit, were refused.</summary>
+        /// <summary>Returns whether a request must wait until the lane is read again. A job waits if it relies on an
+        /// earlier job to remove a limit, because that job may be refused. All later requests wait too.</summary>
         public bool Defers(LaneSpec? given) => _isDeferring |=
             _written is { } written && NeedsRead(given) && WouldDrop(given!, View.Terms) && !WouldDrop(given!, written);
 

@@ -95,8 +95,8 @@ internal sealed class OutboxChange(
             return conflict;
         }
 
-        // A debounce stores the job as the successor of one that is running. A cancel then brings the old version
-        // back, so all relays use one key, which makes a late request a repeat.
+        // A debounce stores the job as the successor of one that is running. Cancelling the successor restores the
+        // earlier version, which a late request would match. The shared key makes the node treat it as a repeat.
         var unchanged = Traced with { IfVersion = other.Version!.Value };
         var key = FormattableString.Invariant($"outbox-{entry.Id}-{entry.TriggerTimeMs}-{other.Version}");
         await (other.State == JobState.Running

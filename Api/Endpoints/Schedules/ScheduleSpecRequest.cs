@@ -19,7 +19,7 @@ internal sealed record ScheduleSpecRequest : ScheduleRequest, IJsonBody<Schedule
     /// <summary>Converts the request, and returns why it is invalid, or null.</summary>
     public ErrorReply? Check(string? pathId, out ScheduleSpec schedule)
     {
-        // A response without a meta has lost it. If it is sent back, the default would hide that.
+        // If a client sends a response back without its meta, the default would silently replace the data.
         schedule = ToSpec(pathId, Route, Meta.Bytes.IsEmpty && State is null ? new RawJson("{}"u8.ToArray()) : Meta);
         return Refusals.CheckSameId(Id, pathId) ?? ScheduleRules.Check(schedule);
     }

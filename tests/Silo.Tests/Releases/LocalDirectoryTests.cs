@@ -10,7 +10,8 @@ namespace TimeMachine.Silo.Tests.Releases;
 [Extended]
 public sealed class LocalDirectoryTests : IDisposable
 {
-    /// <summary>The name of the recorded application. Another one may not handle its jobs with another class.</summary>
+    /// <summary>Gives the test the recorded application's name. Under a different name, it would not be allowed to
+    /// handle the recorded jobs with its own class.</summary>
     internal const string AsRecorder = "Application=Record";
 
     private readonly TmShell _tm = new();

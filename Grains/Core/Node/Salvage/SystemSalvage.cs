@@ -53,8 +53,8 @@ internal sealed class SystemSalvage(SalvagedRows rows, SalvagedLog log, SystemOp
         system.Put(route with { Revision = revision, IsPaused = true, IsPausedByRestore = isOwnPause });
     }
 
-    /// <summary>A lost entry may have revoked any key. A name that the log has given to a new key is not reported.
-    /// </summary>
+    /// <summary>Deletes all keys if an entry is lost, because it may have revoked any of them. Reports the deleted
+    /// keys, except those whose name now belongs to a new key.</summary>
     private static void RevokeKeys(
         SystemStateMachine system, List<string> revoked, bool hasLostEntries, SalvageResult result)
     {
