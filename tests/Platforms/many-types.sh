@@ -15,5 +15,5 @@ cp "$root"/tests/Platforms/ManyTypes/*.cs .
 dotnet build -o out --no-restore -warnaserror --nologo -v quiet
 
 unset "${!TimeMachine__@}"
-timeout 1200 dotnet out/ManyTypes.dll > run.log 2>&1 || fail "$(< run.log)"
+timeout --signal KILL 1200 dotnet out/ManyTypes.dll > run.log 2>&1 || fail "$(< run.log)"
 sed -n 's/^result: //p' run.log

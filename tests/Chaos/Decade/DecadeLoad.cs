@@ -14,7 +14,7 @@ internal sealed class DecadeLoad(AgingCluster aging, int quarterCount, int seed)
     private const int RetainedQuarters = 5;
 
     private const string Database = RunJobs.Database;
-    private const string Tenant = "tenant";
+    private const string Tenant = "tenant-";
     private const int DueAfterMs = 2_000;
     private const int OldCount = 2_000;
     private const int WebhookCount = 200;

@@ -8,17 +8,16 @@ class Application(int typeCount)
     private readonly List<Func<IJobScheduler, Task>> _creates = [];
     private IHost _host = null!;
 
-    public int Port => new Uri(File.ReadAllText($"data/{typeCount}/address").Trim()).Port;
-
-    public Task StartAsync()
+    public async Task StartAsync()
     {
+        Requests.Sender.Value = this;
         var builder = Host.CreateApplicationBuilder();
         builder.Configuration["TimeMachine:LocalNode:Node:AllowUnsafeDisk"] = "true";
         var timeMachine = builder.Services.AddTimeMachine().UseLocalNode($"data/{typeCount}");
         timeMachine.UseDefaults(new() { Retries = new(10, over: TimeSpan.FromHours(4)), HandlersMax = HandlersMax });
         AddTypes<int>(timeMachine);
         _host = builder.Build();
-        return _host.StartAsync();
+        await _host.StartAsync();
     }
 
     public Task StopAsync() => _host.StopAsync();

@@ -12,8 +12,8 @@ Console.WriteLine($"result: at most {handlers.RunningMax} handlers ran at once")
 Console.WriteLine($"result: each type had begun by job {lastTurn} of {handlers.Begun.Count}");
 
 // The first requests of the small application give the backlog's last reports time to end.
-await requests.CountAsync(thirty.Port, whileOf: one.Port, count: 3);
-var idleCount = await requests.CountAsync(thirty.Port, whileOf: one.Port, count: 6);
+await requests.CountAsync(thirty, whileOf: one, count: 3);
+var idleCount = await requests.CountAsync(thirty, whileOf: one, count: 6);
 Console.WriteLine($"result: thirty idle types sent {idleCount} requests while one type sent 6");
 
 await Task.WhenAll(one.StopAsync(), thirty.StopAsync());

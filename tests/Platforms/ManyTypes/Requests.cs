@@ -1,43 +1,40 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 
-/// <summary>Sees the port of each request that an HTTP client of this process begins.</summary>
+/// <summary>Sees each request that an application of this process ends.</summary>
 class Requests : IDisposable
 {
+    /// <summary>The application that has started the current task.</summary>
+    public static readonly AsyncLocal<Application?> Sender = new();
+
     private readonly MeterListener _listener = new();
-    private volatile Channel<int>? _ports;
+    private volatile Channel<Application?>? _senders;
 
     public Requests()
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Name == "http.client.active_requests")
+            if (instrument.Name == "http.client.request.duration")
             {
                 listener.EnableMeasurementEvents(instrument);
             }
         };
-        _listener.SetMeasurementEventCallback<long>((_, change, tags, _) =>
-        {
-            if (change > 0)
-            {
-                _ports?.Writer.TryWrite((int)tags.ToArray().Single(tag => tag.Key == "server.port").Value!);
-            }
-        });
+        _listener.SetMeasurementEventCallback<double>((_, _, _, _) => _senders?.Writer.TryWrite(Sender.Value));
         _listener.Start();
     }
 
-    /// <summary>Counts the requests to one port until another has had a given number.</summary>
-    public async Task<int> CountAsync(int port, int whileOf, int count)
+    /// <summary>Counts the requests of one application until another has sent a given number.</summary>
+    public async Task<int> CountAsync(Application sender, Application whileOf, int count)
     {
-        var ports = Channel.CreateUnbounded<int>();
-        var seen = new List<int>();
-        _ports = ports;
+        var senders = Channel.CreateUnbounded<Application?>();
+        var seen = new List<Application?>();
+        _senders = senders;
         while (seen.Count(one => one == whileOf) < count)
         {
-            seen.Add(await ports.Reader.ReadAsync());
+            seen.Add(await senders.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(2)));
         }
 
-        return seen.Count(one => one == port);
+        return seen.Count(one => one == sender);
     }
 
     public void Dispose() => _listener.Dispose();
