@@ -42,6 +42,10 @@ internal static class TogetherMutants
         {
             Rule = "together-alert",
         },
+        new("fixed-lane-is-not-listed", "ListLanesByKey.cs", " || lane.FixedTerms.IsSet;", ";")
+        {
+            Rule = "together-read",
+        },
         Again(NodeMutants.All, "paused-route-sends", "together-early"),
         Again(WorkerMutants.All, "duplicate-jobs-reach-two-polls", "together-doubled"),
     ];

@@ -1,3 +1,4 @@
+using TimeMachine.Grains.Interfaces;
 using TimeMachine.Simulation.Clocks;
 using TimeMachine.Simulation.Front;
 
@@ -25,6 +26,11 @@ internal sealed class LaneSteps(Shop shop)
             : read is { HasFixedLimits: true, Lane: var shown }
                 && (shown.Concurrency, shown.GapMs) == (limits.Concurrency, limits.GapMs);
         Tenant.Require(isShown, "together-read", $"{lane.Key} shows {read}, but its fixed limits are '{limits}'");
+        var listed = (await ListAllAsync()).Count(each => each.Lane.Key == lane.Key && each.HasFixedLimits);
+        Tenant.Require(
+            listed == (limits is null ? 0 : 1),
+            "together-read",
+            $"{lane.Key} is listed {listed} times as fixed, but its fixed limits are '{limits}'");
         foreach (var promise in shop.Ledger.Current.Values.Where(job => job.Work.Lane == lane && job.Finished is null))
         {
             shop.Count(JobOperation.LaneLimits, promise.Work);
@@ -53,5 +59,22 @@ internal sealed class LaneSteps(Shop shop)
                 lane?.WaitingSinceMs <= job.TriggerTimeMs,
                 () => $"{job.Id} waits since {job.TriggerTimeMs}, but its lane is listed as '{lane}'");
         }
+    }
+
+    /// <summary>Reads one lane at a time, so that the cursor is used.</summary>
+    private async Task<List<LaneSummary>> ListAllAsync()
+    {
+        var lanes = new List<LaneSummary>();
+        var query = new PageQuery { Limit = 1 };
+        do
+        {
+            var page = Tenant.Expect(
+                await Tenant.InsistAsync(node => node.Search(Tenant.Database).ListAllLanesAsync(query)));
+            lanes.AddRange(page.Lanes);
+            query = query with { Cursor = page.Cursor };
+        }
+        while (query.Cursor is not null);
+
+        return lanes;
     }
 }
