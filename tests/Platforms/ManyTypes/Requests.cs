@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 
-/// <summary>Sees each request that an application of this process ends.</summary>
+/// <summary>Observes the completed HTTP requests of the applications in this process.</summary>
 class Requests : IDisposable
 {
-    /// <summary>The application that has started the current task.</summary>
+    /// <summary>Identifies the application that started the current task.</summary>
     public static readonly AsyncLocal<Application?> Sender = new();
 
     private readonly MeterListener _listener = new();
@@ -23,7 +23,7 @@ class Requests : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Counts the requests of one application until another has sent a given number.</summary>
+    /// <summary>Counts the requests of one application until another has completed a given number of them.</summary>
     public async Task<int> CountAsync(Application sender, Application whileOf, int count)
     {
         var senders = Channel.CreateUnbounded<Application?>();

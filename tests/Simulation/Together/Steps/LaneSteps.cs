@@ -61,7 +61,7 @@ internal sealed class LaneSteps(Shop shop)
         }
     }
 
-    /// <summary>Reads one lane at a time, so that the cursor is used.</summary>
+    /// <summary>Lists all lanes, with one lane on each page to test the cursor.</summary>
     private async Task<List<LaneSummary>> ListAllAsync()
     {
         var lanes = new List<LaneSummary>();
