@@ -27,6 +27,7 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows, boo
 
     private const int PageBytes = 4_096;
     private static readonly Counter Flipped = Counter.Reach("bits flipped in cold files");
+    private static readonly Counter FoundAgain = Counter.Reach("flipped bits found again by a start");
     private static readonly Counter Diverged = Counter.Reach("replicas diverged");
     private static readonly Counter Wiped = Counter.Reach("slots of the log wiped");
     private readonly Dictionary<GroupId, Flip> _flips = [];
@@ -83,6 +84,25 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows, boo
         var right = ContentMarks.Decode(message.Body.Span)!;
         var wrong = right.Marks.Select(mark => mark with { Hash = mark.Hash ^ (UInt128.One << host.Address) });
         return (message with { Body = (right with { Marks = [.. wrong] }).Encode() }).Encode(new ByteWriter());
+    }
+
+    /// <summary>Keeps the mark that the product writes into a store which it has found damaged.</summary>
+    public void Mark(GroupId group, ReplicaId replica)
+    {
+        if (PageOfFlip(group, replica) is not null)
+        {
+            _flips[group].IsMarked = true;
+        }
+    }
+
+    /// <summary>A start reads all files of a marked store, and so finds its flipped bit again.</summary>
+    public void ReadIfMarked(GroupId group, ReplicaId replica)
+    {
+        if (PageOfFlip(group, replica) is { } page && _flips[group] is { IsMarked: true } flip && flip.IsThere())
+        {
+            world.Count(FoundAgain);
+            throw new RowsDamagedException($"page {page} is not what was written");
+        }
     }
 
     /// <summary>Called when a replica's files were deleted, set aside or replaced.</summary>
@@ -177,6 +197,8 @@ internal sealed class ColdFiles(World world, SimHost host, ISimRowDisk rows, boo
     private sealed record Flip(ReplicaId Replica, int? Page, Func<bool> IsThere)
     {
         public long UnnoticedUs { get; set; }
+
+        public bool IsMarked { get; set; }
     }
 
     private sealed class DamagedSnapshot(IRowSnapshot rows) : IRowSnapshot

@@ -58,8 +58,11 @@ internal sealed class FailingRowDisk(
     {
         errors.Meet(DiskUses.Opening);
         Installs.OnOpened(group, replica);
+        Cold.ReadIfMarked(group, replica);
         return Watch(inner.Open(group, replica), group, replica);
     }
+
+    public void NoteDamage(GroupId group, ReplicaId replica) => Cold.Mark(group, replica);
 
     public void Delete(GroupId group, ReplicaId replica)
     {
