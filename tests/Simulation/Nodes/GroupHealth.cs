@@ -154,7 +154,17 @@ public sealed class GroupHealth : IEventTarget
             }
         }
 
-        return isHealthy;
+        return isHealthy && CanRestoreRows(majority, group);
+    }
+
+    /// <summary>A voter without rows can send no snapshot. So an intact voter must be able to catch up from its log.
+    /// </summary>
+    private bool CanRestoreRows(Majority majority, GroupId group)
+    {
+        var voters = majority.Nodes.ConvertAll(life => _nodes[life.Node - 1].Core!.Engine.Find(group)!);
+        var damaged = voters.FindAll(static voter => voter.LacksRows);
+        return damaged.Count == 0 || voters.Exists(voter =>
+            !voter.LacksRows && damaged.Exists(other => voter.Log.LastIndex >= other.Log.SnapshotIndex));
     }
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
@@ -178,10 +188,10 @@ public sealed class GroupHealth : IEventTarget
         {
             List<int> linked = [first];
             linked.AddRange(healthy.Where(node => node != first && linked.TrueForAll(other => IsLinked(node, other))));
-            if (linked.Count > configuration.VoterCount / 2)
+            var majority = new Majority(linked.ConvertAll(node => (node, LifeOf(node))), _run.World.NowUs);
+            if (linked.Count > configuration.VoterCount / 2 && CanRestoreRows(majority, group))
             {
-                var lives = linked.ConvertAll(node => (node, LifeOf(node)));
-                return new Majority(lives, _run.World.NowUs);
+                return majority;
             }
         }
 
