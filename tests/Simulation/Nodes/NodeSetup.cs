@@ -80,20 +80,23 @@ public sealed class NodeSetup(
         }
 
         nodes.ForEach(node => node.All = nodes);
+        bool KeepsDelivered() => world.Seed % 3 == 0;
         var options = new WorkloadOptions
         {
             ClientCount = 12,
             CommonClock = world.CommonClock,
-            MayReplay = () => world.Seed % 3 == 0,
+
+            // In a few runs, the clients also replay jobs whose routes keep nothing.
+            MayReplay = () => KeepsDelivered() || world.Seed % 25 == 0,
             StartMs = SimClock.EpochMs,
             DurationMs = (run.Swarm.FaultsEndUs / 1_000) - 5_000,
         };
         var load = new ClientLoad(world.Draws.Workload.Next(), options, observer);
         var clients = AddClients(run, plan, load, observer, options.ClientCount);
         var routes = new RouteLoad(world.Draws.Workload.Next(), observer) { AllowsOnDead = true };
-        var admin = new SimAdmin(run, plan, routes, options.MayReplay) { Race = new FenceRace(run, load, clients) };
+        var admin = new SimAdmin(run, plan, routes, KeepsDelivered) { Race = new FenceRace(run, load, clients) };
         admin.Host = run.AddOutsider(FirstClient - 1, admin);
-        AddSchedulerAndSearcher(run, plan, observer.Routes, options.MayReplay);
+        AddSchedulerAndSearcher(run, plan, observer.Routes, KeepsDelivered);
         observer.Jobs.Schedules.HasMixedZones = SimZones.AreMixed(world.Seed);
         observer.Jobs.Searches.Count = counter => world.Count(counter);
         AddWorkers(run, plan, observer.Jobs.Leases);
