@@ -56,7 +56,7 @@ public sealed class MutantTests
         var result = runner.Run(Named(name), 1, seedCount);
 
         Assert.True(result.IsCaught, MutantReport.Line(result));
-        Assert.Equal(0, runner.SeedsNotCounted);
+        Assert.Empty(runner.SeedsNotCounted);
     }
 
     [Fact, Long]
@@ -74,8 +74,10 @@ public sealed class MutantTests
         var results = Ordinary.Value.RunAll([Named("vote-before-sync"), Harmless], 1, 3, threadCount: 2);
 
         Assert.Equal((MutantVerdict.Missed, 3), (results[1].Verdict, results[1].SeedsRun));
-        Assert.Equal(0, Ordinary.Value.SeedsNotCounted);
-        Assert.StartsWith("FAILED: 1 of 2", MutantReport.Lines(results, 3, 0).Last(), StringComparison.Ordinal);
+        Assert.Empty(Ordinary.Value.SeedsNotCounted);
+        Assert.StartsWith("FAILED: 1 of 2", MutantReport.Lines(results, 3, []).Last(), StringComparison.Ordinal);
+        Assert.Contains(
+            "Seed 7 was not counted, because it fails without a mutant.", MutantReport.Lines(results, 3, [7]));
     }
 
     [Fact, Long]

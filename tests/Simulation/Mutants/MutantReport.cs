@@ -6,20 +6,27 @@ namespace TimeMachine.Simulation.Mutants;
 public static class MutantReport
 {
     /// <summary>The table; the last line is the summary.</summary>
-    public static IEnumerable<string> Lines(IReadOnlyList<MutantResult> results, int seedCount, int seedsNotCounted)
+    public static IEnumerable<string> Lines(
+        IReadOnlyList<MutantResult> results, int seedCount, IReadOnlyList<ulong> seedsNotCounted)
     {
         ArgumentNullException.ThrowIfNull(results);
+        ArgumentNullException.ThrowIfNull(seedsNotCounted);
         yield return $"{"mutant",-46} {"caught by",-22} {"seed",6} {"seeds",6} {"seconds",8}";
         foreach (var result in results)
         {
             yield return Row(result);
         }
 
+        foreach (var seed in seedsNotCounted)
+        {
+            yield return $"Seed {seed} was not counted, because it fails without a mutant.";
+        }
+
         var caught = results.Count(result => result.IsCaught);
         var errors = results.Count(result => result.Verdict == MutantVerdict.Error);
         yield return $"{(caught == results.Count ? "OK" : "FAILED")}: {caught} of {results.Count} mutants "
             + $"caught within {seedCount} seeds, {results.Count - caught - errors} missed, {errors} errors, "
-            + $"{seedsNotCounted} seeds not counted because they fail without a mutant";
+            + $"{seedsNotCounted.Count} seeds not counted because they fail without a mutant";
     }
 
     /// <summary>One mutant's row with what was seen.</summary>

@@ -18,7 +18,7 @@ public sealed class MutantRunner(SharedBuild shared, IReadOnlyList<string> args,
     private readonly ISimulationSetup _setup = Setups.For(RunnerOptions.Parse(args, out _)!);
 
     /// <summary>Seeds that did not count because they violate without any patch.</summary>
-    public int SeedsNotCounted => _unpatched.FailedCount;
+    public IReadOnlyList<ulong> SeedsNotCounted => _unpatched.Failed;
 
     /// <summary>Runs mutants on several threads.</summary>
     /// <returns>One result a mutant, in the order given.</returns>

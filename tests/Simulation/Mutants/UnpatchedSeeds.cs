@@ -7,8 +7,8 @@ internal sealed class UnpatchedSeeds(Func<ulong, SeedFinding> run)
 {
     private readonly ConcurrentDictionary<ulong, Lazy<SeedFinding>> _findings = [];
 
-    /// <summary>How many of the seeds asked for violate.</summary>
-    public int FailedCount => _findings.Keys.Count(Fails);
+    /// <summary>The known seeds that violate.</summary>
+    public IReadOnlyList<ulong> Failed => [.. _findings.Keys.Where(Fails).Order()];
 
     /// <summary>Whether the seed violates without a patch.</summary>
     public bool Fails(ulong seed) => Of(seed).Violation is not null;
