@@ -8,6 +8,11 @@ internal sealed class JobSteps(Tenant tenant)
 {
     /// <summary>Above this number, a tenant creates few jobs, so that a comparison stays quick.</summary>
     private const int WaitingMax = 150;
+    private bool _hasLiftedLimit;
+
+    /// <summary>The jobs that were settled only after the database's limit had been lifted for an unknown outcome.
+    /// </summary>
+    public int AddedWithoutLimitCount { get; private set; }
 
     public Task CreateBatchAsync() => CreateBatchAsync(tenant.Waiting.Count < WaitingMax ? 30 : 3);
 
@@ -116,6 +121,7 @@ internal sealed class JobSteps(Tenant tenant)
         {
             // The first request may still take effect, so only a success settles it.
             await new RecordSteps(tenant).PutLimitAsync(jobsMax: null);
+            _hasLiftedLimit = true;
             reply = await tenant.InsistAsync(node => node.Jobs(tenant.Orders).CreateAsync(job, options));
         }
 
@@ -131,6 +137,7 @@ internal sealed class JobSteps(Tenant tenant)
 
         tenant.Cluster.World.Count(NodeCounters.Jobs);
         tenant.Waiting.Add(job.Id!, job);
+        AddedWithoutLimitCount += _hasLiftedLimit && !first.IsOk ? 1 : 0;
     }
 
     private async Task NoteCancelAsync(string id, JobReply first, RequestOptions options)

@@ -61,13 +61,14 @@ internal sealed class RecordSteps(Tenant tenant)
         var limit = before.Database!.JobCount + Room;
         var waitingCount = tenant.Waiting.Count;
         await PutLimitAsync(limit);
-        await new JobSteps(tenant).CreateBatchAsync(4 * Room);
+        var steps = new JobSteps(tenant);
+        await steps.CreateBatchAsync(4 * Room);
         await PutLimitAsync(jobsMax: null);
 
         var isJudged = Cluster.IsCalm;
         var addedCount = tenant.Waiting.Count - waitingCount;
         var addedMax = Room + (Cluster.Nodes.Count * ((limit / SharesPerLimit) + 1));
-        var isRight = addedCount >= Room && addedCount <= addedMax;
+        var isRight = addedCount >= Room && addedCount - steps.AddedWithoutLimitCount <= addedMax;
         tenant.Require(!isJudged || isRight, "front-quota", $"{addedCount} jobs fit into {Room}");
         Cluster.World.Count(isRight ? QuotaJudged : Excuses.UncountedJobs);
         Cluster.World.Count(CalmQuotaJudged, isJudged ? 1 : 0);
