@@ -157,15 +157,18 @@ public sealed class GroupHealth : IEventTarget
         return isHealthy && CanRestoreRows(majority, group);
     }
 
-    /// <summary>A voter without rows can send no snapshot. So an intact voter must be able to catch up from its log.
-    /// </summary>
+    /// <summary>A voter without rows can send no snapshot. So an intact voter must be able to catch up from the log
+    /// of a damaged one.</summary>
     private bool CanRestoreRows(Majority majority, GroupId group)
     {
         var voters = majority.Nodes.ConvertAll(life => _nodes[life.Node - 1].Core!.Engine.Find(group)!);
         var damaged = voters.FindAll(static voter => voter.LacksRows);
-        return damaged.Count == 0 || voters.Exists(voter =>
-            !voter.LacksRows && damaged.Exists(other => voter.Log.LastIndex >= other.Log.SnapshotIndex));
+        return damaged.Count == 0
+            || voters.Exists(voter => !voter.LacksRows && damaged.Exists(other => Reaches(voter.Log, other.Log)));
     }
+
+    private static bool Reaches(RaftLog log, RaftLog other) =>
+        log.SnapshotIndex >= other.SnapshotIndex || log.Matches(other.SnapshotIndex, other.SnapshotTerm);
 
     private bool IsHealthy(int node, GroupId group, Configuration configuration) =>
         _nodes[node - 1].IsHealthy && IsLinked(node, NodeSetup.FirstClient)

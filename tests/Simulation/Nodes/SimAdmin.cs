@@ -9,7 +9,7 @@ using TimeMachine.Simulation.Workload;
 namespace TimeMachine.Simulation.Nodes;
 
 /// <summary>The admin of the routes. It repeats each change with the same request id until it has a result.</summary>
-public sealed class SimAdmin(SimRun run, ClusterPlan cluster, RouteLoad load, Func<bool> mayReplay) : ISimProcess
+public sealed class SimAdmin(SimRun run, ClusterPlan cluster, RouteLoad load, Func<bool> keepsDelivered) : ISimProcess
 {
     private readonly Draws _draws = run.World.Draws.Workload;
     private readonly SimRouter _router = new(run, cluster, run.World.Draws.Workload.Next());
@@ -103,7 +103,7 @@ public sealed class SimAdmin(SimRun run, ClusterPlan cluster, RouteLoad load, Fu
         BackoffMaxMs = plan.BackoffMaxMs,
         Concurrency = plan.Concurrency,
         RatePerSecond = plan.RatePerSecond,
-        KeepsDelivered = mayReplay(),
+        KeepsDelivered = keepsDelivered(),
         OnDead = plan.OnDead is null ? default : RouteKey.Of(JobPlan.Database, plan.OnDead),
     };
 }
