@@ -1,3 +1,7 @@
+using TimeMachine.Core.Jobs;
+using TimeMachine.Core.Node;
+using TimeMachine.Core.Replication;
+
 namespace TimeMachine.Core.Tests.Node;
 
 /// <summary>What a node counts for its metrics.</summary>
@@ -19,5 +23,21 @@ public sealed class JobTallyTests
         Assert.Equal([2L, 1L, 0L], _world.Nodes.Select(node => node.Core.UnfinishedCount));
         Assert.Equal(2, _world.Nodes[0].Core.UnfinishedOf("shop"u8.ToArray()));
         Assert.Equal(0, _world.Nodes[0].Core.UnfinishedOf("none"u8.ToArray()));
+    }
+
+    [Fact]
+    public void A_job_that_dies_after_a_sample_counts_only_in_the_next_one()
+    {
+        var (tally, applied) = (new JobTally(), new ApplyOutput());
+        var route = RouteKey.Of("shop", "mail");
+        applied.Undelivered.Add(new UndeliveredJob(route, JobState.Dead, AttemptError.None, HttpStatus: 500));
+
+        var before = tally.TakeUndelivered();
+        tally.Add(applied);
+        var after = tally.TakeUndelivered();
+
+        Assert.Empty(before);
+        Assert.Equal(1, after[route].Dead);
+        Assert.Empty(tally.TakeUndelivered());
     }
 }

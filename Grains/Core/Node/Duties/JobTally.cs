@@ -37,11 +37,12 @@ public sealed class JobTally
         return taken;
     }
 
-    /// <summary>Returns and resets the counts of jobs that became dead or unknown, by route.</summary>
+    /// <summary>Returns and resets the counts of jobs that became dead or unknown, by route. Later jobs never change
+    /// the result, so another thread may read it.</summary>
     public IReadOnlyDictionary<RouteKey, UndeliveredCounts> TakeUndelivered()
     {
         var taken = _undelivered;
-        _undelivered = taken.Count == 0 ? taken : [];
+        _undelivered = [];
         return taken;
     }
 
