@@ -10,7 +10,7 @@ internal sealed class JobSteps(Tenant tenant)
     private const int WaitingMax = 150;
     private bool _hasLiftedLimit;
 
-    /// <summary>The jobs that were settled only after the database's limit had been lifted for an unknown outcome.
+    /// <summary>Counts the jobs whose create succeeded only in a repeat, after the tenant had lifted its limit.
     /// </summary>
     public int AddedWithoutLimitCount { get; private set; }
 

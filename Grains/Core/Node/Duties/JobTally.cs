@@ -37,8 +37,8 @@ public sealed class JobTally
         return taken;
     }
 
-    /// <summary>Returns and resets the counts of jobs that became dead or unknown, by route. Later jobs never change
-    /// the result, so another thread may read it.</summary>
+    /// <summary>Returns and resets the counts of jobs that became dead or unknown, by route. The tally does not
+    /// change the returned table, so another thread may read it.</summary>
     public IReadOnlyDictionary<RouteKey, UndeliveredCounts> TakeUndelivered()
     {
         var taken = _undelivered;
