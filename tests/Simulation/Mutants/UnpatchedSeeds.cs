@@ -7,7 +7,7 @@ internal sealed class UnpatchedSeeds(Func<ulong, SeedFinding> run)
 {
     private readonly ConcurrentDictionary<ulong, Lazy<SeedFinding>> _findings = [];
 
-    /// <summary>The known seeds that violate.</summary>
+    /// <summary>The seeds that have run without a bug, and have broken a rule.</summary>
     public IReadOnlyList<ulong> Failed => [.. _findings.Keys.Where(Fails).Order()];
 
     /// <summary>Whether the seed violates without a patch.</summary>
